@@ -127,6 +127,19 @@ struct LiveIdentities {
         return lost
     }
 
+    /// Owners with the uids that they have now, but for those of the backup that are not there.
+    mutating func withoutMissing(_ owners: [JSON]) async throws -> [JSON] {
+        var present: [JSON] = []
+        for var owner in owners {
+            if let uid = owner["uid"].stringValue, key(of: uid) != nil {
+                guard let now = try await identity(of: uid) else { continue }
+                owner["uid"] = now
+            }
+            present.append(owner)
+        }
+        return present
+    }
+
     /// Where the backup has the object of a uid.
     private mutating func key(of uid: String) -> Bytes? {
         let known = keys ?? keysByIdentity()
@@ -156,5 +169,15 @@ struct LiveIdentities {
             keys[uid] = next.key
         }
         return keys
+    }
+}
+
+extension KeyValueClient {
+    /// The object that a running store has under a key; nil if there is none.
+    func object(at key: String) async throws -> JSON? {
+        let request = RangeRequest(KeyRange(key: Bytes(key.utf8)))
+        let found = try await range(request, isSerializable: false).answer.keyValues.first
+        // What cannot be read is no object.
+        return found.flatMap { try? JSON(parsing: $0.value) }
     }
 }

@@ -37,6 +37,8 @@ package struct RestoreStep: Sendable, Equatable {
         case none
         /// Others make it anew, or it says what was then and is not now.
         case skip(reason: String)
+        /// It went back before its owners in an earlier step, and is given them now.
+        case tie
     }
 
     /// The object.
@@ -45,7 +47,7 @@ package struct RestoreStep: Sendable, Equatable {
     package var action: Action
     /// The version that the plan saw; zero for none.
     package var modRevision: Revision
-    /// What is written.
+    /// What is written; for a tie, the uid and the owners of its metadata.
     package var value: Bytes
     /// How long an object that is made stays before it goes by itself, in seconds; nil for ever.
     package var ttlSeconds: Int64?
@@ -60,7 +62,8 @@ package struct RestoreStep: Sendable, Equatable {
         return switch action {
         case .create: "create \(name)\(note)"
         case .change: "change \(name)\(note)"
-        case .none: "same   \(name)"
+        case .none: "same   \(name)\(note)"
+        case .tie: "tie    \(name)"
         case .skip(let reason): "skip   \(name) (\(reason))"
         }
     }
@@ -72,7 +75,7 @@ package struct RestoreStep: Sendable, Equatable {
 package struct RestorePlan {
     private let image: BackupImage
     private let selection: RestoreSelection
-    private let client: any KeyValueClient
+    let client: any KeyValueClient
     private let leases: RestoredLeases
     private let addresses: LiveAddresses
 
@@ -87,53 +90,24 @@ package struct RestorePlan {
         addresses = LiveAddresses(client: client)
     }
 
-    /// What is to be done for each object asked for: first those that others need, then the rest,
-    /// owners before what they own, in the order of keys. `body` is given each step before the next
-    /// is looked at.
+    /// What is to be done for each object asked for, in the order of `RestoreOrder`, and then the
+    /// ties. `body` is given each step before the next is looked at.
     /// - Throws: `KeyValueFailure`, `BackupError` for an object whose namespace or owner is not
     ///   there, and what `body` throws.
     package func forEachStep(_ body: (RestoreStep) async throws -> Void) async throws {
         var identities = LiveIdentities(image, client: client)
-        let depths = ownerDepths()
-        for depth in -1...(depths.values.max() ?? 0) {
-            var reader = BackupReader(image, range: .prefix(ObjectName.root))
-            while let saved = reader.next() {
-                guard let name = ObjectName(key: saved.key), selection.wants(name),
-                    depth == (name.isNeededByOthers ? -1 : depths[saved.key] ?? 0)
-                else { continue }
-                try await body(try await step(saved, name, &identities))
-            }
+        var early: [RestoreStep] = []
+        for name in RestoreOrder(image, selection).names {
+            let range = KeyRange(key: Bytes(name.key.utf8))
+            guard let saved = image.page(range, limit: 1, keysOnly: false).first else { continue }
+            let step = try await step(saved, name, &identities)
+            let untied = try await untied(step, &identities)
+            if untied != nil { early.append(step) }
+            try await body(untied ?? step)
         }
-    }
-
-    /// Owners above owners that are looked for, also where some own each other in a circle.
-    private static let ownerDepthMax = 8
-
-    /// How many owners the objects asked for have above them, by key; none for those that nobody
-    /// owns. What comes before its owner is garbage to the controllers, and deleted at once.
-    private func ownerDepths() -> [Bytes: Int] {
-        var identities: [Bytes: String] = [:]
-        var owners: [String: [String]] = [:]
-        var reader = BackupReader(image, range: .prefix(ObjectName.root))
-        while let saved = reader.next() {
-            guard let name = ObjectName(key: saved.key), selection.wants(name) else { continue }
-            // What is no object has no owner.
-            guard let object = try? JSON(parsing: saved.value) else { continue }
-            let references = object["metadata"]["ownerReferences"].arrayValue ?? []
-            guard !references.isEmpty, let uid = object["metadata"]["uid"].stringValue else {
-                continue
-            }
-            identities[saved.key] = uid
-            owners[uid] = references.compactMap { $0["uid"].stringValue }
+        for step in early {
+            if let tie = try await tie(after: step, &identities) { try await body(tie) }
         }
-        var depths: [String: Int] = [:]
-        for _ in 0..<Self.ownerDepthMax {
-            for (uid, above) in owners {
-                let highest = above.compactMap { depths[$0] }.max() ?? 0
-                depths[uid] = min(highest + 1, Self.ownerDepthMax)
-            }
-        }
-        return identities.compactMapValues { depths[$0] }
     }
 
     /// The names of the objects asked for, in the order of keys.
@@ -150,6 +124,7 @@ package struct RestorePlan {
     package func perform(_ step: RestoreStep) async throws -> Bool {
         switch step.action {
         case .none, .skip: return true
+        case .tie: return try await performTie(step)
         case .create, .change: break
         }
         let key = Bytes(step.name.key.utf8)
@@ -183,38 +158,29 @@ package struct RestorePlan {
         ).answer.keyValues.first
         step.value = try await identities.fit(saved.value, over: present?.value)
         step = try await addresses.fit(step, over: present?.value)
+        step = try await withStorage(step, saved: saved.value, isNew: present == nil)
         guard let present else {
             try await checkNamespace(of: name)
-            return name.kind == "persistentvolumeclaims" ? try await withStorage(step) : step
+            return step
         }
         step.modRevision = present.modRevision
         let fields = BackupDifference.fields(present.value, step.value, of: name)
-        step.action = present.value == step.value ? .none : .change(fields)
+        step.action = Self.areSame(present.value, step.value) ? .none : .change(fields)
         return step
     }
 
-    /// The volume that was made for a claim went with it. Bound to that, the claim would be lost
-    /// for ever: it comes back unbound, and gets a new one.
-    private func withStorage(_ step: RestoreStep) async throws -> RestoreStep {
-        // What is no object has no volume.
-        guard var claim = try? JSON(parsing: step.value),
-            let uid = claim["metadata"]["uid"].stringValue,
-            claim["spec"]["volumeName"].stringValue == "pvc-" + uid
-        else { return step }
-        let range = KeyRange(key: Bytes("\(ObjectName.root)core/persistentvolumes/pvc-\(uid)".utf8))
-        if goesBack(range) { return step }
-        let present = try await client.range(RangeRequest(range), isSerializable: false)
-        if let volume = present.answer.keyValues.first, !Self.isLeaving(volume) { return step }
-        claim["spec"]["volumeName"] = nil
-        claim["status"] = ["phase": "Pending"]
-        var step = step
-        step.value = claim.encoded
-        step.note = "its volume is gone: it gets an empty one"
-        return step
+    /// The order of fields does not count: a tie changes it.
+    private static func areSame(_ left: Bytes, _ right: Bytes) -> Bool {
+        if left == right { return true }
+        // What is no object is the same only byte by byte.
+        guard let left = try? JSON(parsing: left), let right = try? JSON(parsing: right) else {
+            return false
+        }
+        return left == right
     }
 
     /// Whether the object of a key is in the backup and asked for.
-    private func goesBack(_ key: KeyRange) -> Bool {
+    func goesBack(_ key: KeyRange) -> Bool {
         ObjectName(key: key.key).map(selection.wants) == true
             && !image.page(key, limit: 1, keysOnly: true).isEmpty
     }
@@ -263,6 +229,8 @@ package struct RestorePlan {
         // Leases and events tell of a moment, and hang on leases of the store that are gone.
         if name.kind == "events" || name.kind == "events.events.k8s.io" { return "an event" }
         if name.kind == "leases.coordination.k8s.io" { return "a lease" }
+        // Their owners would make empty ones.
+        if [.claims, .volumes].contains(RestoreRank(name)) { return nil }
         // What is no object is not the API server's and has no owner.
         guard let object = try? JSON(parsing: saved.value) else { return nil }
         let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
@@ -274,11 +242,6 @@ package struct RestorePlan {
 }
 
 extension ObjectName {
-    /// Namespaces and definitions of kinds: without them others make no sense.
-    fileprivate var isNeededByOthers: Bool {
-        ["namespaces", "customresourcedefinitions.apiextensions.k8s.io"].contains(kind)
-    }
-
     /// Where it is in the store.
     var key: String {
         Self.root + (group.isEmpty ? "core" : group) + "/\(resource)/"

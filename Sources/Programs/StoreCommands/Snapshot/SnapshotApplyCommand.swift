@@ -70,7 +70,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             if !selection.objects.isEmpty { try await checkNames(plan, selection) }
             var counts = ApplyCounts()
             try await plan.forEachStep { step in
-                print(dryRun ? "would " + step.line : step.line)
+                if step.action != .tie { print(dryRun ? "would " + step.line : step.line) }
                 if case .change(let fields) = step.action {
                     for field in fields { print("    \(field)") }
                 }
@@ -84,6 +84,7 @@ struct SnapshotApplyCommand: ParsableCommand {
                 throw CommandFailure(message: "\(file) has no such object")
             }
             print(counts.line(dryRun))
+            for warning in counts.warnings { complain("Warning: \(warning)") }
             if counts.missed > 0 { throw CommandFailure(message: "") }
         }
     }
@@ -117,6 +118,8 @@ private struct ApplyCounts {
     private var same = 0
     private var skipped = 0
     private(set) var missed = 0
+    /// Of claims that have not the data of then, which is not to be overlooked among many lines.
+    private(set) var warnings: [String] = []
 
     var all: Int { created + changed + same + skipped + missed }
 
@@ -125,7 +128,11 @@ private struct ApplyCounts {
             missed += 1
             return
         }
+        if step.name.kind == "persistentvolumeclaims", let note = step.note {
+            warnings.append("\(step.name): \(note)")
+        }
         switch step.action {
+        case .tie: break
         case .create: created += 1
         case .change: changed += 1
         case .none: same += 1
