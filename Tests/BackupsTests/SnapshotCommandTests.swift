@@ -148,6 +148,26 @@ import Testing
         #expect(try keelson(["diff", "good", "image"]).output.isEmpty)
     }
 
+    // Only the plural was understood.
+    @Test func `apply knows custom kinds by all their names`() throws {
+        var source = try TestSource()
+        for (group, short) in [("a.org", "bt"), ("b.org", "ship")] {
+            try source.put(
+                "/registry/apiextensions.k8s.io/customresourcedefinitions/boats.\(group)",
+                #"{"spec":{"group":"\#(group)","names":{"plural":"boats","singular":"boat","#
+                    + #""kind":"Vessel","shortNames":["\#(short)"]}}}"#)
+        }
+        try source.save(folder / "boats")
+        for (kind, error) in [
+            ("bt", "has no boats.a.org/x"), ("boat.b.org", "has no boats.b.org/x"),
+            ("Vessel.a.org", "has no boats.a.org/x"), ("boats", "has no boats/x"),
+            ("bt.b.org", "has no bt.b.org/x"), ("boat", "boat may be boats.a.org or boats.b.org"),
+        ] {
+            let answer = try keelson(["apply", "boats", kind + "/x"])
+            #expect(answer.error.contains(error), "\(kind): \(answer.error)")
+        }
+    }
+
     // It called a backup good that was cut there, and which restore refuses.
     @Test func `verify tells of a sum that is not there`() throws {
         let lines = try keelson(["verify", "good", "image"]).output.split(separator: "\n")

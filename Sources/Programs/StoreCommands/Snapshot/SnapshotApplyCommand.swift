@@ -45,26 +45,28 @@ struct SnapshotApplyCommand: ParsableCommand {
             guard parts.count == 2, !parts.contains("") else {
                 throw CommandFailure.badArguments("\"\(text)\" is not KIND/NAME")
             }
-            return (Self.resource(parts[0].lowercased()), String(parts[1]))
+            return (parts[0].lowercased(), String(parts[1]))
         }
         return selection
     }
 
-    /// A built-in kind in the plural, however kubectl lets it be named; any other as it is.
-    private static func resource(_ text: String) -> String {
+    /// A kind in the plural, however kubectl lets it be named; an unknown one as it is.
+    private static func resource(_ text: String, in image: BackupImage) throws -> String {
         let name = String(text.prefix { $0 != "." })
         let group = text.dropFirst(name.count)
         let known = BuiltInKinds.all.first {
-            ($0.singular == name || $0.shortNames.contains(name))
+            ($0.resource == name || $0.singular == name || $0.shortNames.contains(name))
                 && (group.isEmpty || group == "." + $0.group)
         }
-        return known.map { $0.resource + group } ?? text
+        return try known.map { $0.resource + group } ?? image.customKind(text)
     }
 
     private func apply() async throws {
-        let selection = try selection()
+        var named = try selection()
         let settings = try connection.settings(processEnvironment)
         let image = try BackupImage.open(file)
+        named.objects = try named.objects.map { (try Self.resource($0.kind, in: image), $0.name) }
+        let selection = named
         try await withClient(settings) { client in
             let plan = RestorePlan(image, selection, client: client)
             if !selection.objects.isEmpty { try await checkNames(plan, selection) }
