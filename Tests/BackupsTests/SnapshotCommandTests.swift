@@ -59,7 +59,7 @@ import Testing
         ("save", "Missing expected argument '<file>'"),
         ("save good", "good exists already: --force replaces it"),
         ("save --force full", "full is no file that could be replaced"),
-        ("save nowhere/new", "nowhere/new.part does not exist"),
+        ("save nowhere/new", "the folder nowhere does not exist"),
         ("save new --endpoints nowhere.invalid:99 --dial-timeout 1s", "context deadline exceeded"),
         ("save new --endpoints http://a:b", "http://a:b"),
         ("save new --cert missing", "--cert and --key go together"),

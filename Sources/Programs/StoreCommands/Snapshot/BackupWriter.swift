@@ -26,8 +26,8 @@ final class BackupWriter: Sendable {
     private var partPath: String { path + ".part" }
 
     /// Starts a file beside the one to write.
-    /// - Throws: `CommandFailure` if there is something that may not be replaced, or if another
-    ///   process writes the same file.
+    /// - Throws: `CommandFailure` if there is no folder for it or something that may not be
+    ///   replaced, or if another process writes the same file.
     init(path: String, replaces: Bool, disk: PosixDisk) throws {
         self.path = path
         self.replaces = replaces
@@ -53,6 +53,10 @@ final class BackupWriter: Sendable {
 
     private static func checkPlace(_ path: String, _ replaces: Bool, _ disk: PosixDisk) throws {
         guard !path.isEmpty else { throw CommandFailure.badArguments("the file has no name") }
+        let folder = PosixPath.parent(of: path)
+        guard disk.exists(folder) else {
+            throw CommandFailure(message: "the folder \(folder) does not exist")
+        }
         guard disk.exists(path) else { return }
         guard replaces else {
             throw CommandFailure(message: "\(path) exists already: --force replaces it")
