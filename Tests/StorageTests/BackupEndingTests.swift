@@ -133,6 +133,14 @@ import Testing
         }
     }
 
+    // It was said to have bytes behind the trailer.
+    @Test(arguments: [1, 31, 32])
+    func `a backup that lacks some of its sum is said to be cut off`(missing: Int) throws {
+        let said = try refusal(of: Bytes(backup.dropLast(missing)), .any)
+        #expect(said.hasSuffix("the file is cut off: it ends \(missing) bytes early, in its sum"))
+        #expect(try refusal(of: backup + [0], .any).hasSuffix("bytes behind the trailer"))
+    }
+
     @Test func `a cut at the end of each chunk is refused`() throws {
         var places: [Int] = []
         for start in backup.indices.dropLast(4)

@@ -6,6 +6,7 @@ struct SnapshotReader {
     private let file: any DiskFile
     private let path: String
     private let sizeBytes: Int
+    private let ending: SnapshotEnding
     private var offset = 0
     private var chunkCount = 0
     private var entryCounts = [Int](repeating: 0, count: BackendTable.allCases.count)
@@ -18,6 +19,7 @@ struct SnapshotReader {
     init(path: String, file: any DiskFile, ending: SnapshotEnding) throws {
         self.path = path
         self.file = file
+        self.ending = ending
         sizeBytes = try file.size()
         switch ending {
         case .trailer: break
@@ -38,6 +40,7 @@ struct SnapshotReader {
             try body?(batch, start)
         }
         let hash = try readTrailer()
+        if case .any = ending, sum == nil { try checkNotCutOff() }
         if sum != nil { try readSum() }
         guard offset == sizeBytes else { throw damaged(offset, "bytes behind the trailer") }
         return SnapshotSummary(
@@ -46,6 +49,11 @@ struct SnapshotReader {
     }
 
     private var hasSizeOfBackup: Bool { SnapshotLayout.hasSum(sizeBytes: sizeBytes) }
+
+    /// From here to the end of a block.
+    private var paddingBytes: Int {
+        (SnapshotLayout.blockBytes - offset % SnapshotLayout.blockBytes) % SnapshotLayout.blockBytes
+    }
 
     /// Whether the file begins as those of bbolt do, in which etcd keeps its data.
     private func isBolt(_ head: Bytes) -> Bool {
@@ -173,6 +181,16 @@ struct SnapshotReader {
         return hash
     }
 
+    /// Refuses what has only the beginning of a backup's ending: by its size it is no backup.
+    private func checkNotCutOff() throws {
+        let rest = sizeBytes - offset
+        let missing = paddingBytes + SnapshotLayout.hashBytes - rest
+        guard rest > 0, missing > 0,
+            try file.read(at: offset, count: min(rest, paddingBytes)).allSatisfy({ $0 == 0 })
+        else { return }
+        throw damaged(sizeBytes, "the file is cut off: it ends \(missing) bytes early, in its sum")
+    }
+
     /// Zeros up to a whole block, and the SHA-256 of all bytes before it.
     private mutating func readSum() throws {
         guard hasSizeOfBackup else {
@@ -180,9 +198,7 @@ struct SnapshotReader {
                 sizeBytes, "no sum at the end: \(sizeBytes) bytes are no whole blocks and 32")
         }
         let start = offset
-        let padding = try read(
-            (SnapshotLayout.blockBytes - offset % SnapshotLayout.blockBytes)
-                % SnapshotLayout.blockBytes)
+        let padding = try read(paddingBytes)
         if let place = padding.firstIndex(where: { $0 != 0 }) {
             throw damaged(start + place, "no zero behind the trailer")
         }
