@@ -113,7 +113,6 @@ import Testing
         ("apply flipped --all", "flipped is damaged at offset"),
         ("apply good configmaps/b", "good has no configmaps/b"),
         ("apply good configmaps/a -n shop", "good has no configmaps/a in namespace shop"),
-        ("frobnicate", "Unexpected argument 'frobnicate'"),
         ("status good --frob", "Unknown option '--frob'"),
     ]
 
@@ -128,6 +127,13 @@ import Testing
             #expect(answer.error.components(separatedBy: "Error: ").count == 2, "\(answer.error)")
         }
         #expect(folder.content == before)
+    }
+
+    @Test func `a mistyped verb is answered with the one that may be meant`() throws {
+        let answer = try keelson(["sav", "x"])
+        #expect(answer.code == 1)
+        #expect(answer.error.hasPrefix(#"error: unknown command "sav" for "keelson snapshot""#))
+        #expect(answer.error.hasSuffix("Did you mean this?\n\tsave\n"))
     }
 
     @Test func `status and diff print what is there`() throws {

@@ -33,8 +33,9 @@ struct Keelson: ParsableCommand {
         for word in arguments {
             let known = command.configuration.subcommands
             guard !known.isEmpty, !word.hasPrefix("-") else { break }
-            // What concerns the store complains as etcdctl does.
-            guard path.count == 1 || ClusterCommands.isOne(arguments) else { break }
+            // What concerns the store complains as etcdctl does, which lacks most of `snapshot`.
+            let isOurs = command == SnapshotCommand.self || ClusterCommands.isOne(arguments)
+            guard path.count == 1 || isOurs else { break }
             let next = known.first {
                 $0.configuration.commandName == word || $0.configuration.aliases.contains(word)
             }
