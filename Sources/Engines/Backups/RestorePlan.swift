@@ -36,7 +36,7 @@ package struct RestoreStep: Sendable, Equatable {
         /// It is there as it was.
         case none
         /// Others make it anew, or it says what was then and is not now.
-        case skip(reason: String)
+        case skip
         /// It went back before its owners in an earlier step, and is given them now.
         case tie
     }
@@ -64,7 +64,7 @@ package struct RestoreStep: Sendable, Equatable {
         case .change: "change \(name)\(note)"
         case .none: "same   \(name)\(note)"
         case .tie: "tie    \(name)"
-        case .skip(let reason): "skip   \(name) (\(reason))"
+        case .skip: "skip   \(name)"
         }
     }
 }
@@ -147,8 +147,8 @@ package struct RestorePlan {
     ) async throws -> RestoreStep {
         var step = RestoreStep(
             name: name, action: .create, modRevision: .zero, value: saved.value)
-        if let reason = reasonToSkip(saved, name) {
-            step.action = .skip(reason: reason)
+        if isSkipped(saved, name) {
+            step.action = .skip
             return step
         }
         try await checkOwners(of: saved, name, &identities)
@@ -223,21 +223,19 @@ package struct RestorePlan {
         }
     }
 
-    /// Why an object is not put back; what was asked for by name always is.
-    private func reasonToSkip(_ saved: KeyValue, _ name: ObjectName) -> String? {
-        guard selection.objects.isEmpty, !selection.includesOwned else { return nil }
+    /// Whether an object is not put back; what was asked for by name always is.
+    private func isSkipped(_ saved: KeyValue, _ name: ObjectName) -> Bool {
+        guard selection.objects.isEmpty, !selection.includesOwned else { return false }
         // Leases and events tell of a moment, and hang on leases of the store that are gone.
-        if name.kind == "events" || name.kind == "events.events.k8s.io" { return "an event" }
-        if name.kind == "leases.coordination.k8s.io" { return "a lease" }
-        // Their owners would make empty ones.
-        if [.claims, .volumes].contains(RestoreRank(name)) { return nil }
-        // What is no object is not the API server's and has no owner.
-        guard let object = try? JSON(parsing: saved.value) else { return nil }
-        let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
-        let owner = owners.first { $0["controller"].boolValue == true }
-        return owner.map {
-            "its owner \($0["kind"].stringValue ?? "?")/\($0["name"].stringValue ?? "?") makes it"
+        if ["events", "events.events.k8s.io", "leases.coordination.k8s.io"].contains(name.kind) {
+            return true
         }
+        // Their owners would make empty ones.
+        if [.claims, .volumes].contains(RestoreRank(name)) { return false }
+        // What is no object is not the API server's and has no owner.
+        guard let object = try? JSON(parsing: saved.value) else { return false }
+        let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
+        return owners.contains { $0["controller"].boolValue == true }
     }
 }
 

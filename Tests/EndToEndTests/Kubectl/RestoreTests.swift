@@ -49,6 +49,9 @@ import Testing
         try plane("create", "configmap", "a", "-n", "shop", "--from-literal=a=1")
         try plane("create", "secret", "generic", "s", "-n", "shop", "--from-literal=k=v")
         try plane("create", "configmap", "other", "--from-literal=a=1")
+        let lease = #"{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","#
+            + #""metadata":{"name":"l"}}"#
+        try plane("create", "-n", "shop", "-f", "-", input: lease)
         let before = try plane("get", "configmap/a", "secret/s", "-n", "shop", "-o", "json")
         try keelson("snapshot", "save", backup, "--endpoints", plane.storeAddress)
         try plane("delete", "namespace", "shop")
@@ -58,6 +61,7 @@ import Testing
         let preview = try keelson(["snapshot", "apply", backup, "--dry-run"] + flags)
         #expect(preview.contains("would create configmaps shop/a"))
         #expect(preview.contains("would create namespaces shop"))
+        #expect(preview.contains("leases.coordination.k8s.io 1") && !preview.contains("shop/l"))
         #expect(try plane("get", "namespaces", "-o", "name").contains("namespace/shop") == false)
         let said = try keelson(["snapshot", "apply", backup] + flags)
         #expect(said.contains("create secrets shop/s"))

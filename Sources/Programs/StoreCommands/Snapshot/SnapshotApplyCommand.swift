@@ -13,9 +13,10 @@ struct SnapshotApplyCommand: ParsableCommand {
         discussion: """
             KIND/NAME names an object, as in configmaps/a or deployments.apps/web; without any, \
             all objects of --namespace are meant, or all with --all. Objects that others make \
-            again from their owners, events and leases are left out then, unless --include-owned \
-            is given. Nothing is removed. Each object is written only if it is still as the plan \
-            saw it. --dry-run prints the plan alone.
+            again from their owners, events and leases are only counted then, unless \
+            --include-owned is given; claims and volumes always go back. Nothing is removed. Each \
+            object is written only if it is still as the plan saw it. --dry-run prints the plan \
+            alone.
             """)
     @Argument(help: "The backup.") var file: String
     @Argument(help: "Objects, as KIND/NAME.") var objects: [String] = []
@@ -72,10 +73,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             if !selection.objects.isEmpty { try await checkNames(plan, selection) }
             var counts = ApplyCounts()
             try await plan.forEachStep { step in
-                if step.action != .tie { print(dryRun ? "would " + step.line : step.line) }
-                if case .change(let fields) = step.action {
-                    for field in fields { print("    \(field)") }
-                }
+                show(step)
                 let isDone = dryRun ? true : try await plan.perform(step)
                 counts.add(step, isDone)
                 if !isDone {
@@ -88,6 +86,19 @@ struct SnapshotApplyCommand: ParsableCommand {
             print(counts.line(dryRun))
             for warning in counts.warnings { complain("Warning: \(warning)") }
             if counts.missed > 0 { throw CommandFailure(message: "") }
+        }
+    }
+
+    /// What is skipped is only counted, and a tie belongs to a step that has been shown.
+    private func show(_ step: RestoreStep) {
+        let would = dryRun ? "would " : ""
+        switch step.action {
+        case .skip, .tie: break
+        case .none: print(step.line)
+        case .create: print(would + step.line)
+        case .change(let fields):
+            print(would + step.line)
+            for field in fields { print("    \(field)") }
         }
     }
 
@@ -118,11 +129,12 @@ private struct ApplyCounts {
     private var created = 0
     private var changed = 0
     private var same = 0
-    private var skipped = 0
+    private var skippedByKind: [String: Int] = [:]
     private(set) var missed = 0
     /// Of claims that have not the data of then, which is not to be overlooked among many lines.
     private(set) var warnings: [String] = []
 
+    private var skipped: Int { skippedByKind.values.reduce(0, +) }
     var all: Int { created + changed + same + skipped + missed }
 
     mutating func add(_ step: RestoreStep, _ isDone: Bool) {
@@ -138,12 +150,14 @@ private struct ApplyCounts {
         case .create: created += 1
         case .change: changed += 1
         case .none: same += 1
-        case .skip: skipped += 1
+        case .skip: skippedByKind[step.name.kind, default: 0] += 1
         }
     }
 
     func line(_ dryRun: Bool) -> String {
-        "\(dryRun ? "to create" : "created") \(created), \(dryRun ? "to change" : "changed") "
-            + "\(changed), same \(same), skipped \(skipped)"
+        let kinds = skippedByKind.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }
+        return "\(dryRun ? "to create" : "created") \(created), "
+            + "\(dryRun ? "to change" : "changed") \(changed), same \(same), skipped \(skipped)"
+            + (kinds.isEmpty ? "" : " (\(kinds.joined(separator: ", ")))")
     }
 }
