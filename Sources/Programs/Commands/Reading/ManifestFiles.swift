@@ -9,7 +9,7 @@ internal import ResourceModel
 struct FileOptions: ParsableArguments {
     @Option(
         name: [.customShort("f", allowingJoined: true), .long],
-        help: "A file, a folder or - for standard input; may stand several times.",
+        help: "A file, a folder, a URL or - for standard input; may stand several times.",
         completion: .file())
     var filename: [String] = []
     @Flag(name: [.customShort("R"), .long], help: "Look into folders inside folders too.")
@@ -95,7 +95,7 @@ enum ManifestFiles {
         var paths: [String] = []
         for given in given.flatMap({ $0.split(separator: ",").map(String.init) }) {
             let path = given.hasPrefix("=") ? String(given.dropFirst()) : given
-            guard path != "-" else {
+            guard path != "-", !RemoteManifest.isAddress(path) else {
                 paths.append(path)
                 continue
             }
@@ -132,7 +132,10 @@ enum ManifestFiles {
         for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted() {
             let path = folder + (folder.hasSuffix("/") ? "" : "/") + name
             if isFolder(path) == true {
-                if isRecursive { files += try self.files(in: path, isRecursive: true) }
+                // As kubectl, not through links: they may lead in circles.
+                let type = try FileManager.default.attributesOfItem(atPath: path)[.type]
+                guard isRecursive, type as? FileAttributeType == .typeDirectory else { continue }
+                files += try self.files(in: path, isRecursive: true)
             } else if endings.contains(where: name.hasSuffix) {
                 files.append(path)
             }
@@ -142,8 +145,9 @@ enum ManifestFiles {
 
     /// What one file says, and where; lists are taken apart.
     static func values(in path: String) throws -> [(value: JSON, origin: ObjectOrigin)] {
-        var origin = ObjectOrigin(
-            name: path == "-" ? "STDIN" : path, text: try Standard.read(path))
+        let isRemote = RemoteManifest.isAddress(path)
+        let text = try isRemote ? RemoteManifest.fetch(path) : Standard.read(path)
+        var origin = ObjectOrigin(name: path == "-" ? "STDIN" : path, text: text)
         let documents: [Manifest]
         do {
             documents = try Manifest.documents(in: origin.text, limits: ObjectOrigin.limits)
@@ -175,19 +179,9 @@ enum ManifestFiles {
     static func object(
         _ value: JSON, _ origin: ObjectOrigin, _ session: Session
     ) throws -> ManifestObject {
-        func failure(_ problem: String) -> CommandFailure {
-            CommandFailure("error validating \"\(origin.name)\": line \(origin.line): \(problem)")
-        }
-        guard value.objectValue != nil else { throw failure("an object was expected") }
-        guard let kindName = value["kind"].stringValue, !kindName.isEmpty else {
-            throw failure("kind not set")
-        }
-        guard let apiVersion = value["apiVersion"].stringValue, !apiVersion.isEmpty else {
-            throw failure("apiVersion not set")
-        }
-        let metadata = value["metadata"]
-        let name = metadata["name"].stringValue ?? ""
-        let given = metadata["namespace"].stringValue ?? ""
+        let identity = try ManifestIdentity(of: value, origin)
+        let (kindName, apiVersion) = (identity.kind, identity.apiVersion)
+        let (name, given) = (identity.name, identity.namespace)
         guard let kind = try session.directory.kind(apiVersion: apiVersion, kind: kindName) else {
             let words = CommandFailure(
                 "resource mapping not found for name: \(GoText.quoted(name)) namespace: "
