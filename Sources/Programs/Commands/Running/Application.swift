@@ -74,6 +74,15 @@ struct Application {
             query: [("fieldValidation", validation.parameter)])
     }
 
+    /// Whether it is known without a server that an object would stay as it is.
+    static func changesNothing(_ object: ManifestObject, over before: JSON) throws -> Bool {
+        guard ClientSideApply.suits(object, over: before) else { return false }
+        let wanted = ClientSideApply.configuration(object.value, over: before, isNoted: true)
+        let last = try ClientSideApply.last(in: before, object.place)
+        return object.place.kind.threeWayPatch(last: last, wanted: wanted, live: before).patch
+            == .emptyObject
+    }
+
     /// Whether nothing but the bookkeeping differs, and what others have written meanwhile.
     func isSame(_ before: JSON, _ after: JSON, by file: ManifestObject) -> Bool {
         func bare(_ object: JSON) -> JSON {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Printing
 internal import ResourceModel
 
 /// `keelson apply`.
@@ -46,18 +47,20 @@ struct ApplyCommand: ClusterCommand {
         // The record of a set may belong into a namespace that comes with it.
         let home = objects.firstIndex { $0.isNamespace && $0.place.name == session.namespace }
         var others = objects
-        if let home, prune.applyset != nil { try apply(others.remove(at: home), session) }
+        var report = try ApplyReport(change, objectCount: objects.count, session)
+        if let home, prune.applyset != nil { try apply(others.remove(at: home), &report, session) }
         try pruning.begin(objects, change.dryRun)
         var applied: [ObjectPlace] = []
         var newKinds = NewKinds(session)
         for object in NewKinds.inOrderOfNeed(others) {
             session.attempt {
                 if change.dryRun == .none { try newKinds.wait(for: object.place.kind) }
-                try apply(object, session)
+                try apply(object, &report, session)
                 applied.append(object.place)
                 if object.isDefinition { newKinds.add(definition: object.place.name) }
             }
         }
+        report.finish()
         if session.failureCount == 0 { try pruning.finish(objects, change) }
         guard wait, change.dryRun == .none else { return }
         let waiting = Waiting(session, timeout: limit)
@@ -68,12 +71,14 @@ struct ApplyCommand: ClusterCommand {
         }
     }
 
-    private func apply(_ object: ManifestObject, _ session: Session) throws {
+    private func apply(
+        _ object: ManifestObject, _ report: inout ApplyReport, _ session: Session
+    ) throws {
         let place = object.place
         let before = try Application.before(object, session)
         if change.dryRun == .client {
-            let what = before == nil ? "created" : "configured"
-            return try change.say(what, place, object.value, session)
+            let isSame = try before.map { try Application.changesNothing(object, over: $0) }
+            return try report.say(Self.word(isSame: isSame), place, object.value)
         }
         let keepsUp = serverSide && change.dryRun == .none && change.fieldManager == nil
         if let before, keepsUp { try ClientSideApply.takeOver(before, place, session) }
@@ -82,9 +87,49 @@ struct ApplyCommand: ClusterCommand {
             fieldManager: change.fieldManager, validation: validate, dryRun: change.dryRun)
         let after = try application.apply(object, over: before)
         if let before, keepsUp { try ClientSideApply.keepUp(before, object, session) }
-        if serverSide { return try change.say("serverside-applied", place, after, session) }
+        if serverSide { return try report.say("serverside-applied", place, after) }
         let isSame = before.map { application.isSame($0, after, by: object) }
-        try change.say(
-            isSame.map { $0 ? "unchanged" : "configured" } ?? "created", place, after, session)
+        try report.say(Self.word(isSame: isSame), place, after)
+    }
+
+    /// - Parameter isSame: nil if there was no such object.
+    private static func word(isSame: Bool?) -> String {
+        isSame.map { $0 ? "unchanged" : "configured" } ?? "created"
+    }
+}
+
+/// What `apply` says of its objects: of each at once, but where `-o` shows several whole, of all
+/// as one List, as kubectl does.
+private struct ApplyReport {
+    private let change: ChangeOptions
+    private let session: Session
+    /// Nil if there is to be no list.
+    private var listFormat: ObjectOutput?
+    private var items: [JSON] = []
+
+    init(_ change: ChangeOptions, objectCount: Int, _ session: Session) throws {
+        self.change = change
+        self.session = session
+        guard objectCount > 1, change.output != nil else { return }
+        let format = try ObjectOutput(change.output, allowsTable: false)
+        if case .name = format { return }
+        listFormat = format
+    }
+
+    mutating func say(_ what: String, _ place: ObjectPlace, _ object: JSON) throws {
+        guard listFormat != nil else { return try change.say(what, place, object, session) }
+        items.append(object.withoutManagedFields)
+    }
+
+    func finish() {
+        guard let listFormat, !items.isEmpty else { return }
+        session.hasShownObject = true
+        if case .columns(let columns) = listFormat {
+            return Standard.say(columns.plainTable(of: items).lines)
+        }
+        let list: JSON = [
+            "apiVersion": "v1", "items": .array(items), "kind": "List", "metadata": .emptyObject,
+        ]
+        Standard.write(listFormat.text(of: list, nil))
     }
 }
