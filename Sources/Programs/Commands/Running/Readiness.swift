@@ -32,6 +32,11 @@ enum Readiness {
         return "its roll-out exceeded its progress deadline"
     }
 
+    /// Whether a stateful set or daemon set replaces only those pods that somebody deletes.
+    static func updatesOnDelete(_ object: JSON) -> Bool {
+        object["spec"]["updateStrategy"]["type"] == "OnDelete"
+    }
+
     /// Waits until an object is as it is to be.
     /// - Parameter isSaid: whether how far it is may be said.
     static func wait(for place: ObjectPlace, _ waiting: Waiting, isSaid: Bool) throws {
@@ -139,6 +144,11 @@ enum Readiness {
         let desired = number(object, "status.desiredNumberScheduled")
         let updated = number(object, "status.updatedNumberScheduled")
         let available = number(object, "status.numberAvailable")
+        if updatesOnDelete(object) {
+            return available < desired
+                ? .waiting("Waiting for \(desired - available) pods to be ready...")
+                : .done("daemonset/\(object.objectName) is ready")
+        }
         let start = "Waiting for daemon set \(name) rollout to finish:"
         if updated < desired {
             return .waiting("\(start) \(updated) out of \(desired) new pods have been updated...")
@@ -156,6 +166,7 @@ enum Readiness {
         let desired = object["spec"]["replicas"].integerValue ?? 1
         let ready = number(object, "status.readyReplicas")
         if ready < desired { return .waiting("Waiting for \(desired - ready) pods to be ready...") }
+        if updatesOnDelete(object) { return .done("statefulset/\(object.objectName) is ready") }
         let partition = number(object, "spec.updateStrategy.rollingUpdate.partition")
         let updated = number(object, "status.updatedReplicas")
         if partition > 0 {

@@ -21,6 +21,7 @@ struct RolloutStatusCommand: ClusterCommand {
     @Flag(name: .shortAndLong, inversion: .prefixedNo, help: "Follow it to its end.")
     var watch = true
     @Option(help: "How long, as in 60s; 0 for ever.") var timeout = "0s"
+    @Option(help: "Fail if a deployment is at another revision; 0 for any.") var revision = 0
     @OptionGroup var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
@@ -40,6 +41,8 @@ struct RolloutStatusCommand: ClusterCommand {
         var problem: String?
         let isOver = try waiting.follow(place) { object in
             guard let object else { throw CommandFailure("object has been deleted") }
+            problem = refusal(place.kind.naming(object))
+            guard problem == nil else { return true }
             switch Readiness.progress(place.kind.naming(object)) {
             case .none: problem = "no status viewer has been implemented for \(place.kind.kind)"
             case .failed(let why): problem = why
@@ -52,6 +55,18 @@ struct RolloutStatusCommand: ClusterCommand {
         }
         if let problem { throw CommandFailure(problem) }
         guard isOver else { throw CommandFailure("timed out waiting for the condition") }
+    }
+
+    /// Why there is no roll-out to follow; nil if there is one.
+    private func refusal(_ object: JSON) -> String? {
+        guard !Readiness.updatesOnDelete(object) else {
+            return "rollout status is only available for RollingUpdate strategy type"
+        }
+        guard revision > 0, object["kind"] == "Deployment" else { return nil }
+        let annotations = object["metadata"]["annotations"]
+        let running = annotations["deployment.kubernetes.io/revision"].stringValue ?? "0"
+        guard running != "\(revision)" else { return nil }
+        return "desired revision (\(revision)) is different from the running revision (\(running))"
     }
 }
 
