@@ -241,7 +241,7 @@ let package = Package(
             [
                 "Primitives", "ResourceModel", "Printing", "Describing", "Drafting", "Manifests",
                 "HTTPClient", "APIClient", "ClusterAccess", "Wire", "EtcdAPI", "EtcdClient",
-                "Transport", "Kinds", "Patching",
+                "Transport", "Kinds", "Patching", "Planning",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),

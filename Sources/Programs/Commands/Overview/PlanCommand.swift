@@ -17,20 +17,22 @@ struct PlanCommand: ClusterCommand {
             try files.objects(session, definesKinds: prune.allowsNewKinds), session)
         var counts = [0, 0, 0]
         let comparison = FileComparison(objects, session)
+        var servers = ModelServerChanges()
         for object in objects {
             session.attempt {
                 let before = try Application.before(object, session)
-                switch try comparison.outcome(of: object, over: before) {
+                let after = try comparison.tried(object, over: before)
+                if let after, after != before { servers.note(after, at: object.place) }
+                switch FileComparison.outcome(from: before, to: after) {
                 case .created:
                     counts[0] += 1
                     Standard.say(Colour.green("+ \(object.place.printed)"))
                 case .unchanged:
                     counts[2] += 1
                     Standard.say("= \(object.place.printed)")
-                case .changed(let changes, let restarts):
+                case .changed(let changes, let replacement):
                     counts[1] += 1
-                    let pods = restarts == 1 ? "pod" : "\(restarts) pods"
-                    let note = restarts > 0 ? "   replaces its \(pods)" : ""
+                    let note = replacement.map { "   " + $0 } ?? ""
                     Standard.say(Colour.yellow("~ \(object.place.printed)\(note)"))
                     Standard.say(changes.map { "    " + FileComparison.text($0) })
                 }
@@ -38,6 +40,8 @@ struct PlanCommand: ClusterCommand {
         }
         let leftovers = try pruning.leftovers(beside: objects)
         Standard.say(leftovers.map { Colour.red("- \($0.place.printed)") })
+        for (place, _) in leftovers { servers.note(nil, at: place) }
+        session.attempt { Standard.say(try servers.lines(session).map { Colour.yellow($0) }) }
         Standard.say(
             "\(counts[0]) to create, \(counts[1]) to change, \(counts[2]) unchanged"
                 + (prune.prune ? ", \(leftovers.count) to prune" : ""))
@@ -65,18 +69,19 @@ struct DriftCommand: ClusterCommand {
                 let from = "\(object.source):\(object.line)"
                 let live = try Application.before(object, session)
                 let member = ApplySet.keepingSet(of: live, object)
-                switch try comparison.outcome(of: member, over: live) {
+                let tried = try comparison.tried(member, over: live)
+                switch FileComparison.outcome(from: live, to: tried) {
                 case .created:
                     driftCount += 1
                     Standard.say(Colour.red("\(object.place.printed) is missing (\(from))"))
                 case .changed(let changes, _):
                     driftCount += 1
                     Standard.say(Colour.yellow("\(object.place.printed) differs (\(from))"))
-                    Standard.say(
-                        changes.map {
-                            "    \($0.path): \(FileComparison.value($0.before)) in the cluster, "
-                                + "\(FileComparison.value($0.after)) in the file"
-                        })
+                    for change in changes {
+                        let (there, wanted) = FileComparison.values(change)
+                        Standard.say(
+                            "    \(change.path): \(there) in the cluster, \(wanted) in the file")
+                    }
                 case .unchanged:
                     guard let lack = live.flatMap(Self.lack) else { return }
                     driftCount += 1
@@ -110,9 +115,14 @@ struct FileComparison {
     enum Outcome {
         case created
         case unchanged
-        /// And how many pods are replaced by it.
-        case changed([FieldChanges.Change], restarts: Int64)
+        /// And which pods are replaced by it, in words.
+        case changed([FieldChanges.Change], replacement: String?)
     }
+
+    /// How many characters of a value are shown.
+    private static let widthMax = 60
+    /// How many of them stand before the first that differs, where the beginning is left out.
+    private static let contextWidth = 15
 
     private let session: Session
     /// Namespaces that the files make.
@@ -128,10 +138,10 @@ struct FileComparison {
 
     /// Asks the server, which keeps nothing of it.
     /// - Parameter before: the object as it is; nil if there is none.
-    func outcome(of object: ManifestObject, over before: JSON?) throws -> Outcome {
-        let after: JSON
+    /// - Returns: the object as it would be; nil if it is new and cannot be tried.
+    func tried(_ object: ManifestObject, over before: JSON?) throws -> JSON? {
         do {
-            after = try Application(session: session, dryRun: .server, isNoted: false)
+            return try Application(session: session, dryRun: .server, isNoted: false)
                 .apply(object, over: before)
         } catch let failure as APIFailure
             where failure.reason == .notFound
@@ -139,25 +149,36 @@ struct FileComparison {
                 || definitions.contains(object.place.kind.printedResource))
         {
             // What is in a namespace or of a kind that is to come cannot be tried before.
-            return .created
+            return nil
         }
-        guard let before else { return .created }
+    }
+
+    /// What it comes to if an object that is one way, or not there, becomes another.
+    static func outcome(from before: JSON?, to after: JSON?) -> Outcome {
+        guard let before, let after else { return .created }
         let shown = DiffCommand.masked(before, after)
         let changes = FieldChanges.between(shown.before ?? .null, shown.after)
         guard !changes.isEmpty else { return .unchanged }
-        let replaces = changes.contains { $0.path.hasPrefix("spec.template.") }
-        let copies = ObjectState.copies(object.place.kind.naming(before))
-        return .changed(changes, restarts: replaces ? copies?.desired ?? 0 : 0)
+        let isTemplateNew = changes.contains { $0.path.hasPrefix("spec.template.") }
+        let replacement = PodReplacement.text(from: before, to: after, isTemplateNew: isTemplateNew)
+        return .changed(changes, replacement: replacement)
     }
 
     static func text(_ change: FieldChanges.Change) -> String {
-        "\(change.path): \(value(change.before)) → \(value(change.after))"
+        let (before, after) = values(change)
+        return "\(change.path): \(before) → \(after)"
     }
 
-    /// A value on one line, not too long.
-    static func value(_ value: JSON?) -> String {
-        guard let value else { return "nothing" }
-        let text = value.encodedText
-        return text.count > 60 ? text.prefix(59) + "…" : text
+    /// Both values, each on one line and not too long; of long ones the part where they differ.
+    static func values(_ change: FieldChanges.Change) -> (before: String, after: String) {
+        let before = change.before?.encodedText ?? "nothing"
+        let after = change.after?.encodedText ?? "nothing"
+        let sameCount = zip(before, after).prefix { $0 == $1 }.count
+        let isCut = max(before.count, after.count) > widthMax && sameCount > 2 * contextWidth
+        func shortened(_ whole: String) -> String {
+            let text = isCut ? "…" + whole.dropFirst(sameCount - contextWidth) : whole
+            return text.count > widthMax ? text.prefix(widthMax - 1) + "…" : text
+        }
+        return (shortened(before), shortened(after))
     }
 }
