@@ -2,10 +2,17 @@ internal import ResourceModel
 
 /// What a cluster looks like, from its objects.
 struct ClusterOverview {
+    /// How long a container may run without being ready before that alone is a problem.
+    private static let unreadySecondsMax: Int64 = 60
+
+    /// Since 1970.
+    let nowSeconds: Int64
     var nodes: [JSON] = []
     var pods: [JSON] = []
-    /// Deployments, stateful sets, daemon sets and jobs that nothing else controls.
+    /// Deployments, stateful sets, daemon sets, jobs and cron jobs that nothing else controls.
     var workloads: [JSON] = []
+    /// All jobs, those of cron jobs among them.
+    var jobs: [JSON] = []
     var models: [JSON] = []
     var services: [JSON] = []
     var slices: [JSON] = []
@@ -29,11 +36,12 @@ struct ClusterOverview {
     /// Kind and name, desired, ready, images.
     var workloadRows: [[String]] {
         workloads.map { workload in
-            let copies = ObjectState.copies(workload) ?? (desired: 0, ready: 0)
-            let containers = workload["spec"]["template"]["spec"]["containers"].arrayValue ?? []
+            let copies = ObjectState.copies(workload)
+            let spec = workload["spec"]["jobTemplate"]["spec"] ?? workload["spec"]
+            let containers = spec["template"]["spec"]["containers"].arrayValue ?? []
             return [
-                workload.objectNamespace, Self.name(workload), "\(copies.desired)",
-                "\(copies.ready)",
+                workload.objectNamespace, Self.name(workload),
+                copies.map { "\($0.desired)" } ?? "-", copies.map { "\($0.ready)" } ?? "-",
                 containers.compactMap { $0["image"].stringValue }.joined(separator: ","),
             ]
         }
@@ -90,7 +98,7 @@ struct ClusterOverview {
             guard !told.contains(pod["metadata"]["uid"].stringValue) else { return nil }
             // Somebody has seen to it that another one takes its place.
             guard !ObjectState.isOver(pod) || !ObjectState.isControlled(pod) else { return nil }
-            guard let trouble = ObjectState.trouble(pod) else { return nil }
+            guard let trouble = ObjectState.trouble(pod) ?? longUnready(pod) else { return nil }
             return "\(Self.place(pod)): \(trouble)"
         }
         let empty = services.compactMap { service -> String? in
@@ -99,7 +107,32 @@ struct ClusterOverview {
             }
             return "\(Self.place(service)): no ready pod stands behind it"
         }
-        return lost + short + failing + empty
+        let missed = workloads.filter { $0["kind"] == "CronJob" }.compactMap(failure(ofCronJob:))
+        return lost + short + missed + failing + empty
+    }
+
+    private func longUnready(_ pod: JSON) -> String? {
+        guard let unready = ObjectState.unready(pod) else { return nil }
+        return nowSeconds - unready.sinceSeconds > Self.unreadySecondsMax ? unready.text : nil
+    }
+
+    /// Says that the last job of a cron job that has come to an end has failed; else nil.
+    private func failure(ofCronJob cronJob: JSON) -> String? {
+        func creation(_ job: JSON) -> String {
+            job["metadata"]["creationTimestamp"].stringValue ?? ""
+        }
+        let ended = jobs.filter { job in
+            let owners = job["metadata"]["ownerReferences"].arrayValue ?? []
+            return owners.contains { $0["uid"] == cronJob["metadata"]["uid"] }
+                && ["Complete", "Failed"].contains { Readiness.hasCondition(job, $0, "True") }
+        }
+        let last = ended.max { (creation($0), $0.objectName) < (creation($1), $1.objectName) }
+        // Jobs that have succeeded since may not have been kept.
+        guard let last, Readiness.hasCondition(last, "Failed", "True"),
+            cronJob["status"]["lastSuccessfulTime"].stringValue ?? "" <= creation(last)
+        else { return nil }
+        return "\(Self.place(cronJob)): its last job, \(last.objectName), has failed"
+            + Self.because(condition("Failed", of: last))
     }
 
     private static func name(_ object: JSON) -> String {
@@ -135,9 +168,12 @@ struct ClusterOverview {
         let own = ownPods(of: workload)
         guard !own.isEmpty else { return "it has no pods" }
         // What has ended was the reason once.
-        let present = own.filter { !ObjectState.isOver($0) } + own.filter { ObjectState.isOver($0) }
-        let trouble = present.lazy.compactMap { ObjectState.trouble($0) }.first
-        return trouble ?? (Readiness.stall(workload) == nil ? "its pods are starting" : "")
+        let present = own.filter { !ObjectState.isOver($0) }
+        let troubles =
+            present.compactMap(ObjectState.trouble)
+            + present.compactMap { ObjectState.unready($0)?.text }
+            + own.filter(ObjectState.isOver).compactMap(ObjectState.trouble)
+        return troubles.first ?? (Readiness.stall(workload) == nil ? "its pods are starting" : "")
     }
 
     private func isInTrouble(job: JSON) -> Bool {

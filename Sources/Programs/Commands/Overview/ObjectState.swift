@@ -55,12 +55,14 @@ enum ObjectState {
     /// What keeps a pod from being ready, beyond that it starts; nil if nothing does.
     static func trouble(_ pod: JSON) -> String? {
         let status = pod["status"]
+        let containers = ["initContainerStatuses", "containerStatuses"]
+            .flatMap { status[$0].arrayValue ?? [] }
         if status["phase"] == "Failed" {
-            return [status["reason"].stringValue ?? "Failed", status["message"].stringValue]
+            let reason = status["reason"].stringValue ?? "Failed"
+            return [reason, status["message"].stringValue, containers.compactMap(badEnd).first]
                 .compactMap { $0 }.joined(separator: ": ")
         }
-        let lists = ["initContainerStatuses", "containerStatuses"]
-        for container in lists.flatMap({ status[$0].arrayValue ?? [] }) {
+        for container in containers {
             let waiting = container["state"]["waiting"]
             guard let reason = waiting["reason"].stringValue, !usual.contains(reason) else {
                 continue
@@ -73,6 +75,36 @@ enum ObjectState {
         let conditions = status["conditions"].arrayValue ?? []
         let unplaced = conditions.first { $0["type"] == "PodScheduled" && $0["status"] == "False" }
         return unplaced.map { $0["message"].stringValue ?? "no node takes it" }
+    }
+
+    /// Names a container that has started and is not ready; nil if there is none.
+    /// - Returns: also from when on, in seconds since 1970, its probe could have succeeded.
+    static func unready(_ pod: JSON) -> (text: String, sinceSeconds: Int64)? {
+        guard !isOver(pod), pod["metadata"]["deletionTimestamp"] == nil else { return nil }
+        let container = pod["status"]["containerStatuses"].arrayValue?.first {
+            $0["state"]["running"] != nil && $0["started"] != false && $0["ready"] != true
+        }
+        guard let name = container["name"].stringValue else { return nil }
+        func seconds(_ time: JSON?) -> Int64 { time.stringValue.flatMap(Timestamp.seconds) ?? 0 }
+        let spec = pod["spec"]["containers"].arrayValue?.first { $0["name"].stringValue == name }
+        let delay = spec["readinessProbe"]["initialDelaySeconds"].integerValue ?? 0
+        let ready = pod["status"]["conditions"].arrayValue?.first { $0["type"] == "Ready" }
+        let started = seconds(container["state"]["running"]["startedAt"])
+        let why =
+            spec["readinessProbe"] == nil ? "is not ready" : "has not passed its readiness probe"
+        return (
+            "container \(name) runs, but \(why)",
+            max(started + delay, seconds(ready["lastTransitionTime"]))
+        )
+    }
+
+    /// How a container has ended; nil if it has not, or well.
+    private static func badEnd(_ container: JSON) -> String? {
+        let end = container["state"]["terminated"]
+        guard let code = end["exitCode"].integerValue, code != 0 else { return nil }
+        let reason = end["reason"].stringValue.flatMap { $0 == "Error" ? nil : " (\($0))" } ?? ""
+        return "container \(container["name"].stringValue ?? "") ended with exit code \(code)"
+            + reason
     }
 
     /// Reasons to wait that pass.

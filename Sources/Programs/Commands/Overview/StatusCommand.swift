@@ -18,11 +18,18 @@ struct StatusCommand: ClusterCommand {
         let store = try StoreOverview.ask(
             endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS") ?? "127.0.0.1:2379",
             ProcessInfo.processInfo.environment)
-        let version = try session.client.json(ClusterClient.Request("GET", "/version"))
-        let overview = try overview(session)
-        Standard.say(
-            "Server \(session.client.endpoint.server), "
-                + (version["gitVersion"].stringValue ?? "of unknown version"))
+        var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
+        var version: String?
+        var problems = store.problems
+        do {
+            let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
+            version = answer["gitVersion"].stringValue
+            overview = try self.overview(session)
+        } catch {
+            // What the store has said may be the reason.
+            problems.append("API: " + session.text(error).trimmingPrefix("error: "))
+        }
+        Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
         show(
@@ -34,7 +41,7 @@ struct StatusCommand: ClusterCommand {
         show(
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
             overview.serviceRows)
-        let problems = store.problems + overview.problems
+        problems += overview.problems
         Standard.say("")
         guard !problems.isEmpty else { return Standard.say(Colour.green("All is well.")) }
         Standard.say(Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"))
@@ -67,12 +74,14 @@ struct StatusCommand: ClusterCommand {
         let isOwned = { (object: JSON) in
             object["metadata"]["ownerReferences"].arrayValue?.isEmpty == false
         }
-        var overview = ClusterOverview()
+        var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
         overview.nodes = try list("nodes")
         overview.pods = try list("pods")
-        for name in ["deployments", "statefulsets", "daemonsets", "jobs"] {
+        for name in ["deployments", "statefulsets", "daemonsets", "cronjobs"] {
             overview.workloads += try list(name).filter { !isOwned($0) }
         }
+        overview.jobs = try list("jobs")
+        overview.workloads += overview.jobs.filter { !isOwned($0) }
         overview.services = try list("services")
         overview.slices = try list("endpointslices")
         do {
