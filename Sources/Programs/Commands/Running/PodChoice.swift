@@ -6,12 +6,22 @@ enum PodChoice {
     /// What `POD` or `TYPE/NAME` names: a pod, or one of the pods of a workload.
     /// - Parameter tells: whether to say which one.
     static func pod(_ text: String, _ session: Session, tells: Bool = false) throws -> JSON {
+        let pods = try pods(text, session)
+        let pod = pods.first { Readiness.hasCondition($0, "Ready", "True") } ?? pods[0]
+        if tells, pods.count > 1 {
+            Standard.complain("Found \(pods.count) pods, using pod/\(pod.objectName)")
+        }
+        return pod
+    }
+
+    /// The pod that is named, or all pods of a workload, by their names; at least one.
+    static func pods(_ text: String, _ session: Session) throws -> [JSON] {
         let podKind = try session.directory.kind(named: "pods")
         let place = text.contains("/")
             ? try ResourceArguments.places([text], session)[0]
             : ObjectPlace(podKind, namespace: session.namespace, name: text)
         let object = try session.get(place)
-        guard place.kind.kind != "Pod" else { return object }
+        guard place.kind.kind != "Pod" else { return [object] }
         guard let selector = object["spec"]["selector"] else {
             throw CommandFailure("\(place.printed) selects no pods")
         }
@@ -21,14 +31,8 @@ enum PodChoice {
         let pods = try session.list(
             podKind, namespace: place.namespace, labels: labels.description
         ).items.sorted { $0.objectName < $1.objectName }
-        let ready = pods.first { Readiness.hasCondition($0, "Ready", "True") }
-        guard let pod = ready ?? pods.first else {
-            throw CommandFailure("\(place.printed) has no pods")
-        }
-        if tells, pods.count > 1 {
-            Standard.complain("Found \(pods.count) pods, using pod/\(pod.objectName)")
-        }
-        return pod
+        guard !pods.isEmpty else { throw CommandFailure("\(place.printed) has no pods") }
+        return pods
     }
 
     /// The container that is named, or the one that the pod or its order says.

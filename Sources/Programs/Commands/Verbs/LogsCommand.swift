@@ -23,6 +23,7 @@ struct LogsCommand: ClusterCommand {
         completion: Completion.containers(behind: 1))
     var container: String?
     @Flag(help: "All containers of the pods.") var allContainers = false
+    @Flag(help: "All pods of the workload, with --prefix.") var allPods = false
     @Flag(name: .shortAndLong, help: "Go on as the container writes.") var follow = false
     @Flag(name: .shortAndLong, help: "Of the container's run before.") var previous = false
     @Flag(help: "Say before each line where it comes from.") var prefix = false
@@ -38,6 +39,7 @@ struct LogsCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let query = try query()
         let sources = try sources(session)
+        let prefix = prefix || allPods
         guard !follow || sources.count <= maxLogRequests else {
             throw CommandFailure(
                 "you are attempting to follow \(sources.count) log streams, but maximum allowed"
@@ -106,7 +108,9 @@ struct LogsCommand: ClusterCommand {
         guard arguments.count < 2 || container == nil else {
             throw CommandFailure("only one of -c or an inline [CONTAINER] arg is allowed")
         }
-        return try sources(of: try PodChoice.pod(first, session, tells: true), podKind, session)
+        let pods = try allPods
+            ? PodChoice.pods(first, session) : [PodChoice.pod(first, session, tells: true)]
+        return try pods.flatMap { try sources(of: $0, podKind, session) }
     }
 
     private func sources(
