@@ -94,7 +94,9 @@ let package = Package(
         .systemLibrary(name: "CTLS", path: "Sources/Ground/CTLS", pkgConfig: "libssl"),
         .systemLibrary(name: "CChecksum", path: "Sources/Ground/CChecksum"),
         .systemLibrary(name: "CPrefetch", path: "Sources/Ground/CPrefetch"),
-        .target(name: "CProcess", path: "Sources/Ground/CProcess"),
+        // Tested as it ships: what vfork does to memory is beyond what an optimiser knows.
+        .target(
+            name: "CProcess", path: "Sources/Ground/CProcess", cSettings: [.unsafeFlags(["-O2"])]),
         module("Ground", "Primitives", ["CChecksum", "CCrypto", "CPrefetch"]),
         // Vocabulary
         module("Vocabulary", "Environment", ["Primitives"]),

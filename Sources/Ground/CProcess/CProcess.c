@@ -18,11 +18,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Where in a start the child is; shared with the parent, as vfork shares all memory. */
+/* Where in a start the child is; shared with the parent, as vfork shares all memory. Volatile,
+   or the compiler takes it for unchanged there: the call that changes it does not return. */
 struct progress {
-    int step;
-    int index;
-    int error;
+    volatile int step;
+    volatile int index;
+    volatile int error;
 };
 
 #define AT(name) (progress->step = KEELSON_STEP_##name, progress->index = 0)
