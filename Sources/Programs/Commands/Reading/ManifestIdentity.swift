@@ -19,6 +19,11 @@ struct ManifestIdentity {
         apiVersion = try Self.required("apiVersion", of: value, origin)
         name = try Self.text("name", of: value["metadata"], origin)
         namespace = try Self.text("namespace", of: value["metadata"], origin)
+        // `delete -f` and `get -f` send nothing that a server could find it in.
+        let astray = Self.slips(for: "namespace", in: value["metadata"], at: "metadata.", origin)
+        guard astray.isEmpty else {
+            throw Self.failure("the object's namespace is misspelt", astray, origin)
+        }
         guard name.isEmpty, value["metadata"]["generateName"] == nil else { return }
         let slips =
             Self.slips(for: "metadata", in: value, at: "", origin)
