@@ -43,6 +43,25 @@ import Testing
         try check()
     }
 
+    /// The search begins with a guess, which uneven blocks lead astray.
+    @Test(arguments: 1...40 as ClosedRange<UInt64>)
+    func `a record's block is found however revisions are spread`(seed: UInt64) throws {
+        var random = SplitMix64(seed: seed)
+        var records = try TestStore().machine.records
+        var base = RecordID(main: Revision(2), sub: 0)
+        for _ in 0..<(seed < 4 ? Int(seed) : random.below(200)) {
+            records.blocks.append(BlockInfo(base: base, count: 1))
+            let step = Int64(random.below(1 << random.below(seed % 2 == 0 ? 3 : 40)))
+            base = RecordID(main: Revision(base.main.rawValue + step), sub: base.sub + 2)
+        }
+        for near in records.blocks.map(\.base) + [base] {
+            for (main, sub): (Int64, Int32) in [(0, 0), (0, 1), (-1, 0), (1, 0), (0, -1)] {
+                let id = RecordID(main: Revision(near.main.rawValue + main), sub: near.sub + sub)
+                #expect(records.block(of: id) == records.blocks.lastIndex { $0.base <= id })
+            }
+        }
+    }
+
     // They go into the hashes of records on disk.
     @Test func `the last bytes of a key are padded with zeros`() {
         for count in 0...20 {

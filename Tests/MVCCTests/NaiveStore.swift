@@ -296,7 +296,7 @@ struct NaiveStore {
         let hasMore = request.limit > 0 && Int64(found.count) > request.limit
         if hasMore { found = Array(found.prefix(Int(request.limit))) }
         if request.isKeysOnly { for index in found.indices { found[index].value = [] } }
-        return RangeResponse(keyValues: found, hasMore: hasMore, count: count)
+        return RangeResponse(keyValues: KeyValueList(found), hasMore: hasMore, count: count)
     }
 
     private func sorted(_ found: [KeyValue], _ request: RangeRequest) -> [KeyValue] {

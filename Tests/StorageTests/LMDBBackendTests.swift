@@ -42,6 +42,42 @@ import Testing
         backend.close()
     }
 
+    /// Where blocks lie is remembered, and LMDB uses their pages again once they are replaced.
+    @Test func `blocks are read as of the last refresh, however often they were read before`()
+        throws
+    {
+        let backend = try provider().open()
+        defer { backend.close() }
+        let names = (1...300).map { BlockName(high: UInt64($0 / 2 + 1), low: UInt32($0 % 2)) }
+        var random = SplitMix64(seed: 1)
+        var stored = [Bytes?](repeating: nil, count: names.count)
+        func read() -> [Bytes?] {
+            names.map { name in
+                var found: Bytes?
+                return backend.readBlock(name) { found = Bytes($0) } ? found : nil
+            }
+        }
+        for round in 0..<12 {
+            let before = stored
+            var batch = BackendBatch()
+            for (place, name) in names.enumerated() where random.below(3) == 0 {
+                let block = Bytes(repeating: UInt8(round), count: 1 + random.below(9_000))
+                stored[place] = random.below(4) == 0 ? nil : block
+                if stored[place] == nil {
+                    batch.delete(.records, key: name.key)
+                } else {
+                    batch.put(.records, key: name.key, value: block)
+                }
+            }
+            try backend.commit(batch)
+            if round == 7 { try backend.defragment() }
+            let isAsBefore = read() == before
+            try backend.refresh()
+            let isNew = read() == stored && read() == stored
+            #expect(isAsBefore && isNew, "round \(round)")
+        }
+    }
+
     private func compareRange(
         _ table: BackendTable, _ source: inout BatchSource, _ backend: any Backend,
         _ expected: Content

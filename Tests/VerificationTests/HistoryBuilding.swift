@@ -95,7 +95,7 @@ extension HistoryResponse {
     static var put: Self { .put(nil) }
 
     static func found(_ versions: KeyValue...) -> Self {
-        .range(RangeResponse(keyValues: versions, count: Int64(versions.count)))
+        .range(RangeResponse(keyValues: KeyValueList(versions), count: Int64(versions.count)))
     }
 
     static func deleted(_ count: Int64) -> Self {
@@ -107,12 +107,8 @@ extension HistoryResponse {
     }
 
     static func notSwapped(_ versions: KeyValue...) -> Self {
-        .transaction(
-            TransactionResponse(
-                succeeded: false,
-                parts: [
-                    .range(RangeResponse(keyValues: versions, count: Int64(versions.count)))
-                ]))
+        let found = RangeResponse(keyValues: KeyValueList(versions), count: Int64(versions.count))
+        return .transaction(TransactionResponse(succeeded: false, parts: [.range(found)]))
     }
 
     static func granted(_ lease: Int64, seconds: Int64 = 10) -> Self {

@@ -99,7 +99,7 @@ struct ToyStore {
                 (present[name]?.modRevision ?? .zero) == wanted
             else {
                 let found = present[name].map { [$0] } ?? []
-                let part = RangeResponse(keyValues: found, count: Int64(found.count))
+                let part = RangeResponse(keyValues: KeyValueList(found), count: Int64(found.count))
                 return (
                     revision,
                     .transaction(TransactionResponse(succeeded: false, parts: [.range(part)]))
@@ -114,7 +114,7 @@ struct ToyStore {
             let found = names.compactMap { source.present[$0] }
             return (
                 source.revision,
-                .range(RangeResponse(keyValues: found, count: Int64(found.count)))
+                .range(RangeResponse(keyValues: KeyValueList(found), count: Int64(found.count)))
             )
         case .compact, .leaseGrant, .leaseRevoke: return (revision, .compact)
         }

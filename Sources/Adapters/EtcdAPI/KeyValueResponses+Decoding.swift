@@ -56,14 +56,16 @@ extension RangeResponse {
     package init(decoding message: ProtobufReader) throws {
         self.init()
         var reader = message
+        var found: [KeyValue] = []
         while let field = try reader.nextField() {
             switch field {
-            case 2: keyValues.append(try KeyValue(decoding: try reader.message()))
+            case 2: found.append(try KeyValue(decoding: try reader.message()))
             case 3: hasMore = try reader.bool()
             case 4: count = try reader.int64()
             default: try reader.skip()
             }
         }
+        keyValues = KeyValueList(found)
     }
 }
 

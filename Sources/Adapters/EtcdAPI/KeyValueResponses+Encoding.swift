@@ -39,13 +39,19 @@ package struct WireHeader: Sendable, Equatable {
 extension KeyValue {
     /// Writes mvccpb.KeyValue as a field.
     package func encode(_ field: Int, into writer: inout ProtobufWriter) {
+        KeyValueSlice(self).encode(field, into: &writer)
+    }
+}
+
+extension KeyValueSlice {
+    fileprivate func encode(_ field: Int, into writer: inout ProtobufWriter) {
         writer.message(field, estimate: key.count + value.count + 24) { writer in
-            writer.write(1, key)
-            writer.write(2, createRevision.rawValue)
-            writer.write(3, modRevision.rawValue)
-            writer.write(4, version)
-            writer.write(5, value)
-            writer.write(6, lease.rawValue)
+            writer.write(1, slice: key)
+            writer.write(2, numbers.createRevision.rawValue)
+            writer.write(3, numbers.modRevision.rawValue)
+            writer.write(4, numbers.version)
+            writer.write(5, slice: value)
+            writer.write(6, numbers.lease.rawValue)
         }
     }
 }
@@ -66,14 +72,14 @@ extension Event {
 extension RangeResponse {
     /// Writes the fields of etcdserverpb.RangeResponse behind the header.
     package func encode(into writer: inout ProtobufWriter) {
-        for keyValue in keyValues { keyValue.encode(2, into: &writer) }
+        for position in keyValues.indices { keyValues.slice(at: position).encode(2, into: &writer) }
         writer.write(3, hasMore)
         writer.write(4, count)
     }
 
     /// About how many bytes that takes.
     package var estimatedBytes: Int {
-        keyValues.reduce(64) { $0 + $1.key.count + $1.value.count + 32 }
+        64 + keyValues.byteCount + 32 * keyValues.count
     }
 }
 

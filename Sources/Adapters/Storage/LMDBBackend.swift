@@ -30,6 +30,11 @@ package final class LMDBBackend: Backend, @unchecked Sendable {
         unsafe openView().read(table, key: key, body)
     }
 
+    /// Calls `body` with a block of history; answers whether it is there.
+    package func readBlock(_ name: BlockName, _ body: (UnsafeRawBufferPointer) -> Void) -> Bool {
+        unsafe openView().readBlock(name, body)
+    }
+
     /// Visits entries in ascending key order. Damaged bytes end the process.
     package func scan(
         _ table: BackendTable, from: Bytes, to: Bytes?,

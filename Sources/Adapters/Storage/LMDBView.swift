@@ -16,6 +16,8 @@ internal import Primitives
 final class LMDBView: BackendView {
     let environment: LMDBEnvironment
     private let transaction: OpaquePointer
+    /// Of this transaction alone.
+    private var blocks = BlockPlaces()
 
     /// A view of the last commit.
     init(of environment: LMDBEnvironment) throws(BackendError) {
@@ -36,6 +38,7 @@ final class LMDBView: BackendView {
 
     /// Moves on to the last commit.
     func renew() throws(BackendError) {
+        blocks.forget()
         repeat {
             unsafe mdb_txn_reset(transaction)
             let code = unsafe mdb_txn_renew(transaction)
@@ -76,6 +79,17 @@ final class LMDBView: BackendView {
             else { unsafe failDamaged(table, keyBytes, bytes) }
             return unsafe body(value)
         }
+    }
+
+    func readBlock(_ name: BlockName, _ body: (UnsafeRawBufferPointer) -> Void) -> Bool {
+        if let known = unsafe blocks[name] {
+            unsafe body(known)
+            return true
+        }
+        guard let found = unsafe read(.records, key: name.key, { unsafe $0 }) else { return false }
+        unsafe blocks.note(found, as: name, among: count(.records))
+        unsafe body(found)
+        return true
     }
 
     func scan(

@@ -1,5 +1,6 @@
 internal import Environment
 internal import Primitives
+internal import StoreModel
 
 // SAFETY: the backend promises that its buffers are valid during the call; a span cannot leave
 // the closure that it is lent to, so nothing outlives them.
@@ -9,6 +10,11 @@ extension BackendView {
         _ table: BackendTable, _ key: Bytes, _ body: (ByteSpan) -> Result
     ) -> Result? {
         unsafe read(table, key: key) { raw in unsafe body(ByteSpan(_unsafeBytes: raw)) }
+    }
+
+    /// Calls `body` with the block of this name, unless it is missing.
+    func withBlock(_ base: RecordID, _ body: (ByteSpan) -> Void) {
+        _ = unsafe readBlock(base.blockName) { raw in unsafe body(ByteSpan(_unsafeBytes: raw)) }
     }
 
     /// Visits the entries with `from <= key`, and `key < to` where `to` is given, in ascending

@@ -18,6 +18,11 @@ struct Fences {
         shareAgain()
     }
 
+    /// What a search among so many children may read: fetched at once, all of it takes no longer
+    /// than its first step.
+    @inline(__always)
+    func searched(count: Int) -> MemoryRun { MemoryRun(of: heads, through: count) }
+
     /// Which child holds `key`, or would.
     func child(for key: ByteSpan) -> Int {
         let count = heads.count

@@ -85,6 +85,31 @@ func prefetch<Element>(_ span: Span<Element>, at position: Int, count: Int) {
     prefetch(address: start &+ UInt(bitPattern: position &* stride), count: count &* stride)
 }
 
+/// Where words of an array lie. It is known without a look at the array, and unlike a span it
+/// counts no reference to it, which would wait for the very memory that is to be prefetched.
+struct MemoryRun {
+    fileprivate var address: UInt
+    fileprivate var byteCount: Int
+
+    /// Some words; they need not be within the array.
+    @inline(__always)
+    init(of words: ContiguousArray<UInt64>, at position: Int, count: Int) {
+        let start = unsafe words.withUnsafeBufferPointer { UInt(bitPattern: $0.baseAddress) }
+        address = start &+ UInt(bitPattern: position &* 8)
+        byteCount = count &* 8
+    }
+
+    /// The first words, and the array's own four that lie before them.
+    @inline(__always)
+    init(of words: ContiguousArray<UInt64>, through count: Int) {
+        self.init(of: words, at: -4, count: count &+ 4)
+    }
+}
+
+/// Asks the processor for memory that will be read soon.
+@inline(__always)
+func prefetch(_ run: MemoryRun) { prefetch(address: run.address, count: run.byteCount) }
+
 /// How many of the positions below `count` fulfil `isBefore`; those that do come first.
 @inline(__always)
 func partitionPoint(count: Int, _ isBefore: (Int) -> Bool) -> Int {

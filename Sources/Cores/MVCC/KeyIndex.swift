@@ -34,7 +34,11 @@ struct KeyIndex {
     func find(_ key: Bytes) -> (place: Place, isPresent: Bool) {
         let span = key.span
         let branch = fences.child(for: span)
+        prefetch(branches[branch].fences.searched(count: Self.leavesMax))
         let leaf = branches[branch].fences.child(for: span)
+        let ends = branches[branch].leaves[leaf].ends
+        prefetch(ends.entries)
+        prefetch(ends.last)
         let (position, isPresent) = branches[branch].leaves[leaf].find(span)
         return (Place(branch: branch, leaf: leaf, position: position), isPresent)
     }

@@ -25,6 +25,8 @@ struct KeyLeaf {
     private var prefixCount: Int32 = 0
     /// Words of records that are gone.
     private var unusedWords: Int32 = 0
+    /// `words.count`, which can be known here before any word has been fetched.
+    private var wordCount = Int32(KeyLeaf.keysMax)
     private var keyCount: Int16 = 0
     private var live: Int16 = 0
     private var compactible: Int16 = 0
@@ -47,6 +49,7 @@ struct KeyLeaf {
     var compactibleCount: Int { Int(compactible) }
 
     /// The item of the key at a position.
+    @inline(__always)
     func item(at position: Int) -> KeyItem {
         invariant(position >= 0 && position < count, "position \(position) of \(count)")
         return unsafe words.withUnsafeBufferPointer { words in
@@ -65,6 +68,13 @@ struct KeyLeaf {
     /// Asks the processor for the items, which lie in another order than their keys.
     func prefetchItems() {
         prefetch(words.span, at: 0, count: min(words.count, 1_024))
+    }
+
+    /// The entries, which a search reads, and the end of the records, where an insertion writes
+    /// and whose page a read may need.
+    @inline(__always)
+    var ends: (entries: MemoryRun, last: MemoryRun) {
+        (MemoryRun(of: words, through: count), MemoryRun(of: words, at: Int(wordCount), count: 12))
     }
 
     /// The first position whose key is not below `key`, and whether it is that key.
@@ -142,6 +152,7 @@ struct KeyLeaf {
         for start in stride(from: 0, to: key.count, by: 8) {
             words.append(head(of: bytes, at: start).bigEndian)
         }
+        wordCount = Int32(words.count)
         var place = count
         while place > position {
             words[place] = words[place - 1]
@@ -171,7 +182,7 @@ struct KeyLeaf {
         note(old, -1)
         for place in position..<count - 1 { words[place] = words[place + 1] }
         keyCount -= 1
-        unusedWords += Int32(KeyItem.wordCount + (Int(old.keyCount) + 7) / 8)
+        unusedWords += Int32(Self.wordCount(of: old))
         setPivots()
         if Int(unusedWords) * 2 > words.count - Self.keysMax { self = part(0..<count) }
     }
@@ -185,17 +196,27 @@ struct KeyLeaf {
 
     /// A leaf with some of the keys, without the words of those that are gone.
     private func part(_ positions: Range<Int>) -> KeyLeaf {
-        let used = positions.reduce(0) {
-            $0 + KeyItem.wordCount + (Int(item(at: $1).keyCount) + 7) / 8
-        }
+        let used = positions.reduce(0) { $0 + Self.wordCount(of: item(at: $1)) }
         // Enough for as many keys as fit, if they are alike.
         let room = positions.isEmpty ? 0 : used * Self.keysMax / positions.count
         var leaf = KeyLeaf(reservingWords: min(room, Self.wordsMax))
         leaf.prefixCount = prefixCount
         for position in positions {
-            leaf.insert(key(at: position), item(at: position), at: leaf.count)
+            let (entry, item) = (words[position], item(at: position))
+            let offset = Int(entry & Self.offsetMask)
+            leaf.words[leaf.count] = entry & ~Self.offsetMask | UInt64(leaf.words.count)
+            leaf.words.append(contentsOf: words[offset..<offset + Self.wordCount(of: item)])
+            leaf.keyCount += 1
+            leaf.note(item, 1)
         }
+        leaf.wordCount = Int32(leaf.words.count)
+        leaf.setPivots()
         return leaf
+    }
+
+    /// Words of an item with its key.
+    private static func wordCount(of item: KeyItem) -> Int {
+        KeyItem.wordCount + (Int(item.keyCount) + 7) / 8
     }
 
     /// Sets between which fences the leaf is (no upper one for the last).
@@ -254,6 +275,7 @@ struct KeyLeaf {
         }
         invariant(
             pivots == (pivot(at: 16), pivot(at: 32), pivot(at: 48)), "the pivots of a leaf")
+        invariant(wordCount == words.count, "a leaf counts \(wordCount) of \(words.count) words")
         let all = (0..<count).map { item(at: $0) }
         invariant(liveCount == all.count { $0.isLive }, "a leaf counts \(liveCount) live keys")
         invariant(

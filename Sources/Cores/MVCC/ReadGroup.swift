@@ -43,33 +43,38 @@ struct ReadGroup {
     }
 
     /// Puts all records at their positions, and is empty then.
-    mutating func read(into found: inout [KeyValue]) {
+    mutating func read(into found: inout PackedKeyValues) {
         open(from: 0, &found)
         bases.removeAll(keepingCapacity: true)
         requests.removeAll(keepingCapacity: true)
     }
 
-    private mutating func open(from block: Int, _ found: inout [KeyValue]) {
+    private mutating func open(from block: Int, _ found: inout PackedKeyValues) {
         guard block < bases.count else { return decode(into: &found) }
-        let opened: Void? = unsafe backend.read(.records, key: bases[block].encoded) { buffer in
+        let isThere = unsafe backend.readBlock(bases[block].blockName) { buffer in
             unsafe lent.append(buffer)
             open(from: block + 1, &found)
             unsafe lent.removeLast()
         }
-        if opened == nil { bases[block].failAsGone() }
+        if !isThere { bases[block].failAsGone() }
     }
 
-    private func decode(into found: inout [KeyValue]) {
+    private func decode(into found: inout PackedKeyValues) {
         for next in -2 * Self.lead..<requests.count {
             visit(next + 2 * Self.lead) { request, span, base in
                 RecordBlock.prefetchPlace(of: request.record.id, in: span, base: base)
             }
             visit(next + Self.lead) { request, span, base in
                 RecordBlock.prefetchRecord(request.record.id, in: span, base: base)
-                prefetch(found.span, at: request.position, count: 1)
+                found.prefetch(at: request.position)
             }
             visit(next) { request, span, base in
-                found[request.position] = request.record.read(from: span, base: base)
+                let (bytes, header) = request.record.check(in: span, base: base)
+                let record = span.extracting(bytes)
+                found.set(
+                    key: record.extracting(header.key),
+                    value: record.extracting(droppingFirst: header.key.upperBound),
+                    header.numbers(of: request.record.id), at: request.position)
             }
         }
     }

@@ -1,3 +1,4 @@
+internal import Environment
 internal import Primitives
 internal import StoreModel
 
@@ -53,6 +54,23 @@ struct RecordHeader {
         }
         guard keyCount > 0 else { throw .invalid(field: "key", offset: 5) }
     }
+
+    /// Reads the fixed part of the record with this name, and checks all of it.
+    /// - Throws: `.invalid` also if the hash does not fit what is there, name included.
+    init(checking span: ByteSpan, id: RecordID) throws(DecodingError) {
+        try self.init(decoding: span)
+        let found = recordHash(
+            id: id, create: create, version: version, lease: lease, key: span.extracting(key),
+            value: span.extracting(droppingFirst: key.upperBound))
+        guard found == hash else { throw .invalid(field: "record hash", offset: 0) }
+    }
+
+    /// What it says of the version with this name.
+    func numbers(of id: RecordID) -> KeyValueNumbers {
+        KeyValueNumbers(
+            createRevision: Revision(create), modRevision: id.main, version: version,
+            lease: LeaseID(lease))
+    }
 }
 
 extension KeyValue {
@@ -78,22 +96,18 @@ extension KeyValue {
     }
 
     /// Reads the record with this name.
+    /// - Throws: as `RecordHeader(checking:id:)`.
+    init(decoding span: ByteSpan, id: RecordID, known: Bytes? = nil) throws(DecodingError) {
+        self.init(span, try RecordHeader(checking: span, id: id), id: id, known: known)
+    }
+
+    /// Copies a record that was checked.
     /// - Parameter known: the key, where the caller has it: then it is not copied.
-    /// - Throws: `.invalid` also if the hash does not fit what is there, name included.
-    init(
-        decoding span: ByteSpan, id: RecordID, known: Bytes? = nil
-    ) throws(DecodingError) {
-        let header = try RecordHeader(decoding: span)
-        let keySpan = span.extracting(header.key)
-        let valueSpan = span.extracting(droppingFirst: header.key.upperBound)
-        let hash = recordHash(
-            id: id, create: header.create, version: header.version, lease: header.lease,
-            key: keySpan, value: valueSpan)
-        guard hash == header.hash else { throw .invalid(field: "record hash", offset: 0) }
+    init(_ span: ByteSpan, _ header: RecordHeader, id: RecordID, known: Bytes?) {
+        let value = span.extracting(droppingFirst: header.key.upperBound)
         self.init(
-            key: known ?? copy(keySpan), value: valueSpan.isEmpty ? [] : copy(valueSpan),
-            createRevision: Revision(header.create), modRevision: id.main,
-            version: header.version, lease: LeaseID(header.lease))
+            key: known ?? copy(span.extracting(header.key)),
+            value: value.isEmpty ? [] : copy(value), numbers: header.numbers(of: id))
     }
 
     /// The hash of the version as the record with this place in its revision.
@@ -122,11 +136,11 @@ func recordHash(
 
 extension RecordID {
     /// Twelve bytes that sort as the names do.
-    var encoded: Bytes {
-        ByteFiller.bytes(count: 12) { writer in
-            writer.write(main.rawValue.byteSwapped)
-            writer.write(sub.byteSwapped)
-        }
+    var encoded: Bytes { blockName.key }
+
+    /// As the name of a block.
+    var blockName: BlockName {
+        BlockName(high: UInt64(bitPattern: main.rawValue), low: UInt32(bitPattern: sub))
     }
 
     /// Reads what `encoded` wrote.

@@ -18,6 +18,9 @@ struct BlockInfo {
 
 /// All records of history: the newest in memory, the others in blocks of the backend.
 struct RecordStore {
+    /// So many records are read without being packed.
+    static let separateCountMax = 2
+
     let backend: any Backend
     var tail = RecordTail()
     /// Closed blocks, ascending.
@@ -37,8 +40,23 @@ struct RecordStore {
 
     /// The block that has, or would have, a record; nil before the first.
     func block(of id: RecordID) -> Int? {
-        let end = partitionPoint(count: blocks.count) { blocks[$0].base <= id }
-        return end == 0 ? nil : end - 1
+        let blocks = blocks.span
+        guard !blocks.isEmpty, blocks[0].base <= id else { return nil }
+        let last = blocks.count - 1
+        guard id < blocks[last].base else { return last }
+        // Each step of a search from the middle is a fetch from memory. So it begins where the
+        // block would be if all had as many revisions, and widens from there.
+        let first = blocks[0].base.main.rawValue
+        let revisions = Double(blocks[last].base.main.rawValue - first + 1)
+        var low = Int(Double(id.main.rawValue - first) / revisions * Double(last))
+        var high = min(low + 1, last)
+        var step = 1
+        while id < blocks[low].base || blocks[high].base <= id {
+            (low, high) =
+                id < blocks[low].base ? (max(low - step, 0), low) : (high, min(high + step, last))
+            step *= 4
+        }
+        return low + partitionPoint(count: high - low - 1) { blocks[low + 1 + $0].base <= id }
     }
 
     /// Reads a record that is kept.
@@ -47,26 +65,36 @@ struct RecordStore {
         if let position = tail.position(of: id) { return tail.records[position].keyValue }
         guard let block = block(of: id) else { id.failAsGone() }
         let (base, count) = (blocks[block].base, blocks[block].count)
-        let found = backend.withValue(.records, base.encoded) { span in
+        var found: KeyValue?
+        backend.withBlock(base) { span in
             RecordBlock.prefetchPlace(of: id, in: span, base: base)
             RecordBlock.prefetchEstimate(of: id, in: span, base: base, count: count)
-            return WantedRecord(id: id, hash: hash).read(from: span, base: base, known: known)
+            let (bytes, header) = WantedRecord(id: id, hash: hash).check(in: span, base: base)
+            found = KeyValue(span.extracting(bytes), header, id: id, known: known)
         }
         guard let found else { id.failAsGone() }
         return found
     }
 
     /// Reads many records that are kept, in the given order.
-    func read(_ wanted: ContiguousArray<WantedRecord>) -> [KeyValue] {
-        if wanted.count == 1 { return [read(wanted[0].id, hash: wanted[0].hash)] }
-        var found = [KeyValue](repeating: .unread, count: wanted.count)
+    func read(_ wanted: ContiguousArray<WantedRecord>) -> KeyValueList {
+        // What is in the tail is shared as it is, and a few copies are cheaper one by one.
+        let first = tail.first
+        if wanted.count <= Self.separateCountMax
+            || wanted.allSatisfy({ record in first.map { $0 <= record.id } ?? false })
+        {
+            return KeyValueList(wanted.map { read($0.id, hash: $0.hash) })
+        }
+        var found = PackedKeyValues(count: wanted.count)
         var group = ReadGroup(backend: backend)
         var current: Int?
         // In the order of history, so that each block is searched for once.
         for position in wanted.historyOrder() {
             let id = wanted[position].id
             if let place = tail.position(of: id) {
-                found[position] = tail.records[place].keyValue
+                let recent = tail.records[place].keyValue
+                found.set(
+                    key: recent.key.span, value: recent.value.span, recent.numbers, at: position)
                 continue
             }
             if current.map({ holds($0, id) }) != true {
@@ -77,7 +105,7 @@ struct RecordStore {
             group.add(wanted[position], in: blocks[current].base, for: position)
         }
         group.read(into: &found)
-        return found
+        return KeyValueList(found)
     }
 
     /// Whether a block is the one that has, or would have, a record.
@@ -91,29 +119,27 @@ struct WantedRecord {
     var id: RecordID
     var hash: UInt32
 
-    /// Reads it from its block. The index was built from what the backend had, each record
+    /// Finds it in its block. The index was built from what the backend had, each record
     /// checked: whatever is wrong now must not be answered as data, and ends the process.
-    func read(from block: ByteSpan, base: RecordID, known: Bytes? = nil) -> KeyValue {
+    func check(in block: ByteSpan, base: RecordID) -> (bytes: Range<Int>, header: RecordHeader) {
         if let bytes = RecordBlock.guess(id, in: block, base: base),
             // A wrong guess is followed by the search.
-            let found = try? decode(block.extracting(bytes), known: known)
+            let header = try? header(of: block.extracting(bytes))
         {
-            return found
+            return (bytes, header)
         }
         guard let bytes = RecordBlock.find(id, in: block, base: base) else { id.failAsGone() }
         do {
-            return try decode(block.extracting(bytes), known: known)
+            return (bytes, try header(of: block.extracting(bytes)))
         } catch {
             invariantBroken("record \(id.main).\(id.sub) is damaged: \(error)")
         }
     }
 
-    private func decode(_ record: ByteSpan, known: Bytes?) throws(DecodingError) -> KeyValue {
-        let keyValue = try KeyValue(decoding: record, id: id, known: known)
-        guard number(UInt32.self, in: record, at: 0) == hash else {
-            throw .invalid(field: "record", offset: 0)
-        }
-        return keyValue
+    private func header(of record: ByteSpan) throws(DecodingError) -> RecordHeader {
+        let header = try RecordHeader(checking: record, id: id)
+        guard header.hash == hash else { throw .invalid(field: "record", offset: 0) }
+        return header
     }
 }
 

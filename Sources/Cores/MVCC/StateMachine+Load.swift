@@ -39,16 +39,11 @@ extension StateMachine {
         var sum: UInt64 = 0
         var last = RecordID(main: .zero, sub: 0)
         try records.load { id, span throws(DecodingError) in
-            let header = try RecordHeader(decoding: span)
-            let keySpan = span.extracting(header.key)
-            let hash = recordHash(
-                id: id, create: header.create, version: header.version, lease: header.lease,
-                key: keySpan, value: span.extracting(droppingFirst: header.key.upperBound))
-            guard hash == header.hash else { throw .invalid(field: "record hash", offset: 0) }
+            let header = try RecordHeader(checking: span, id: id)
             let item = KeyItem(
                 id: id, create: Revision(header.create), version: header.version,
-                lease: LeaseID(header.lease), hash: hash)
-            let key = copy(keySpan)
+                lease: LeaseID(header.lease), hash: header.hash)
+            let key = copy(span.extracting(header.key))
             let (place, isPresent) = index.find(key)
             index.record(item, for: key, at: place, isPresent: isPresent)
             sum &+= item.contribution

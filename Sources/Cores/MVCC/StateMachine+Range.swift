@@ -28,7 +28,12 @@ extension StateMachine {
         let span = index.span(of: request.range)
         let count = revision.map { index.liveCount(in: span, at: $0) } ?? index.liveCount(in: span)
         if request.isCountOnly || count == 0 { return RangeResponse(count: Int64(count)) }
-        var found = fetch(request, span, at: revision)
+        let fetched = fetch(request, span, at: revision)
+        if request.isAnsweredAsFetched {
+            return RangeResponse(
+                keyValues: fetched, hasMore: count > fetched.count, count: Int64(count))
+        }
+        var found = Array(fetched)
         if request.hasRevisionBounds { found.removeAll { !request.admits($0) } }
         if request.sortsByTarget || request.sortOrder == .descending {
             found = sorted(found, for: request)
@@ -43,7 +48,7 @@ extension StateMachine {
         }
         // What was fetched ends with the limit where nothing else decides what comes first.
         hasMore = hasMore || (request.fetchLimit != nil && count > found.count)
-        return RangeResponse(keyValues: found, hasMore: hasMore, count: Int64(count))
+        return RangeResponse(keyValues: KeyValueList(found), hasMore: hasMore, count: Int64(count))
     }
 
     private func collectOne(_ request: RangeRequest, at revision: Int64?) -> RangeResponse {
@@ -68,7 +73,7 @@ extension StateMachine {
     /// Reads the versions of a span in key order, as many as the request can need.
     private func fetch(
         _ request: RangeRequest, _ span: KeySpan, at revision: Int64?
-    ) -> [KeyValue] {
+    ) -> KeyValueList {
         let most = request.fetchLimit ?? Int.max
         // The index knows all of a newest version but its value.
         let needsValues = !request.isKeysOnly || request.sortTarget == .value
@@ -95,11 +100,11 @@ extension StateMachine {
             }
             return true
         }
-        if wantedRecords.isEmpty { return found }
+        if wantedRecords.isEmpty { return KeyValueList(found) }
         let read = records.read(wantedRecords)
         if needsValues { return read }
         for (position, keyValue) in zip(missing, read) { found[position] = keyValue }
-        return found
+        return KeyValueList(found)
     }
 
     private func sorted(_ found: [KeyValue], for request: RangeRequest) -> [KeyValue] {
@@ -131,6 +136,9 @@ extension RangeRequest {
         if sortsByTarget { return Int(clamping: limit.addingReportingOverflow(1).0) }
         return Int(clamping: limit)
     }
+
+    /// Whether nothing is filtered, ordered or taken out behind the reading.
+    fileprivate var isAnsweredAsFetched: Bool { isPlain && !hasRevisionBounds && !isKeysOnly }
 
     private var isPlain: Bool { sortTarget == .key && sortOrder != .descending }
 

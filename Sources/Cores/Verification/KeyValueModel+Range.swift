@@ -22,7 +22,7 @@ extension KeyValueModel {
         if request.isKeysOnly {
             for index in found.indices { found[index].value = [] }
         }
-        return RangeResponse(keyValues: found, hasMore: hasMore, count: count)
+        return RangeResponse(keyValues: KeyValueList(found), hasMore: hasMore, count: count)
     }
 
     /// Refuses revisions above the newest and below the last compaction; zero and below mean now.

@@ -70,6 +70,6 @@ private func matches(
     return true
 }
 
-private func sameVersions(_ left: ArraySlice<KeyValue>, _ right: ArraySlice<KeyValue>) -> Bool {
+private func sameVersions(_ left: Slice<KeyValueList>, _ right: Slice<KeyValueList>) -> Bool {
     left.sorted { precedes($0.key, $1.key) } == right.sorted { precedes($0.key, $1.key) }
 }

@@ -72,9 +72,8 @@ package struct BackupImage {
     /// Reads a few keys in order.
     func page(_ range: KeyRange, limit: Int, keysOnly: Bool) -> [KeyValue] {
         do {
-            return try store.range(
-                RangeRequest(range, limit: Int64(limit), isKeysOnly: keysOnly)
-            ).keyValues
+            let request = RangeRequest(range, limit: Int64(limit), isKeysOnly: keysOnly)
+            return Array(try store.range(request).keyValues)
         } catch {
             invariant(false, "the newest revision cannot be read: \(error)")
             return []

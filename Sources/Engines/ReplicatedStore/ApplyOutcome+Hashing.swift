@@ -54,7 +54,7 @@ extension CommandResponse {
     }
 }
 
-extension [KeyValue] {
+extension Collection<KeyValue> {
     fileprivate func hash(_ kind: UInt64, into hasher: inout StableHasher) {
         hasher.combine(kind << 32 | UInt64(count))
         for version in self { version.hash(into: &hasher) }

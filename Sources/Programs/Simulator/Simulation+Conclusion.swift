@@ -120,7 +120,7 @@ extension Simulation {
         }
         let everything = KeyRange(key: [0], end: [0])
         for revision in revisions {
-            let found: [KeyValue]
+            let found: KeyValueList
             do throws(StoreError) {
                 found = try store.range(RangeRequest(everything, revision: revision)).keyValues
             } catch {

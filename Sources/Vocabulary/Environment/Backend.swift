@@ -13,6 +13,29 @@ public enum BackendTable: UInt8, CaseIterable, Sendable {
     case meta = 3
 }
 
+/// The key of an entry of `BackendTable.records`, as numbers.
+public struct BlockName: Equatable, Sendable {
+    /// Its first eight bytes.
+    public var high: UInt64
+    /// Its last four.
+    public var low: UInt32
+
+    /// Names a block.
+    public init(high: UInt64, low: UInt32) {
+        self.high = high
+        self.low = low
+    }
+
+    /// Its twelve bytes, most significant first.
+    public var key: Bytes {
+        (0..<12).map { place in
+            place < 8
+                ? UInt8(truncatingIfNeeded: high >> (56 - 8 * place))
+                : UInt8(truncatingIfNeeded: low >> (88 - 8 * place))
+        }
+    }
+}
+
 /// One change to the backend.
 public enum BackendOperation: Sendable, Equatable {
     /// Stores `value` under `key`, replacing what was there.
@@ -58,6 +81,9 @@ package protocol BackendView: AnyObject {
     func read<Result>(
         _ table: BackendTable, key: Bytes, _ body: (UnsafeRawBufferPointer) -> Result
     ) -> Result?
+    /// The same for a block of history, which every read of a key needs; answers whether it is
+    /// there.
+    func readBlock(_ name: BlockName, _ body: (UnsafeRawBufferPointer) -> Void) -> Bool
     /// Visits the entries with `from <= key`, and `key < to` where `to` is given, in ascending key
     /// order until `body` answers false. The buffers are valid only during the call.
     func scan(
@@ -72,8 +98,13 @@ package protocol BackendView: AnyObject {
     func count(_ table: BackendTable) -> Int
 }
 
-// SAFETY: nothing but the buffers' sizes is read.
+// SAFETY: buffers are passed on, or nothing but their sizes is read.
 extension BackendView {
+    /// Reads it as any other entry.
+    package func readBlock(_ name: BlockName, _ body: (UnsafeRawBufferPointer) -> Void) -> Bool {
+        unsafe read(.records, key: name.key, body) != nil
+    }
+
     /// Reads the values.
     package func scanSizes(
         _ table: BackendTable, _ body: (_ keyBytes: Int, _ valueBytes: Int) -> Void

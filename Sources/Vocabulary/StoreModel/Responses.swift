@@ -3,14 +3,14 @@ public import Primitives
 /// Answers a range.
 public struct RangeResponse: Sendable, Equatable {
     /// The keys, within the limit.
-    public var keyValues: [KeyValue]
+    public var keyValues: KeyValueList
     /// Whether the limit cut the answer.
     public var hasMore: Bool
     /// How many keys the range has at that revision, whatever the limit.
     public var count: Int64
 
     /// Makes an answer.
-    public init(keyValues: [KeyValue] = [], hasMore: Bool = false, count: Int64 = 0) {
+    public init(keyValues: KeyValueList = [], hasMore: Bool = false, count: Int64 = 0) {
         self.keyValues = keyValues
         self.hasMore = hasMore
         self.count = count

@@ -64,6 +64,15 @@ public struct ProtobufWriter: Sendable {
         writeEvenIfEmpty(field, run)
     }
 
+    /// Writes a part of some bytes, an empty one left out.
+    @inlinable
+    public mutating func write(_ field: Int, slice: ArraySlice<UInt8>) {
+        guard !slice.isEmpty else { return }
+        writeTag(field, .counted)
+        writeVarint(UInt64(slice.count))
+        bytes.append(contentsOf: slice)
+    }
+
     /// Writes bytes; for the members of repeated fields and of oneofs.
     @inlinable
     public mutating func writeEvenIfEmpty(_ field: Int, _ run: Bytes) {

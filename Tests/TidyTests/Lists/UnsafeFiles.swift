@@ -26,6 +26,7 @@ let unsafeFiles: [String] = [
     "Sources/Adapters/SimulatedEnvironment/SortedTable.swift",
     "Sources/Adapters/SimulatedEnvironment/SparseBytes.swift",
     "Sources/Adapters/Storage/BackendFolder.swift",
+    "Sources/Adapters/Storage/BlockPlaces.swift",
     "Sources/Adapters/Storage/LMDBBackend.swift",
     "Sources/Adapters/Storage/LMDBEnvironment+Commit.swift",
     "Sources/Adapters/Storage/LMDBEnvironment+Copy.swift",
@@ -112,4 +113,5 @@ let unsafeFiles: [String] = [
     "Sources/Services/EtcdServer/StoreNode.swift",
     "Sources/Vocabulary/Environment/Backend.swift",
     "Sources/Vocabulary/ResourceModel/JSONBytes.swift",
+    "Sources/Vocabulary/StoreModel/PackedKeyValues.swift",
 ]
