@@ -125,17 +125,6 @@ extension JSON {
     }
 }
 
-/// Hands over the names of a path, as in `spec.replicas`, until one is answered with false. By
-/// bytes, and without a list of them: a table asks for dozens of paths in each object.
-func forEachName(in path: String, _ take: (String) -> Bool) {
-    var rest = path[...]
-    while let dot = rest.utf8.firstIndex(of: UInt8(ascii: ".")) {
-        guard take(String(rest[..<dot])) else { return }
-        rest = rest[rest.utf8.index(after: dot)...]
-    }
-    if !rest.isEmpty { _ = take(String(rest)) }
-}
-
 extension Optional where Wrapped == JSON {
     /// The text, if this is a string.
     public var stringValue: String? { self?.stringValue }

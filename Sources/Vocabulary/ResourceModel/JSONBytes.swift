@@ -109,3 +109,19 @@ private func equal(_ word: UInt64, _ byte: UInt64) -> UInt64 {
     let difference = word ^ lowBits &* byte
     return (difference &- lowBits) & ~difference & highBits
 }
+
+/// Hands over the names of a path, as in `spec.replicas`, until one is answered with false. By
+/// bytes, and without a list of them: a table asks for dozens of paths in each object.
+func forEachName(in path: String, _ take: (String) -> Bool) {
+    var path = path
+    path.withUTF8 { bytes in
+        var start = 0
+        while start < bytes.count {
+            var end = start
+            while end < bytes.count, unsafe bytes[end] != UInt8(ascii: ".") { end += 1 }
+            let name = unsafe UnsafeBufferPointer(rebasing: bytes[start..<end])
+            guard unsafe take(String(decoding: name, as: UTF8.self)) else { return }
+            start = end + 1
+        }
+    }
+}

@@ -102,8 +102,7 @@ struct JSONParser {
         return .array(items)
     }
 
-    private mutating func literal(_ word: StaticString) throws(JSONError) {
-        let word = String(describing: word)
+    private mutating func literal(_ word: String) throws(JSONError) {
         for byte in word.utf8 {
             guard position < bytes.count else { throw failure(.unexpectedEnd) }
             guard bytes[position] == byte else {

@@ -19,9 +19,9 @@ struct PodSummary {
     init(_ pod: JSON, nowSeconds: Int64) {
         self.pod = pod
         self.nowSeconds = nowSeconds
-        initContainers = pod.value(at: "spec.initContainers").arrayValue ?? []
+        initContainers = pod["spec"]["initContainers"].arrayValue ?? []
         containerCount =
-            (pod.value(at: "spec.containers").arrayValue ?? []).count
+            (pod["spec"]["containers"].arrayValue ?? []).count
             + initContainers.filter { $0["restartPolicy"] == "Always" }.count
         let status = pod["status"]
         let ownReason = status["reason"].stringValue ?? ""
@@ -29,7 +29,7 @@ struct PodSummary {
         if condition("PodScheduled")["reason"] == "SchedulingGated" { reason = "SchedulingGated" }
         let isInitializing = readInitContainers()
         if !isInitializing || condition("Initialized")["status"] == "True" { readContainers() }
-        if pod.value(at: "metadata.deletionTimestamp") != nil {
+        if pod["metadata"]["deletionTimestamp"] != nil {
             let phase = status["phase"].stringValue ?? ""
             if ownReason == "NodeLost" {
                 reason = "Unknown"
@@ -46,7 +46,7 @@ struct PodSummary {
     }
 
     private func condition(_ type: String) -> JSON? {
-        (pod.value(at: "status.conditions").arrayValue ?? []).first {
+        (pod["status"]["conditions"].arrayValue ?? []).first {
             $0["type"].stringValue == type
         }
     }
@@ -59,7 +59,7 @@ struct PodSummary {
             // Once the pod is initialized, restarts of init containers that have ended are over.
             sidecars = (sidecarRestarts, sidecarRestart)
         }
-        for (index, status) in (pod.value(at: "status.initContainerStatuses").arrayValue ?? [])
+        for (index, status) in (pod["status"]["initContainerStatuses"].arrayValue ?? [])
             .enumerated()
         {
             countRestarts(of: status)
@@ -94,7 +94,7 @@ struct PodSummary {
     private mutating func readContainers() {
         (restartCount, lastRestart) = (sidecars.restarts, sidecars.lastRestart)
         var isRunning = false
-        for status in (pod.value(at: "status.containerStatuses").arrayValue ?? []).reversed() {
+        for status in (pod["status"]["containerStatuses"].arrayValue ?? []).reversed() {
             countRestarts(of: status)
             let state = status["state"]
             if let waiting = state["waiting"]["reason"].stringValue, !waiting.isEmpty {

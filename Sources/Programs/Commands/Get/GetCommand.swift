@@ -83,6 +83,15 @@ struct GetCommand: ClusterCommand {
             try ObjectPrinting(command: self, format: format, session: session).run(query)
         }
     }
+
+    /// What `--sort-by` says.
+    func sortPath() throws -> JSONPath? {
+        do {
+            return try sortBy.map { try JSONPath(relaxed: $0) }
+        } catch {
+            throw CommandFailure("\(error)")
+        }
+    }
 }
 
 /// What `get` asks the server for.

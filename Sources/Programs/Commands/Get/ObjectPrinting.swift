@@ -21,7 +21,7 @@ struct ObjectPrinting {
                 }
             }
         }
-        if let path = try command.sortBy.map(ObjectOrder.path) {
+        if let path = try command.sortPath() {
             found = ObjectOrder.sorted(found, by: path) { $0.object }
         }
         if !command.watchOnly { try show(found, query) }

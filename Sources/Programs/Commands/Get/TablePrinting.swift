@@ -9,23 +9,24 @@ struct TablePrinting {
     let session: Session
 
     func run(_ query: GetQuery) throws {
-        let path = try command.sortBy.map(ObjectOrder.path)
+        let path = try command.sortPath()
         guard !command.watch, !command.watchOnly else { return try watch(query) }
         var isFirst = true
         var isEmpty = true
         for part in query.parts {
+            let extras = extras(part, query)
+            // Metadata are nine tenths of a table. Named objects are chosen by their labels here.
+            let needsMetadata = extras.needsMetadata || !part.names.isEmpty
+            let included = path != nil ? "Object" : needsMetadata ? "" : "None"
             var table: ServerTable?
-            session.attempt {
-                table = try self.table(part, isSorted: path != nil).table
-            }
+            session.attempt { table = try self.table(part, including: included).table }
             guard var table, !table.rows.isEmpty else { continue }
             isEmpty = false
             if let path { table.sort(by: path) }
             if !isFirst { Standard.say("") }
             isFirst = false
             var widths: [Int] = []
-            Standard.say(
-                table.printed(extras(part, query)).lines(&widths, hasNames: !command.noHeaders))
+            Standard.say(table.printed(extras).lines(&widths, hasNames: !command.noHeaders))
         }
         let isChoice = !query.isNamed || !command.selectors.isEmpty
         if isEmpty, session.failureCount == 0, isChoice { complainOfNothing(query) }
@@ -55,12 +56,13 @@ struct TablePrinting {
         return extras
     }
 
+    /// - Parameter included: what rows carry of their objects; empty for the metadata.
     private func table(
-        _ part: GetQuery.Part, isSorted: Bool = false
+        _ part: GetQuery.Part, including included: String = ""
     ) throws -> (table: ServerTable, resourceVersion: String) {
         var table: ServerTable?
         var version = ""
-        let query = isSorted ? [("includeObject", "Object")] : []
+        let query = included.isEmpty ? [] : [("includeObject", included)]
         try GetQuery.answers(part, command, session, accept: ServerTable.accept, query: query) {
             version = $0["metadata"]["resourceVersion"].stringValue ?? version
             let page = ServerTable($0)

@@ -17,7 +17,11 @@ extension ObjectView {
     /// A page of a list, in this view.
     func bytes(of page: ListPage) -> Bytes {
         let metadata = Self.metadata(of: page)
-        if case .table = form { return table(page.objects, listMetadata: metadata).encoded }
+        if case .table = form {
+            var bytes: Bytes = []
+            writeTable(page.objects, listMetadata: metadata, to: &bytes)
+            return bytes
+        }
         var (apiVersion, kind) = (self.kind.apiVersion, self.kind.kind + "List")
         if case .metadata(let version) = form {
             (apiVersion, kind) = ("meta.k8s.io/\(version)", "PartialObjectMetadataList")
@@ -46,11 +50,20 @@ extension ObjectView {
         return metadata
     }
 
-    /// A table (meta.k8s.io Table) with a row for each object.
-    func table(_ objects: [VersionedObject], listMetadata: JSON) -> JSON {
-        guard case .table(let version, let includes) = form else { return .emptyObject }
+    /// Appends a table (meta.k8s.io Table) with a row for each object. One object at a time is
+    /// parsed: hundreds of them would not stay in the processor's cache until they are written.
+    func writeTable(_ objects: [VersionedObject], listMetadata: JSON, to bytes: inout Bytes) {
+        guard case .table(let version, let includes) = form else { return }
+        let head: JSON = [
+            "kind": "Table", "apiVersion": .string("meta.k8s.io/\(version)"),
+            "metadata": listMetadata,
+            "columnDefinitions": showsColumns ? .array(columnDefinitions) : .null,
+        ]
+        head.write(to: &bytes)
+        bytes.removeLast()
+        bytes.append(contentsOf: ",\"rows\":[".utf8)
         let nowSeconds = now()
-        let rows = objects.map { object -> JSON in
+        for (index, object) in objects.enumerated() {
             let parsed = parsed(object)
             let name = parsed["metadata"]["name"] ?? ""
             let cells = [name] + kind.columns.map { $0.cell(parsed, nowSeconds) }
@@ -60,14 +73,10 @@ extension ObjectView {
             case .metadata: row["object"] = Self.partial(parsed, version)
             case .object: row["object"] = parsed
             }
-            return row
+            if index > 0 { bytes.append(UInt8(ascii: ",")) }
+            row.write(to: &bytes)
         }
-        return [
-            "kind": "Table", "apiVersion": .string("meta.k8s.io/\(version)"),
-            "metadata": listMetadata,
-            "columnDefinitions": showsColumns ? .array(columnDefinitions) : .null,
-            "rows": .array(rows),
-        ]
+        bytes.append(contentsOf: "]}".utf8)
     }
 
     private var columnDefinitions: [JSON] {

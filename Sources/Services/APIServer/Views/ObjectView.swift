@@ -62,8 +62,8 @@ struct ObjectView: Sendable {
         case .metadata(let version):
             Self.partial(parsed(object), version).write(to: &bytes)
         case .table:
-            table([object], listMetadata: ["resourceVersion": .string("\(object.revision)")])
-                .write(to: &bytes)
+            let metadata: JSON = ["resourceVersion": .string("\(object.revision)")]
+            writeTable([object], listMetadata: metadata, to: &bytes)
         }
     }
 

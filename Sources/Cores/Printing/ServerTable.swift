@@ -1,42 +1,55 @@
-internal import Printing
-internal import ResourceModel
+package import ResourceModel
 
 /// Rows of one kind as a server tabulates them, and which of their columns are shown.
-struct ServerTable {
-    static let accept =
+package struct ServerTable {
+    /// The header by which a server is asked for tables.
+    package static let accept =
         "application/json;as=Table;v=v1;g=meta.k8s.io,application/json"
 
     /// What is shown beside the server's columns.
-    struct Extras {
-        var isWide = false
-        var hasNamespaces = false
-        var hasLabels = false
-        var labelColumns: [String] = []
+    package struct Extras {
+        /// Its columns of lower priority too.
+        package var isWide = false
+        /// The namespace, first.
+        package var hasNamespaces = false
+        /// All labels, last.
+        package var hasLabels = false
+        /// Labels that have a column of their own.
+        package var labelColumns: [String] = []
         /// In front of names, as in `pod/`.
-        var namePrefix = ""
+        package var namePrefix = ""
+
+        /// Nothing.
+        package init() {}
+
+        /// Whether rows must carry the metadata of their objects for it.
+        package var needsMetadata: Bool { hasNamespaces || hasLabels || !labelColumns.isEmpty }
     }
 
-    private(set) var columns: [JSON]
-    private(set) var rows: [JSON]
+    /// The definitions of the columns.
+    package private(set) var columns: [JSON]
+    /// Each with its `cells` and, as far as it was asked for, its `object`.
+    package private(set) var rows: [JSON]
 
     /// - Parameter answer: a Table, or an object where the server makes no table of it.
-    init(_ answer: JSON) {
+    package init(_ answer: JSON) {
         columns = answer["columnDefinitions"].arrayValue ?? []
         rows = answer["rows"].arrayValue ?? []
     }
 
     /// Adds the rows of a later page or of another object.
-    mutating func append(_ other: ServerTable) {
+    package mutating func append(_ other: ServerTable) {
         if columns.isEmpty { columns = other.columns }
         rows += other.rows
     }
 
     /// Puts the rows in the order of what a path finds in their objects.
-    mutating func sort(by path: JSONPath) {
+    package mutating func sort(by path: JSONPath) {
         rows = ObjectOrder.sorted(rows, by: path) { $0["object"] ?? .null }
     }
 
-    func printed(_ extras: Extras) -> PrintedTable {
+    /// The headings and cells that are shown.
+    package func printed(_ extras: Extras) -> PrintedTable {
         let shown = columns.indices.filter {
             extras.isWide || (columns[$0]["priority"].integerValue ?? 0) == 0
         }
@@ -77,7 +90,7 @@ struct ServerTable {
 }
 
 /// Labels as text.
-enum LabelText {
+private enum LabelText {
     static func joined(_ labels: [JSONObject.Member], separator: String) -> String {
         guard !labels.isEmpty else { return "<none>" }
         return labels.sorted { $0.name < $1.name }
@@ -86,17 +99,9 @@ enum LabelText {
 }
 
 /// `--sort-by`.
-enum ObjectOrder {
-    static func path(_ text: String) throws -> JSONPath {
-        do {
-            return try JSONPath(relaxed: text)
-        } catch {
-            throw CommandFailure("\(error)")
-        }
-    }
-
+package enum ObjectOrder {
     /// What has no value at the path comes first, as do values that cannot be compared.
-    static func sorted<Element>(
+    package static func sorted<Element>(
         _ elements: [Element], by path: JSONPath, object: (Element) -> JSON
     ) -> [Element] {
         let keyed = elements.enumerated().map { place, element in
