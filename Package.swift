@@ -129,6 +129,7 @@ let package = Package(
         module("Adapters", "ObjectCoding", ["Primitives", "Wire", "ResourceModel"]),
         module("Adapters", "APIClient", ["Primitives", "ResourceModel", "Kinds"]),
         module("Adapters", "Manifests", ["Primitives", "ResourceModel", "CYAML"]),
+        module("Adapters", "Console"),
         module("Adapters", "HTTPClient", ["Primitives", "CCurl"]),
         module(
             "Adapters", "Transport",
@@ -233,7 +234,7 @@ let package = Package(
             [
                 "Primitives", "Wire", "Environment", "StoreModel", "EtcdAPI", "Transport",
                 "EtcdClient", "Storage", "ReplicatedStore", "Backups", "EtcdServer", "Kinds",
-                "ResourceModel",
+                "ResourceModel", "Console",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -243,7 +244,7 @@ let package = Package(
             [
                 "Primitives", "ResourceModel", "Printing", "Describing", "Drafting", "Manifests",
                 "HTTPClient", "APIClient", "ClusterAccess", "Wire", "EtcdAPI", "EtcdClient",
-                "Transport", "Kinds", "Patching", "Planning",
+                "Transport", "Kinds", "Patching", "Planning", "Console",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -255,7 +256,7 @@ let package = Package(
                 "APIServer", "APIClient", "Controllers", "NodeAgent", "EtcdServer", "Planning",
                 "Reconciliation",
                 "StoreCommands", "Primitives", "Environment", "Storage", "Runtimes", "HTTPClient",
-                "PodModel", "ResourceModel", "NameService",
+                "PodModel", "ResourceModel", "NameService", "Console",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
             ],

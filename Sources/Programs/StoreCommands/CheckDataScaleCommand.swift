@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import EtcdClient
-internal import Foundation
 
 struct CheckDataScaleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -53,7 +52,8 @@ struct CheckDataScaleCommand: ParsableCommand {
             print("FAIL: Could not read process_resident_memory_bytes after the put operations.")
             throw CommandFailure(message: "")
         }
-        let megabytes = String(format: "%.2f", max(0, after - before) / 1_048_576)
+        let hundredths = Int((max(0, after - before) * 100 / 1_048_576).rounded())
+        let megabytes = "\(hundredths / 100).\(hundredths / 10 % 10)\(hundredths % 10)"
         print("PASS: Approximate system memory used : \(megabytes) MB.")
     }
 

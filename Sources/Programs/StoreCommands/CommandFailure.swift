@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Foundation
+internal import Console
 internal import NIOCore
 internal import NIOPosix
 internal import Wire
@@ -52,5 +52,5 @@ package func runToEnd(_ body: @escaping @Sendable () async throws -> Void) throw
 
 /// Says a line on standard error.
 func complain(_ line: String) {
-    FileHandle.standardError.write(Data((line + "\n").utf8))
+    StandardStream.error.offer(line + "\n")
 }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import EtcdClient
-internal import Foundation
+internal import FoundationEssentials
 internal import NIOCore
 internal import Transport
 
@@ -31,7 +31,7 @@ struct ConnectionOptions: ParsableArguments, Sendable {
     func allEndpoints(_ environment: [String: String]) throws -> [EtcdEndpoint] {
         let given = endpoints.isEmpty ? [environment["ETCDCTL_ENDPOINTS"] ?? ""] : endpoints
         let texts = given.flatMap { $0.split(separator: ",") }
-            .map { $0.trimmingCharacters(in: .whitespaces) }
+            .map { String($0.filter { !$0.isWhitespace }) }
         guard !texts.isEmpty else { return try Self.endpoints(["127.0.0.1:2379"]) }
         return try Self.endpoints(texts)
     }

@@ -3,7 +3,7 @@ internal import Controllers
 internal import Dispatch
 internal import Environment
 internal import EtcdServer
-internal import Foundation
+internal import FoundationEssentials
 internal import Glibc
 internal import HTTPClient
 internal import Logging
@@ -164,8 +164,7 @@ private enum Machine {
     static func line(of file: String) -> String {
         // Nothing depends on it.
         let text = (try? String(contentsOfFile: file, encoding: .utf8)) ?? ""
-        let line = text.trimmingCharacters(in: .whitespacesAndNewlines)
-        return line.isEmpty ? "unknown" : line
+        return text.split(whereSeparator: \.isNewline).first.map(String.init) ?? "unknown"
     }
 
     /// In Go's words.

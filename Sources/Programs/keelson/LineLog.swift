@@ -1,9 +1,10 @@
+internal import Console
 internal import Glibc
 internal import Logging
 
 /// Writes a line for each message to standard error: time, level, message, facts as `name=value`.
 ///
-/// SAFETY: the C functions are given buffers with their sizes and keep none of them.
+/// SAFETY: the C functions fill in values that outlive the calls.
 struct LineLog: LogHandler {
     var logLevel = Logger.Level.info
     var metadata: Logger.Metadata = [:]
@@ -20,16 +21,7 @@ struct LineLog: LogHandler {
             text += " \(name)=\(Self.quoted("\(value)"))"
         }
         if let error = event.error { text += " error=\(Self.quoted("\(error)"))" }
-        text += "\n"
-        var bytes = Array(text.utf8)[...]
-        while !bytes.isEmpty {
-            let written = unsafe bytes.withUnsafeBytes { buffer in
-                unsafe write(STDERR_FILENO, buffer.baseAddress, buffer.count)
-            }
-            // Nobody can be told that the log cannot be written.
-            guard written > 0 else { return }
-            bytes = bytes.dropFirst(written)
-        }
+        StandardStream.error.offer(text + "\n")
     }
 
     private static func name(_ level: Logger.Level) -> String {

@@ -1,8 +1,9 @@
 internal import APIServer
 internal import ArgumentParser
+internal import Console
 internal import Dispatch
 internal import EtcdServer
-internal import Foundation
+internal import FoundationEssentials
 internal import Glibc
 internal import Logging
 internal import Runtimes
@@ -49,10 +50,10 @@ struct ServerCommand: ParsableCommand {
             switch ending {
             case .removed:
                 log.error("the member has been permanently removed from the cluster")
-                Foundation.exit(0)
+                Glibc.exit(0)
             case .failed(let reason):
                 log.critical("the member failed", metadata: ["reason": "\(reason)"])
-                Foundation.exit(1)
+                Glibc.exit(1)
             }
         }
         do {
@@ -67,7 +68,7 @@ struct ServerCommand: ParsableCommand {
             if machine.endsPods { await pods.endAll(log) }
         } catch {
             log.critical("cannot start", metadata: ["reason": "\(error)"])
-            Foundation.exit(1)
+            Glibc.exit(1)
         }
         await node.stop()
     }
@@ -124,7 +125,7 @@ struct ServerCommand: ParsableCommand {
             guard case .run(var store) = try StoreFlags.parse(rest, environment: environment)
             else {
                 print(Self.helpMessage())
-                Foundation.exit(0)
+                Glibc.exit(0)
             }
             if let address = values["api-listen"] { try api.listen(on: address) }
             api.tokenFile = values["token-auth-file"] ?? ""
@@ -144,8 +145,8 @@ struct ServerCommand: ParsableCommand {
             if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
             return (api, store, machine)
         } catch {
-            FileHandle.standardError.write(Data("keelson server: \(error)\n".utf8))
-            Foundation.exit(2)
+            StandardStream.error.offer("keelson server: \(error)\n")
+            Glibc.exit(2)
         }
     }
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
+internal import Console
 internal import EtcdServer
-internal import Foundation
+internal import FoundationEssentials
 internal import Glibc
 internal import Logging
 internal import Runtimes
@@ -31,8 +32,8 @@ struct StoreCommand: ParsableCommand {
             return try StoreFlags.parse(
                 arguments, environment: ProcessInfo.processInfo.environment)
         } catch {
-            FileHandle.standardError.write(Data("keelson store: \(error)\n".utf8))
-            Foundation.exit(2)
+            StandardStream.error.offer("keelson store: \(error)\n")
+            Glibc.exit(2)
         }
     }
 
@@ -50,17 +51,17 @@ struct StoreCommand: ParsableCommand {
             switch ending {
             case .removed:
                 log.error("the member has been permanently removed from the cluster")
-                Foundation.exit(0)
+                Glibc.exit(0)
             case .failed(let reason):
                 log.critical("the member failed", metadata: ["reason": "\(reason)"])
-                Foundation.exit(1)
+                Glibc.exit(1)
             }
         }
         do {
             try node.start()
         } catch {
             log.critical("cannot start", metadata: ["reason": "\(error)"])
-            Foundation.exit(1)
+            Glibc.exit(1)
         }
         // Not inside of the call: below its level a logger evaluates nothing.
         let signal = signals.wait()

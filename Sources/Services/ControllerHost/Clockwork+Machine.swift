@@ -1,6 +1,6 @@
 internal import Dispatch
 internal import Environment
-internal import Foundation
+internal import FoundationEssentials
 internal import Planning
 public import Reconciliation
 

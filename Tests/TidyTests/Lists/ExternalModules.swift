@@ -9,7 +9,9 @@ let layers = [
 let externalModules: [String: Set<String>] = [
     "ArgumentParser": ["Programs"],
     "Dispatch": ["Adapters", "Engines", "Services", "Programs"],
-    "Foundation": ["Services", "Programs"],
+    // Not in keelson: docs/decisions/0014-foundation-essentials.md.
+    "Foundation": ["benchmark", "copier", "simulate"],
+    "FoundationEssentials": ["Services", "Programs"],
     "Glibc": ["Ground", "Adapters", "Engines", "Services", "Programs"],
     "Logging": ["Reconciliation", "Services", "Programs"],
     "Synchronization": ["Adapters", "Engines", "Services", "Programs", "StoreModel"],

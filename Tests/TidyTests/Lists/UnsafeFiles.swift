@@ -2,6 +2,9 @@
 /// comment who guarantees what. To add a file, add its path here, in alphabetical order.
 let unsafeFiles: [String] = [
     "Sources/Adapters/Certificates/SigningKey.swift",
+    "Sources/Adapters/Console/Foreground.swift",
+    "Sources/Adapters/Console/LocalTime.swift",
+    "Sources/Adapters/Console/StandardStream.swift",
     "Sources/Adapters/HTTPClient/HTTPConnection.swift",
     "Sources/Adapters/HTTPClient/UpgradedConnection.swift",
     "Sources/Adapters/Manifests/YAMLReader.swift",
@@ -104,6 +107,7 @@ let unsafeFiles: [String] = [
     "Sources/Programs/keelson/LineLog.swift",
     "Sources/Programs/keelson/TerminationSignals.swift",
     "Sources/Services/APIServer/HTTP/RequestInlet.swift",
+    "Sources/Services/EtcdServer/Backup/QuietWork.swift",
     "Sources/Services/EtcdServer/Clock.swift",
     "Sources/Services/EtcdServer/Cluster/DataDirectory.swift",
     "Sources/Services/EtcdServer/HTTP/ProcessFacts.swift",

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Drafting
-internal import Foundation
+internal import FoundationEssentials
 internal import ResourceModel
 internal import Transport
 

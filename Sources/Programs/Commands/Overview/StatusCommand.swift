@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import Foundation
+internal import FoundationEssentials
 internal import Printing
 internal import ResourceModel
 

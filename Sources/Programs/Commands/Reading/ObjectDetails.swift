@@ -1,6 +1,6 @@
 internal import ClusterAccess
+internal import Console
 internal import Describing
-internal import Foundation
 internal import ResourceModel
 
 /// Gathers what a description needs.
@@ -11,9 +11,8 @@ struct ObjectDetails {
 
     func text(of object: JSON, _ kind: ResourceKind) throws -> String {
         let name = kind.group.isEmpty ? kind.kind : kind.kind + "." + kind.group
-        let clock = ObjectDescription.Clock(nowSeconds: Standard.nowSeconds) { seconds in
-            let date = Date(timeIntervalSince1970: TimeInterval(seconds))
-            return Int64(TimeZone.current.secondsFromGMT(for: date))
+        let clock = ObjectDescription.Clock(nowSeconds: Standard.nowSeconds) {
+            LocalTime.offsetSeconds(at: $0)
         }
         var description = ObjectDescription(object, kind: name, clock: clock)
         for relation in ObjectDescription.relations(of: name) {

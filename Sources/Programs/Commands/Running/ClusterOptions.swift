@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import Foundation
+internal import FoundationEssentials
 
 /// The flags of every command that asks a cluster.
 struct ClusterOptions: ParsableArguments {

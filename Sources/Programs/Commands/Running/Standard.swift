@@ -1,10 +1,12 @@
-internal import Foundation
-internal import Synchronization
+internal import Console
+internal import Dispatch
+internal import FoundationEssentials
+internal import Glibc
 
 /// The streams of the process.
 enum Standard {
     /// Whether somebody looks at a terminal.
-    static var isTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
+    static var isTerminal: Bool { StandardStream.output.isTerminal }
 
     /// Whether output may be coloured.
     static var isColoured: Bool {
@@ -31,12 +33,10 @@ enum Standard {
 
     static func write(_ bytes: [UInt8]) {
         do {
-            try FileHandle.standardOutput.write(contentsOf: Data(bytes))
+            try StandardStream.output.write(bytes)
         } catch {
-            let cause = (error as NSError).userInfo[NSUnderlyingErrorKey] as? NSError
-            guard let cause, cause.code != Int(EPIPE) else { exit(141) }
-            let why = cause.code == Int(ENOSPC) ? "no space left on device" : "errno \(cause.code)"
-            complain("error: write /dev/stdout: \(why)")
+            guard error.code != EPIPE else { exit(141) }
+            complain("error: write /dev/stdout: \(error)")
             exit(1)
         }
     }
@@ -48,25 +48,16 @@ enum Standard {
 
     static func complain(_ bytes: [UInt8]) {
         // Nobody is there to be told that nobody listens.
-        try? FileHandle.standardError.write(contentsOf: Data(bytes))
+        try? StandardStream.error.write(bytes)
     }
 
     /// A file's bytes; `-` stands for standard input.
     static func read(_ path: String) throws -> [UInt8] {
-        if path == "-" { return [UInt8](FileHandle.standardInput.readDataToEndOfFile()) }
-        guard FileManager.default.fileExists(atPath: path) else {
-            throw CommandFailure("open \(path): no such file or directory")
-        }
         do {
-            let file = FileHandle(forReadingAtPath: path)
-            guard let data = try file?.readToEnd() ?? (file == nil ? nil : Data()) else {
-                throw CommandFailure("open \(path): permission denied")
-            }
-            return [UInt8](data)
-        } catch let failure as CommandFailure {
-            throw failure
+            if path == "-" { return try StandardStream.input.readAll() }
+            return try StandardStream.readAll(path: path)
         } catch {
-            throw CommandFailure("read \(path): it is no file that can be read")
+            throw CommandFailure("\(error.code == EISDIR ? "read" : "open") \(path): \(error)")
         }
     }
 
@@ -78,7 +69,7 @@ enum Standard {
 
     /// Does nothing for a while.
     static func pause(_ duration: Duration) {
-        Thread.sleep(forTimeInterval: duration / .seconds(1))
+        _ = DispatchSemaphore(value: 0).wait(timeout: .now() + duration / .seconds(1))
     }
 
     /// Seconds since 1970.

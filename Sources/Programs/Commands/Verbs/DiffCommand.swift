@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import Foundation
+internal import Console
+internal import FoundationEssentials
 internal import Manifests
 internal import ResourceModel
 
@@ -121,15 +122,11 @@ struct DiffCommand: ClusterCommand {
         let usual = "diff -u -N" + (Standard.isColoured ? " --color=always" : "")
         let words = (Standard.variable("KUBECTL_EXTERNAL_DIFF") ?? usual)
             .split(separator: " ").map(String.init)
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = words + folders
+        guard !words.isEmpty else { throw CommandFailure("KUBECTL_EXTERNAL_DIFF names no program") }
         do {
-            try process.run()
+            return try Foreground.run(words + folders)
         } catch {
-            throw CommandFailure("\(words.first ?? ""): it cannot be started")
+            throw CommandFailure("failed to run \"\(words[0])\": \(error)")
         }
-        process.waitUntilExit()
-        return process.terminationStatus
     }
 }

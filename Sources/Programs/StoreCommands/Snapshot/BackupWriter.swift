@@ -1,6 +1,6 @@
+internal import Console
 internal import Environment
 internal import EtcdAPI
-internal import Foundation
 internal import Storage
 internal import Synchronization
 
@@ -121,7 +121,7 @@ final class ProgressLine: Sendable {
 
     init(_ title: String) {
         self.title = title
-        isShown = isatty(FileHandle.standardError.fileDescriptor) != 0
+        isShown = StandardStream.error.isTerminal
     }
 
     /// Shows it again where it has changed.
@@ -145,6 +145,6 @@ final class ProgressLine: Sendable {
     }
 
     private func say(_ text: String) {
-        FileHandle.standardError.write(Data(text.utf8))
+        StandardStream.error.offer(text)
     }
 }

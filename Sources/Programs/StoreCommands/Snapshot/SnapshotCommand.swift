@@ -2,7 +2,8 @@ package import ArgumentParser
 internal import Backups
 internal import EtcdServer
 internal import Environment
-internal import Foundation
+internal import FoundationEssentials
+internal import Glibc
 internal import Storage
 internal import StoreModel
 internal import Wire

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Backups
-internal import Foundation
+internal import FoundationEssentials
 internal import NIOCore
 internal import Storage
 

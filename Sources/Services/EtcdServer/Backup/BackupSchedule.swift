@@ -1,5 +1,5 @@
 internal import Environment
-internal import Foundation
+internal import FoundationEssentials
 
 /// Decides when a member makes backups by itself, what they are called and which of them go.
 /// Told the time.

@@ -1,5 +1,3 @@
-internal import Foundation
-
 /// An address as etcd's flags give it: `http://host:port` or `https://host:port`.
 package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
     /// Whether connections use TLS.
@@ -19,7 +17,7 @@ package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
     /// Reads an address.
     /// - Throws: what is wrong with it.
     package init(_ text: String) throws(SettingsError) {
-        guard let mark = text.range(of: "://") else {
+        guard let mark = text.firstRange(of: "://") else {
             throw .url(text, "has no scheme: write http:// or https:// before it")
         }
         switch text[..<mark.lowerBound] {
