@@ -1,8 +1,16 @@
 # Keelson's commands. `make` alone lists them; docs/TESTING.md says what each test shows.
 
+# The compiler spends a tenth of its time in malloc; with huge pages and larger caches much less.
+COMPILER_HEAP := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=60000:$\
+	glibc.malloc.top_pad=67108864:glibc.malloc.mmap_threshold=33554432
 SWIFT ?= swift
+BUILD := $(COMPILER_HEAP) $(SWIFT) build
 # What is shipped and measured: the Swift runtime inside of the program, so that it runs anywhere.
-RELEASE := --configuration release --static-swift-stdlib
+# Lines for a debugger (DEBUG_INFO=dwarf) take a ninth of the build; names of functions are there
+# without them. The toolchain's own linker is the quicker one.
+DEBUG_INFO ?= none
+RELEASE := --configuration release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) $\
+	-Xswiftc -use-ld=lld
 # Where the release build with the simulator's deliberate bugs lives, apart from the shipped one.
 # It is bound by the processor: linked statically, optimised across modules, and without the
 # run-time check of exclusive access, which the unit tests keep, it is a fifth faster.
@@ -118,12 +126,15 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	fi
 
 build: ## Builds all programs for release
-	$(SWIFT) build $(RELEASE)
+	$(BUILD) $(RELEASE)
 
-keelson: ## Builds keelson alone for release
-	@[ -x .build/release/keelson ] || \
-	    echo "building keelson: 6 to 9 minutes the first time on two idle cores, seconds later on"
-	$(SWIFT) build $(RELEASE) --product keelson
+keelson: .build/release/keelson ## Builds keelson alone for release
+
+# The package manager takes up to ten seconds to find that nothing has changed.
+.build/release/keelson: Makefile Package.swift $(shell find Sources)
+	@[ -x $@ ] || echo "building keelson: up to 10 minutes the first time on two idle cores"
+	@$(BUILD) $(RELEASE) --product keelson
+	@touch $@
 
 run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON=)
 	@mkdir -p '$(DATA)' && chmod 700 '$(DATA)'
@@ -183,9 +194,8 @@ test: tools ## Runs everything that a commit must pass; ends with `N passed, N f
 	@TEST_BUILD='$(WHOLE)' KEELSON_OPTIMISED=yes .ci/tally --first test-build \
 	    --then test-live test-e2e --beside test-cores simulate determinism canary
 
-# With huge pages for its heap the compiler takes 7 % less time.
 test-build: test-deps ## Builds all that the tests need
-	GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(SWIFT) build $(TEST_BUILD) --build-tests
+	$(BUILD) $(TEST_BUILD) --build-tests
 
 test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/STYLE.md included
 
@@ -197,16 +207,16 @@ test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pa
 	$(TEST) $(LIVE_WIDTH) --filter '$(LIVE_TESTS)$(FILTER)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
-	$(if $(IS_BUILT),,$(SWIFT) build $(TEST_BUILD) --product keelson)
+	$(if $(IS_BUILT),,$(BUILD) $(TEST_BUILD) --product keelson)
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)'
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
-	$(SWIFT) build $(TEST_BUILD) --product keelson
+	$(BUILD) $(TEST_BUILD) --product keelson
 	KEELSON_DRILLS=$(DRILLS) $(SWIFT) test $(TEST_BUILD) --disable-xctest \
 	    --filter '^EndToEndTests\.(RestoreCycle|Drill)Tests'
 
 newcomer: tools ## Follows README.md from an empty folder, with the real build (some 10 minutes)
-	$(SWIFT) build --product keelson
+	$(BUILD) --product keelson
 	KEELSON_NEWCOMER_BUILDS=1 $(SWIFT) test --disable-xctest \
 	    --filter '^EndToEndTests\.NewcomerTests'
 
@@ -233,28 +243,28 @@ mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug 
 	$(SIMULATE) mutants $(if $(ONLY),--only $(ONLY))
 
 benchmark: ## Measures the store core on this machine (ONLY=name)
-	$(SWIFT) build $(RELEASE) --product benchmark
+	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark core $(if $(ONLY),--only '$(ONLY)')
 
 benchmark-etcd: ## Measures keelson against a real etcd, in turns (ONLY=name ETCD=/path)
-	$(SWIFT) build $(RELEASE) --product keelson
-	$(SWIFT) build $(RELEASE) --product benchmark
+	$(BUILD) $(RELEASE) --product keelson
+	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark etcd $(if $(ONLY),--only '$(ONLY)')
 
 benchmark-api: ## Measures the API server over the wire (ONLY=name)
-	$(SWIFT) build $(RELEASE) --product keelson
-	$(SWIFT) build $(RELEASE) --product benchmark
+	$(BUILD) $(RELEASE) --product keelson
+	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark api $(if $(ONLY),--only '$(ONLY)')
 
 benchmark-backup: ## Measures what backups cost those who write
-	$(SWIFT) build $(RELEASE) --product keelson
-	$(SWIFT) build $(RELEASE) --product benchmark
+	$(BUILD) $(RELEASE) --product keelson
+	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark backup
 
 # In a network of its own, since the name service's address is one for each machine.
 benchmark-reconcile: ## Measures pods from manifest to process; as root (ONLY=name)
-	$(SWIFT) build $(RELEASE) --product keelson
-	$(SWIFT) build $(RELEASE) --product benchmark
+	$(BUILD) $(RELEASE) --product keelson
+	$(BUILD) $(RELEASE) --product benchmark
 	unshare --net sh -c 'ip link set lo up && \
 	    .build/release/benchmark reconcile $(if $(ONLY),--only $(ONLY))'
 
@@ -267,5 +277,5 @@ ifeq ($(IS_BUILT),)
 # Its layouts come from modules that it does not import, whose changes go unnoticed: built anew.
 $(SIMULATE):
 	rm -f .build-simulate/release/simulate.build/*.o
-	$(SWIFT) build $(SIMULATION) --product simulate
+	$(BUILD) $(SIMULATION) --product simulate
 endif

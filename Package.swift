@@ -20,6 +20,22 @@ let optimised: [SwiftSetting] = [
     .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))
 ]
 
+/// What reads a command's flags and words its answer runs once, for milliseconds. Optimised, it
+/// would take four times as long to compile: docs/decisions/0015-what-is-optimised.md.
+let brief: Set<String> = ["Commands", "StoreCommands", "Describing", "Drafting", "keelson"]
+/// What waits for processes, probes and watches most of its time is optimised for size.
+let waiting: Set<String> = [
+    "Kinds", "Planning", "Reconciliation", "Controllers", "PodModel", "NodeAgent", "Runtimes",
+    "NameService", "ClusterAccess",
+]
+
+/// How far a module is optimised, where it differs from all others.
+func optimisation(of name: String) -> [SwiftSetting] {
+    let level = brief.contains(name) ? ["-Onone"] : waiting.contains(name) ? ["-Osize"] : []
+    return (busy.contains(name) ? optimised : [])
+        + (level.isEmpty ? [] : [.unsafeFlags(level, .when(configuration: .release))])
+}
+
 /// Settings of every target of ours.
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
@@ -43,7 +59,7 @@ let tests: [SwiftSetting] = [
 func module(_ layer: String, _ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(
         name: name, dependencies: dependencies, path: "Sources/\(layer)/\(name)",
-        swiftSettings: busy.contains(name) ? strict + optimised : strict)
+        swiftSettings: strict + optimisation(of: name))
 }
 
 /// What tests read when they run.
@@ -260,7 +276,7 @@ let package = Package(
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
             ],
-            path: "Sources/Programs/keelson", swiftSettings: strict),
+            path: "Sources/Programs/keelson", swiftSettings: strict + optimisation(of: "keelson")),
         module(
             "Programs", "Simulator",
             [
