@@ -132,7 +132,7 @@ keelson: .build/release/keelson ## Builds keelson alone for release
 
 # The package manager takes up to ten seconds to find that nothing has changed.
 .build/release/keelson: Makefile Package.swift $(shell find Sources)
-	@[ -x $@ ] || echo "building keelson: up to 10 minutes the first time on two idle cores"
+	@[ -x $@ ] || echo "building keelson: about 10 minutes the first time on two idle cores"
 	@$(BUILD) $(RELEASE) --product keelson
 	@touch $@
 
