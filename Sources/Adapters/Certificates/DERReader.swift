@@ -1,5 +1,4 @@
 internal import Primitives
-internal import ResourceModel
 
 /// Reads ASN.1 in DER, value by value; lengths are held to the bytes that are there.
 struct DERReader {
@@ -57,7 +56,7 @@ extension DERReader.Value {
         let (date, time) = number.quotientAndRemainder(dividingBy: 1_000_000)
         let year = date / 10_000
         let century: Int64 = isShort ? (year < 50 ? 2_000 : 1_900) : 0
-        let days = Timestamp.daysSince1970(
+        let days = GregorianCalendar.daysSince1970(
             year: century + year, month: date / 100 % 100, day: date % 100)
         let (hours, minutes) = (time / 10_000, time / 100 % 100)
         return days * 86_400 + hours * 3_600 + minutes * 60 + time % 100

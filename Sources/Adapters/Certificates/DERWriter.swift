@@ -1,5 +1,4 @@
 internal import Primitives
-internal import ResourceModel
 
 /// Writes ASN.1 in DER (X.690), as far as certificates need it.
 enum DER {
@@ -77,7 +76,10 @@ enum DER {
 
     /// A moment: UTCTime up to 2049, GeneralizedTime after it (RFC 5280 §4.1.2.5).
     static func time(_ seconds: Int64) -> Bytes {
-        let digits = Timestamp.text(seconds: seconds).filter(\.isNumber) + "Z"
+        let (days, second) = seconds.quotientAndRemainderFloored(dividingBy: 86_400)
+        let (year, month, day) = GregorianCalendar.date(daysSince1970: days)
+        let pairs = [year / 100, year % 100, month, day, second / 3600, second / 60 % 60]
+        let digits = (pairs + [second % 60]).map { "\($0 / 10)\($0 % 10)" }.joined() + "Z"
         let isShort = (-631_152_000..<2_524_608_000).contains(seconds)
         return isShort
             ? value(Tag.utcTime, Bytes(digits.dropFirst(2).utf8))

@@ -1,5 +1,4 @@
 package import Primitives
-internal import ResourceModel
 
 /// Text files with keys and certificates (RFC 7468).
 package enum PEM {

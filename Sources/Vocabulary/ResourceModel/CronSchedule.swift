@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Times in cron's five columns, in UTC: minute, hour, day of the month, month, day of the week.
 package struct CronSchedule: Sendable {
     private let rule: Rule
@@ -229,7 +231,7 @@ private struct CronCalendar: Sendable {
     }
 
     private func contains(day: Int64) -> Bool {
-        let date = Timestamp.date(daysSince1970: day)
+        let date = GregorianCalendar.date(daysSince1970: day)
         guard months.values.contains(Int(date.month)) else { return false }
         // 1970 began on a Thursday.
         let (_, weekday) = (day + 4).quotientAndRemainderFloored(dividingBy: 7)

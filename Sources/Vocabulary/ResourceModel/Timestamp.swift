@@ -1,9 +1,11 @@
+internal import Primitives
+
 /// RFC 3339 times, as the API writes them: UTC, with whole seconds or with microseconds.
 public enum Timestamp {
     /// Whole seconds, as in `2026-11-25T03:00:00Z`.
     public static func text(seconds: Int64) -> String {
         let (day, second) = seconds.quotientAndRemainderFloored(dividingBy: 86_400)
-        let (year, month, dayOfMonth) = date(daysSince1970: day)
+        let (year, month, dayOfMonth) = GregorianCalendar.date(daysSince1970: day)
         return "\(padded(year, 4))-\(padded(month, 2))-\(padded(dayOfMonth, 2))"
             + "T\(padded(second / 3600, 2)):\(padded(second / 60 % 60, 2))"
             + ":\(padded(second % 60, 2))Z"
@@ -78,7 +80,8 @@ public enum Timestamp {
         if let part = outOfRange(numbers) {
             throw Failure(description: "parsing time \(GoText.quoted(text)): \(part) out of range")
         }
-        let days = daysSince1970(year: numbers[0], month: numbers[1], day: numbers[2])
+        let days = GregorianCalendar.daysSince1970(
+            year: numbers[0], month: numbers[1], day: numbers[2])
         let seconds = days * 86_400 + numbers[3] * 3600 + numbers[4] * 60 + numbers[5] - offset
         return Moment(microseconds: seconds * 1_000_000 + micros)
     }
@@ -109,40 +112,9 @@ public enum Timestamp {
         return numbers[5] > 59 ? "second" : nil
     }
 
-    // Both by counting years from March on, in cycles of 400 years with 146,097 days.
-
-    /// The days from the first of January 1970 to a date, which has to be one.
-    package static func daysSince1970(year: Int64, month: Int64, day: Int64) -> Int64 {
-        let shifted = month <= 2 ? year - 1 : year
-        let (cycle, yearOfCycle) = shifted.quotientAndRemainderFloored(dividingBy: 400)
-        let dayOfYear = (153 * ((month + 9) % 12) + 2) / 5 + day - 1
-        let dayOfCycle = yearOfCycle * 365 + yearOfCycle / 4 - yearOfCycle / 100 + dayOfYear
-        return cycle * 146_097 + dayOfCycle - 719_468
-    }
-
-    static func date(
-        daysSince1970 days: Int64
-    ) -> (year: Int64, month: Int64, day: Int64) {
-        let (cycle, day) = (days + 719_468).quotientAndRemainderFloored(dividingBy: 146_097)
-        let yearOfCycle = (day - day / 1460 + day / 36_524 - day / 146_096) / 365
-        let dayOfYear = day - (365 * yearOfCycle + yearOfCycle / 4 - yearOfCycle / 100)
-        let shifted = (5 * dayOfYear + 2) / 153
-        let month = shifted < 10 ? shifted + 3 : shifted - 9
-        let year = cycle * 400 + yearOfCycle + (month <= 2 ? 1 : 0)
-        return (year, month, dayOfYear - (153 * shifted + 2) / 5 + 1)
-    }
-
     private static func padded(_ number: Int64, _ width: Int) -> String {
         let text = String(number)
         return String(repeating: "0", count: max(0, width - text.count)) + text
-    }
-}
-
-extension Int64 {
-    /// The quotient rounded down and the remainder, which is never negative.
-    func quotientAndRemainderFloored(dividingBy divisor: Int64) -> (Int64, Int64) {
-        let (quotient, remainder) = quotientAndRemainder(dividingBy: divisor)
-        return remainder < 0 ? (quotient - 1, remainder + divisor) : (quotient, remainder)
     }
 }
 

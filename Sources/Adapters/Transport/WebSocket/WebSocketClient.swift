@@ -1,5 +1,4 @@
 package import Primitives
-internal import ResourceModel
 
 /// A client's end of a WebSocket (RFC 6455): what it asks for, says and hears, as bytes. Whoever
 /// holds it has the connection.

@@ -1,5 +1,4 @@
 internal import Primitives
-internal import ResourceModel
 
 /// What is wrong with a request to upgrade.
 package enum WebSocketRefusal: Error, Equatable {

@@ -1,4 +1,4 @@
-import ResourceModel
+import Primitives
 import Testing
 
 @Suite struct Base64Tests {
