@@ -1,469 +1,438 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// The layers, from the ground up (docs/ARCHITECTURE.md); imports go down only, and TidyTests
-// hold the sources to it.
+/// A directory of Sources and of Tests (docs/ARCHITECTURE.md).
+enum Subject: String {
+    case base = "Base"
+    case store = "Store"
+    case api = "API"
+    case controllers = "Controllers"
+    case node = "Node"
+    case network = "Network"
+    case backup = "Backup"
+    case cli = "CLI"
+    case tools = "Tools"
 
-/// What the simulator runs, and what tests of objects spend most of their time in. `make test`
-/// compiles everything once, in debug configuration, and sets this variable, so that these modules
-/// are optimised, with all checks of a debug build.
-let busy: Set<String> =
-    Context.environment["KEELSON_OPTIMISED"] == nil
-    ? []
-    : [
-        "Primitives", "Environment", "StoreModel", "Raft", "MVCC", "Watching", "Leasing",
-        "Verification", "WriteAheadLog", "Storage", "SimulatedEnvironment", "ReplicatedStore",
-        "Simulator",
-        "ResourceModel", "Planning", "ObjectCoding", "Wire",
+    /// The other subjects that its modules may import. `make tidy` holds the sources to it.
+    var imports: [Subject] {
+        switch self {
+        case .base: []
+        case .store: [.base]
+        case .api: [.base, .store, .network]
+        case .controllers: [.base, .api, .network]
+        case .node: [.base, .api, .controllers, .network]
+        case .network: [.base]
+        case .backup: [.base, .store, .api]
+        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup]
+        case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .cli]
+        }
+    }
+}
+
+enum Kind {
+    /// No I/O, clock, randomness or async; imports only pure and vocabulary modules.
+    case pure
+    /// Types and protocols that pure modules share with the others.
+    case vocabulary
+    case library
+    case executable
+    /// A module map over a system library or a header.
+    case system
+    /// C, optimised in every build: tests must see what the optimiser does around vfork.
+    case c
+    /// Tests that need only the processor.
+    case tests
+    /// Tests with real clocks, sockets or processes, which run a few at a time.
+    case liveTests
+    case testSupport
+    case testC
+}
+
+let base: [Module] = [
+    module(.base, "CLMDB", .system, pkgConfig: "lmdb"),
+    module(.base, "CNGHTTP2", .system, pkgConfig: "libnghttp2"),
+    module(.base, "CZLIB", .system, pkgConfig: "zlib"),
+    module(.base, "CYAML", .system, pkgConfig: "yaml-0.1"),
+    module(.base, "CCurl", .system, pkgConfig: "libcurl"),
+    module(.base, "CCrypto", .system, pkgConfig: "libcrypto"),
+    module(.base, "CTLS", .system, pkgConfig: "libssl"),
+    module(.base, "CChecksum", .system),
+    module(.base, "CPrefetch", .system),
+    module(.base, "CProcess", .c),
+    module(.base, "Primitives", .vocabulary, "CChecksum CCrypto CPrefetch", hot: true),
+    module(.base, "Environment", .vocabulary, "Primitives", hot: true),
+    module(.base, "Wire", .vocabulary, "Primitives", hot: true),
+    module(.base, "Certificates", .library, "CCrypto Primitives"),
+    module(.base, "Console", .library),
+    module(.base, "HTTPClient", .library, "CCurl Primitives"),
+    module(
+        .base, "Transport", .library,
+        "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire"),
+    module(.base, "CDescriptors", .testC),
+    module(.base, "TestThreads", .testSupport),
+    module(.base, "PrimitivesTests", .tests, "Primitives"),
+    module(
+        .base, "TransportTests", .liveTests,
+        "CTLS Certificates NIOCore NIOEmbedded NIOHTTP1 NIOPosix NIOTLS Primitives Transport Wire"),
+    module(
+        .base, "HTTPClientTests", .liveTests,
+        "HTTPClient Primitives",
+        exclude: ["Support/server.py"]),
+    module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
+    module(.base, "WireTests", .tests, "Primitives Wire"),
+    module(.base, "TestSupport", .testSupport),
+]
+
+let store: [Module] = [
+    module(.store, "StoreModel", .vocabulary, "Primitives", hot: true),
+    module(.store, "Raft", .pure, "Primitives", hot: true),
+    module(.store, "MVCC", .pure, "Environment Primitives StoreModel", hot: true),
+    module(.store, "Watching", .pure, "Primitives StoreModel", hot: true),
+    module(.store, "Leasing", .pure, "Environment Primitives StoreModel", hot: true),
+    module(.store, "WriteAheadLog", .library, "Environment Primitives Raft", hot: true),
+    module(.store, "Storage", .library, "CLMDB Environment Primitives", hot: true),
+    module(.store, "EtcdAPI", .library, "Primitives StoreModel Wire"),
+    module(
+        .store, "ReplicatedStore", .library,
+        "Environment Leasing MVCC Primitives Raft Storage StoreModel Watching WriteAheadLog",
+        hot: true),
+    module(
+        .store, "EtcdClient", .library,
+        "EtcdAPI NIOCore NIOPosix Primitives StoreModel Transport Wire"),
+    module(
+        .store, "EtcdServer", .library,
+        """
+        Environment EtcdAPI Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage
+        StoreModel Transport Wire
+        """),
+    module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
+    module(.store, "StoreModelTests", .tests, "Primitives StoreModel"),
+    module(
+        .store, "MVCCTests", .tests,
+        "Environment MVCC Primitives SimulatedEnvironment StoreModel"),
+    module(.store, "WatchingTests", .tests, "Primitives StoreModel Watching"),
+    module(.store, "LeasingTests", .tests, "Environment Leasing Primitives StoreModel"),
+    module(
+        .store, "WriteAheadLogTests", .tests,
+        "Environment Primitives Raft SimulatedEnvironment WriteAheadLog"),
+    module(.store, "StorageTests", .tests, "Environment Primitives SimulatedEnvironment Storage"),
+    module(
+        .store, "ReplicatedStoreTests", .tests,
+        "Environment Primitives Raft ReplicatedStore SimulatedEnvironment StoreModel"),
+    module(.store, "EtcdAPITests", .tests, "EtcdAPI Primitives StoreModel Wire"),
+    module(
+        .store, "EtcdServerTests", .liveTests,
+        "Environment EtcdServer Primitives Raft ReplicatedStore StoreModel Transport Wire"),
+    module(
+        .store, "EtcdClientTests", .liveTests,
+        """
+        Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
+        StoreCommands StoreModel Transport Wire
+        """),
+    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire"),
+]
+
+let api: [Module] = [
+    module(.api, "ResourceModel", .vocabulary, "Primitives", hot: true),
+    module(.api, "Admission", .pure, "ResourceModel"),
+    module(.api, "Authorization", .pure, "ResourceModel"),
+    module(.api, "Patching", .pure, "ResourceModel"),
+    module(.api, "Kinds", .pure, "ResourceModel", release: "-Osize"),
+    module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
+    module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
+    module(.api, "Manifests", .library, "CYAML Primitives ResourceModel"),
+    module(
+        .api, "APIServer", .library,
+        """
+        APIClient Admission Authorization Certificates Environment Kinds Logging Manifests NIOCore
+        NIOPosix NameService ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel
+        Transport
+        """),
+    module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
+    module(.api, "AdmissionTests", .tests, "Admission Primitives ResourceModel"),
+    module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),
+    module(.api, "PatchingTests", .tests, "Patching Primitives ResourceModel"),
+    module(.api, "KindsTests", .tests, "Admission Kinds ResourceModel"),
+    module(.api, "ObjectCodingTests", .tests, "Kinds ObjectCoding Primitives ResourceModel Wire"),
+    module(.api, "APIClientTests", .liveTests, "APIClient Primitives ResourceModel"),
+    module(.api, "ManifestsTests", .tests, "Manifests Primitives ResourceModel"),
+    module(
+        .api, "APIServerTests", .liveTests,
+        """
+        APIServer Certificates EtcdServer Logging NIOCore NIOPosix Primitives ResourceModel Storage
+        StoreModel Transport
+        """),
+]
+
+let controllers: [Module] = [
+    module(
+        .controllers, "Planning", .pure,
+        "Environment Primitives ResourceModel",
+        release: "-Osize", hot: true),
+    module(
+        .controllers, "Reconciliation", .library,
+        "APIClient Environment Logging Planning ResourceModel",
+        release: "-Osize"),
+    module(
+        .controllers, "Controllers", .library,
+        "APIClient Authorization Kinds Logging Planning Reconciliation ResourceModel",
+        release: "-Osize"),
+    module(
+        .controllers, "ControllerHost", .library,
+        """
+        APIClient Environment NIOCore NIOHTTP1 NIOPosix Planning Primitives Reconciliation
+        ResourceModel
+        """),
+    module(
+        .controllers, "PlanningTests", .tests,
+        "Admission Environment Kinds Planning Primitives ResourceModel"),
+    module(
+        .controllers, "ReconciliationTests", .liveTests,
+        "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
+    module(
+        .controllers, "ControllersTests", .liveTests,
+        """
+        APIClient APIServer Authorization Controllers Environment EtcdServer Kinds Logging NIOCore
+        NIOPosix Planning Primitives Reconciliation ResourceModel Storage StoreModel Transport
+        """),
+]
+
+let node: [Module] = [
+    module(.node, "PodModel", .pure, "Primitives ResourceModel", release: "-Osize"),
+    module(
+        .node, "Runtimes", .library,
+        "CProcess PodModel Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .node, "NodeAgent", .library,
+        """
+        APIClient Environment HTTPClient Logging NIOCore NIOPosix NameServer NameService Planning
+        PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy
+        """,
+        release: "-Osize"),
+    module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
+    module(.node, "RuntimesTests", .liveTests, "PodModel Primitives ResourceModel Runtimes"),
+    module(
+        .node, "NodeAgentTests", .liveTests,
+        """
+        APIClient Environment HTTPClient Logging NodeAgent Planning PodModel Reconciliation
+        ResourceModel ServiceModel
+        """,
+        exclude: ["Support/server.py"]),
+    // Apart from RuntimesTests, whose leftover children confuse exit tests.
+    module(.node, "OpenFilesTests", .tests, "NIOCore NIOPosix Runtimes Transport"),
+]
+
+let network: [Module] = [
+    module(.network, "ServiceModel", .vocabulary),
+    module(.network, "NameService", .pure, "Primitives ServiceModel", release: "-Osize"),
+    module(.network, "NameServer", .library, "NIOCore NIOPosix NameService Primitives"),
+    module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
+    module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
+    module(
+        .network, "ServiceProxyTests", .liveTests,
+        "NIOCore NIOPosix Primitives ServiceModel ServiceProxy"),
+    module(
+        .network, "NameServerTests", .liveTests,
+        "NIOCore NIOPosix NameServer NameService Primitives ServiceModel"),
+]
+
+let backup: [Module] = [
+    module(
+        .backup, "Backups", .library,
+        "Environment MVCC Primitives ResourceModel Storage StoreModel"),
+    module(
+        .backup, "BackupsTests", .liveTests,
+        """
+        Backups Environment EtcdServer Logging MVCC Primitives ReplicatedStore ResourceModel
+        SimulatedEnvironment Storage StoreModel
+        """),
+]
+
+let cli: [Module] = [
+    module(
+        .cli, "keelson", .executable,
+        """
+        APIServer ArgumentParser Commands Console Controllers Environment EtcdServer HTTPClient
+        Logging NameService NodeAgent Planning PodModel Reconciliation ResourceModel Runtimes
+        Storage StoreCommands
+        """,
+        release: "-Onone"),
+    module(.cli, "Printing", .pure, "ResourceModel"),
+    module(.cli, "Describing", .pure, "ResourceModel", release: "-Onone"),
+    module(.cli, "Drafting", .pure, "Primitives ResourceModel", release: "-Onone"),
+    module(
+        .cli, "ClusterAccess", .library,
+        "APIClient HTTPClient Kinds Manifests Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .cli, "StoreCommands", .library,
+        """
+        ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer Kinds NIOCore
+        NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
+        """,
+        release: "-Onone"),
+    module(
+        .cli, "Commands", .library,
+        """
+        APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
+        HTTPClient Kinds Manifests NIOCore NIOPosix Patching Planning Primitives Printing
+        ResourceModel Transport Wire
+        """,
+        release: "-Onone"),
+    module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
+    module(.cli, "PrintingTests", .tests, "Manifests Printing ResourceModel"),
+    module(.cli, "DraftingTests", .tests, "Drafting ResourceModel"),
+    module(.cli, "ClusterAccessTests", .tests, "ClusterAccess HTTPClient Primitives ResourceModel"),
+    module(
+        .cli, "EndToEndTests", .liveTests,
+        "CNGHTTP2 EtcdAPI Primitives ResourceModel StoreModel Verification Wire",
+        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python"]),
+]
+
+let tools: [Module] = [
+    module(.tools, "simulate", .executable, "ArgumentParser Primitives Simulator"),
+    module(
+        .tools, "benchmark", .executable,
+        """
+        ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
+        Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
+        """),
+    module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
+    module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),
+    module(
+        .tools, "Simulator", .library,
+        """
+        Environment MVCC Primitives Raft ReplicatedStore SimulatedEnvironment StoreModel
+        Verification
+        """,
+        hot: true),
+    // The example controller sees only what is public.
+    module(
+        .tools, "copier", .executable,
+        "APIClient ControllerHost Logging Planning Reconciliation ResourceModel",
+        packageAccess: false),
+    module(.tools, "VerificationTests", .tests, "Primitives StoreModel Verification"),
+    module(
+        .tools, "SimulatedEnvironmentTests", .tests,
+        "Environment Primitives SimulatedEnvironment"),
+    module(
+        .tools, "SimulatorTests", .tests,
+        "Primitives Raft ReplicatedStore Simulator StoreModel Verification"),
+    module(.tools, "BenchmarkTests", .liveTests, "EtcdAPI Primitives StoreModel Wire benchmark"),
+    module(.tools, "TidyTests", .tests),
+]
+
+// How the table becomes targets.
+
+struct Module {
+    let subject: Subject
+    let name: String
+    let kind: Kind
+    let dependencies: [String]
+    let target: Target
+}
+
+/// - Parameters:
+///   - imports: The modules that it imports, apart from the toolchain's.
+///   - release: Its optimisation level, if not `-O` (docs/decisions/0015-what-is-optimised.md).
+///   - hot: Whether the simulator or the tests spend their time in it. `make test` optimises such
+///     modules, with all checks of a debug build.
+func module(
+    _ subject: Subject, _ name: String, _ kind: Kind, _ imports: String = "",
+    pkgConfig: String? = nil, release: String? = nil, hot: Bool = false, exclude: [String] = [],
+    packageAccess: Bool = true
+) -> Module {
+    let isTest: Bool = [.tests, .liveTests, .testSupport, .testC].contains(kind)
+    let path: String = "\(isTest ? "Tests" : "Sources")/\(subject.rawValue)/\(name)"
+    var names: [String] = imports.split(whereSeparator: \.isWhitespace).map(String.init)
+    if kind == .tests || kind == .liveTests {
+        names += ["CDescriptors", "TestSupport", "TestThreads"]
+    }
+    let dependencies: [Target.Dependency] = names.map(dependency)
+    var settings: [SwiftSetting] = [
+        .swiftLanguageMode(.v6), .treatAllWarnings(as: .error),
+        .enableUpcomingFeature("ExistentialAny"),
+        // The simulator's mutants and fault points; in release builds with -Xswiftc -DSIMULATION.
+        .define("SIMULATION", .when(configuration: .debug)),
     ]
-let optimised: [SwiftSetting] = [
-    .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))
-]
-
-/// What reads a command's flags and words its answer runs once, for milliseconds. Optimised, it
-/// would take four times as long to compile: docs/decisions/0015-what-is-optimised.md.
-let brief: Set<String> = ["Commands", "StoreCommands", "Describing", "Drafting", "keelson"]
-/// What waits for processes, probes and watches most of its time is optimised for size.
-let waiting: Set<String> = [
-    "Kinds", "Planning", "Reconciliation", "Controllers", "PodModel", "NodeAgent", "Runtimes",
-    "NameService", "ClusterAccess",
-]
-
-/// How far a module is optimised, where it differs from all others.
-func optimisation(of name: String) -> [SwiftSetting] {
-    let level = brief.contains(name) ? ["-Onone"] : waiting.contains(name) ? ["-Osize"] : []
-    return (busy.contains(name) ? optimised : [])
-        + (level.isEmpty ? [] : [.unsafeFlags(level, .when(configuration: .release))])
+    if !isTest {
+        settings += [.strictMemorySafety(), .enableUpcomingFeature("InternalImportsByDefault")]
+    }
+    if let release { settings.append(.unsafeFlags([release], .when(configuration: .release))) }
+    if name == "TidyTests" || hot && Context.environment["KEELSON_OPTIMISED"] != nil {
+        settings.append(
+            .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
+    }
+    let target: Target =
+        switch kind {
+        case .pure, .vocabulary, .library, .testSupport:
+            .target(
+                name: name, dependencies: dependencies, path: path, exclude: exclude,
+                packageAccess: packageAccess, swiftSettings: settings)
+        case .executable:
+            .executableTarget(
+                name: name, dependencies: dependencies, path: path, exclude: exclude,
+                packageAccess: packageAccess, swiftSettings: settings)
+        case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
+        case .c, .testC:
+            .target(
+                name: name, dependencies: dependencies, path: path, exclude: exclude,
+                cSettings: [.unsafeFlags(["-O2"])])
+        case .tests, .liveTests:
+            .testTarget(
+                name: name, dependencies: dependencies, path: path, exclude: exclude,
+                swiftSettings: settings)
+        }
+    return Module(subject: subject, name: name, kind: kind, dependencies: names, target: target)
 }
 
-/// Settings of every target of ours.
-let strict: [SwiftSetting] = [
-    .swiftLanguageMode(.v6),
-    .strictMemorySafety(),
-    .treatAllWarnings(as: .error),
-    .enableUpcomingFeature("InternalImportsByDefault"),
-    .enableUpcomingFeature("ExistentialAny"),
-    // The simulator's deliberate bugs and fault points exist in debug builds, and in release
-    // builds made with -Xswiftc -DSIMULATION.
-    .define("SIMULATION", .when(configuration: .debug)),
-]
-
-/// Settings of test targets.
-let tests: [SwiftSetting] = [
-    .swiftLanguageMode(.v6),
-    .treatAllWarnings(as: .error),
-    .enableUpcomingFeature("ExistentialAny"),
-    .define("SIMULATION", .when(configuration: .debug)),
-]
-
-func module(_ layer: String, _ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(
-        name: name, dependencies: dependencies, path: "Sources/\(layer)/\(name)",
-        swiftSettings: strict + optimisation(of: name))
+func dependency(_ name: String) -> Target.Dependency {
+    switch name {
+    case "ArgumentParser": .product(name: name, package: "swift-argument-parser")
+    case "Logging": .product(name: name, package: "swift-log")
+    case _ where name.hasPrefix("NIO"): .product(name: name, package: "swift-nio")
+    default: .target(name: name)
+    }
 }
 
-/// What tests read when they run.
-let testFiles = [
-    "EndToEndTests": ["Kubectl/Keelson", "Kubectl/Transcripts", "Python"],
-    "HTTPClientTests": ["Support/server.py"],
-    "NodeAgentTests": ["Support/server.py"],
-    "RaftTests": ["Scripts"],
-]
-
-func testModule(
-    _ name: String, _ dependencies: [Target.Dependency], _ settings: [SwiftSetting] = []
-) -> Target {
-    .testTarget(
-        name: name, dependencies: dependencies + ["CDescriptors", "TestThreads"],
-        path: "Tests/\(name)",
-        exclude: testFiles[name] ?? [], swiftSettings: tests + settings)
+/// The modules that a word of `KEELSON_ONLY` names, with all that they import. A word is a module,
+/// a subject in lower case (with its tests), or `tests`. Without the variable, all modules.
+func selected(from modules: [Module]) -> [Module] {
+    guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else { return modules }
+    var pending: [String] = only.split(separator: " ").flatMap { word -> [String] in
+        let named: [Module] = modules.filter {
+            $0.name == word || $0.subject.rawValue.lowercased() == word
+                || (word == "tests" && [.tests, .liveTests].contains($0.kind))
+        }
+        guard !named.isEmpty else { fatalError("KEELSON_ONLY: no module or subject \(word)") }
+        return named.map(\.name)
+    }
+    var names: Set<String> = []
+    while let name = pending.popLast() {
+        guard names.insert(name).inserted else { continue }
+        pending += modules.first { $0.name == name }?.dependencies ?? []
+    }
+    return modules.filter { names.contains($0.name) }
 }
 
-let package = Package(
+let modules: [Module] = selected(
+    from: [base, store, api, controllers, node, network, backup, cli, tools].flatMap { $0 })
+
+/// For controllers of one's own: docs/CONTROLLERS.md.
+let library: [String] = [
+    "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation", "ControllerHost",
+].filter { name in modules.contains { $0.name == name } }
+
+let package: Package = Package(
     name: "keelson",
-    products: [
-        .executable(name: "keelson", targets: ["keelson"]),
-        .executable(name: "simulate", targets: ["simulate"]),
-        .executable(name: "benchmark", targets: ["benchmark"]),
-        // For controllers of one's own: docs/CONTROLLERS.md.
-        .library(
-            name: "KeelsonControllers",
-            targets: [
-                "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation",
-                "ControllerHost",
-            ]),
-    ],
+    products: modules.filter { $0.kind == .executable }.map {
+        .executable(name: $0.name, targets: [$0.name])
+    } + (library.isEmpty ? [] : [.library(name: "KeelsonControllers", targets: library)]),
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     ],
-    targets: [
-        // Ground
-        .systemLibrary(name: "CLMDB", path: "Sources/Ground/CLMDB", pkgConfig: "lmdb"),
-        .systemLibrary(
-            name: "CNGHTTP2", path: "Sources/Ground/CNGHTTP2", pkgConfig: "libnghttp2"),
-        .systemLibrary(name: "CZLIB", path: "Sources/Ground/CZLIB", pkgConfig: "zlib"),
-        .systemLibrary(name: "CYAML", path: "Sources/Ground/CYAML", pkgConfig: "yaml-0.1"),
-        .systemLibrary(name: "CCurl", path: "Sources/Ground/CCurl", pkgConfig: "libcurl"),
-        .systemLibrary(name: "CCrypto", path: "Sources/Ground/CCrypto", pkgConfig: "libcrypto"),
-        .systemLibrary(name: "CTLS", path: "Sources/Ground/CTLS", pkgConfig: "libssl"),
-        .systemLibrary(name: "CChecksum", path: "Sources/Ground/CChecksum"),
-        .systemLibrary(name: "CPrefetch", path: "Sources/Ground/CPrefetch"),
-        // Tested as it ships: what vfork does to memory is beyond what an optimiser knows.
-        .target(
-            name: "CProcess", path: "Sources/Ground/CProcess", cSettings: [.unsafeFlags(["-O2"])]),
-        module("Ground", "Primitives", ["CChecksum", "CCrypto", "CPrefetch"]),
-        // Vocabulary
-        module("Vocabulary", "Environment", ["Primitives"]),
-        module("Vocabulary", "StoreModel", ["Primitives"]),
-        module("Vocabulary", "Wire", ["Primitives"]),
-        module("Vocabulary", "ResourceModel", ["Primitives"]),
-        module("Vocabulary", "ServiceModel"),
-        // Cores
-        module("Cores", "Raft", ["Primitives"]),
-        module("Cores", "MVCC", ["Primitives", "Environment", "StoreModel"]),
-        module("Cores", "Watching", ["Primitives", "Environment", "StoreModel"]),
-        module("Cores", "Leasing", ["Primitives", "Environment", "StoreModel"]),
-        module("Cores", "Verification", ["Primitives", "StoreModel"]),
-        module("Cores", "Admission", ["Primitives", "ResourceModel"]),
-        module("Cores", "Authorization", ["ResourceModel"]),
-        module("Cores", "Patching", ["Primitives", "ResourceModel"]),
-        module("Cores", "Kinds", ["Primitives", "ResourceModel"]),
-        module("Cores", "Planning", ["Primitives", "Environment", "ResourceModel"]),
-        module("Cores", "Printing", ["Primitives", "ResourceModel"]),
-        module("Cores", "Describing", ["Primitives", "ResourceModel"]),
-        module("Cores", "Drafting", ["Primitives", "ResourceModel"]),
-        module("Cores", "PodModel", ["Primitives", "ResourceModel"]),
-        module("Cores", "NameService", ["Primitives", "ServiceModel"]),
-        // Adapters
-        module("Adapters", "WriteAheadLog", ["Primitives", "Environment", "Raft"]),
-        module("Adapters", "Storage", ["Primitives", "Environment", "CLMDB"]),
-        module("Adapters", "SimulatedEnvironment", ["Primitives", "Environment"]),
-        module("Adapters", "Certificates", ["Primitives", "ResourceModel", "CCrypto"]),
-        module("Adapters", "EtcdAPI", ["Primitives", "Wire", "StoreModel"]),
-        module("Adapters", "ObjectCoding", ["Primitives", "Wire", "ResourceModel"]),
-        module("Adapters", "APIClient", ["Primitives", "ResourceModel", "Kinds"]),
-        module("Adapters", "Manifests", ["Primitives", "ResourceModel", "CYAML"]),
-        module("Adapters", "Console"),
-        module("Adapters", "HTTPClient", ["Primitives", "CCurl"]),
-        module(
-            "Adapters", "Transport",
-            [
-                "Primitives", "Wire", "ResourceModel", "CNGHTTP2", "CZLIB", "CTLS",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-            ]),
-        module("Adapters", "Runtimes", ["Primitives", "ResourceModel", "PodModel", "CProcess"]),
-        module(
-            "Adapters", "NameServer",
-            [
-                "Primitives", "NameService",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "Adapters", "ServiceProxy",
-            [
-                "ServiceModel",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        // Engines
-        module(
-            "Engines", "ReplicatedStore",
-            [
-                "Primitives", "Environment", "StoreModel", "Raft", "MVCC", "Watching", "Leasing",
-                "WriteAheadLog", "Storage",
-            ]),
-        module(
-            "Engines", "EtcdClient",
-            [
-                "Primitives", "Wire", "StoreModel", "EtcdAPI", "Transport",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "Engines", "Backups",
-            [
-                "Primitives", "Environment", "StoreModel", "ResourceModel", "MVCC", "Storage",
-            ]),
-        module(
-            "Engines", "ClusterAccess",
-            ["Primitives", "ResourceModel", "Kinds", "APIClient", "HTTPClient", "Manifests"]),
-        module(
-            "Engines", "Reconciliation",
-            [
-                "Primitives", "Environment", "ResourceModel", "Planning", "APIClient",
-                .product(name: "Logging", package: "swift-log"),
-            ]),
-        // Services
-        module(
-            "Services", "EtcdServer",
-            [
-                "Primitives", "Wire", "Environment", "StoreModel", "Raft", "Storage", "EtcdAPI",
-                "Transport", "ReplicatedStore", "Backups",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "Services", "APIServer",
-            [
-                "Primitives", "Environment", "StoreModel", "ResourceModel", "Kinds", "Admission",
-                "Authorization", "Patching", "ObjectCoding", "Manifests", "Certificates",
-                "Transport", "APIClient", "NameService", "ServiceModel",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "Services", "Controllers",
-            [
-                "Primitives", "ResourceModel", "Kinds", "Planning", "Authorization", "APIClient",
-                "Reconciliation",
-                .product(name: "Logging", package: "swift-log"),
-            ]),
-        module(
-            "Services", "ControllerHost",
-            [
-                "Primitives", "Environment", "ResourceModel", "Planning", "APIClient",
-                "Reconciliation",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "Services", "NodeAgent",
-            [
-                "Primitives", "Environment", "ResourceModel", "Planning", "PodModel", "APIClient",
-                "ServiceModel", "NameService", "NameServer", "ServiceProxy", "Runtimes",
-                "HTTPClient", "Reconciliation", .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        // Programs
-        module(
-            "Programs", "StoreCommands",
-            [
-                "Primitives", "Wire", "Environment", "StoreModel", "EtcdAPI", "Transport",
-                "EtcdClient", "Storage", "ReplicatedStore", "Backups", "EtcdServer", "Kinds",
-                "ResourceModel", "Console",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "Programs", "Commands",
-            [
-                "Primitives", "ResourceModel", "Printing", "Describing", "Drafting", "Manifests",
-                "HTTPClient", "APIClient", "ClusterAccess", "Wire", "EtcdAPI", "EtcdClient",
-                "Transport", "Kinds", "Patching", "Planning", "Console",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        .executableTarget(
-            name: "keelson",
-            dependencies: [
-                "Commands",
-                "APIServer", "APIClient", "Controllers", "NodeAgent", "EtcdServer", "Planning",
-                "Reconciliation",
-                "StoreCommands", "Primitives", "Environment", "Storage", "Runtimes", "HTTPClient",
-                "PodModel", "ResourceModel", "NameService", "Console",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "Logging", package: "swift-log"),
-            ],
-            path: "Sources/Programs/keelson", swiftSettings: strict + optimisation(of: "keelson")),
-        module(
-            "Programs", "Simulator",
-            [
-                "Primitives", "Environment", "StoreModel", "Raft", "MVCC", "Watching", "Leasing",
-                "Verification", "WriteAheadLog", "Storage", "SimulatedEnvironment",
-                "ReplicatedStore",
-            ]),
-        .executableTarget(
-            name: "simulate",
-            dependencies: [
-                "Simulator", "Primitives",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            path: "Sources/Programs/simulate", swiftSettings: strict),
-        // The example: it sees what everybody sees.
-        .executableTarget(
-            name: "copier",
-            dependencies: [
-                "ResourceModel", "Planning", "APIClient", "Reconciliation", "ControllerHost",
-                .product(name: "Logging", package: "swift-log"),
-            ],
-            path: "Sources/Programs/copier", packageAccess: false, swiftSettings: strict),
-        .executableTarget(
-            name: "benchmark",
-            dependencies: [
-                "Primitives", "Environment", "StoreModel", "Raft", "MVCC", "WriteAheadLog",
-                "Storage", "ReplicatedStore", "Wire", "EtcdAPI", "CNGHTTP2", "ResourceModel",
-                "Runtimes", "Transport",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-            ],
-            path: "Sources/Programs/benchmark", swiftSettings: strict),
-        // Tests
-        .target(name: "CDescriptors", path: "Tests/CDescriptors"),
-        .target(name: "TestThreads", path: "Tests/TestThreads", swiftSettings: tests),
-        testModule("PrimitivesTests", ["Primitives"]),
-        testModule("ResourceModelTests", ["ResourceModel", "Primitives"]),
-        testModule("RaftTests", ["Raft", "Primitives"]),
-        testModule("StoreModelTests", ["StoreModel", "Primitives"]),
-        testModule(
-            "MVCCTests",
-            ["MVCC", "StoreModel", "Primitives", "Environment", "SimulatedEnvironment"]),
-        testModule("WatchingTests", ["Watching", "StoreModel", "Primitives", "Environment"]),
-        testModule("LeasingTests", ["Leasing", "StoreModel", "Primitives", "Environment"]),
-        testModule("AdmissionTests", ["Admission", "ResourceModel", "Primitives"]),
-        testModule("AuthorizationTests", ["Authorization", "Kinds", "ResourceModel"]),
-        testModule("PatchingTests", ["Patching", "ResourceModel", "Primitives"]),
-        testModule("VerificationTests", ["Verification", "StoreModel", "Primitives"]),
-        testModule(
-            "WriteAheadLogTests",
-            ["WriteAheadLog", "Primitives", "Environment", "Raft", "SimulatedEnvironment"]),
-        testModule(
-            "StorageTests", ["Storage", "Primitives", "Environment", "SimulatedEnvironment"]),
-        testModule(
-            "SimulatedEnvironmentTests", ["SimulatedEnvironment", "Environment", "Primitives"]),
-        testModule(
-            "ReplicatedStoreTests",
-            [
-                "ReplicatedStore", "Primitives", "Environment", "StoreModel", "Raft", "MVCC",
-                "WriteAheadLog", "Storage", "SimulatedEnvironment",
-            ]),
-        testModule(
-            "SimulatorTests",
-            ["Simulator", "Primitives", "StoreModel", "Verification", "SimulatedEnvironment"]),
-        testModule("KindsTests", ["Kinds", "Admission", "ResourceModel", "Primitives"]),
-        testModule(
-            "ObjectCodingTests", ["ObjectCoding", "Kinds", "Wire", "ResourceModel", "Primitives"]),
-        testModule(
-            "PlanningTests",
-            ["Planning", "Kinds", "Admission", "Primitives", "Environment", "ResourceModel"]),
-        testModule(
-            "APIClientTests", ["APIClient", "ResourceModel", "Primitives"]),
-        testModule(
-            "ReconciliationTests",
-            [
-                "Reconciliation", "APIClient", "Planning", "Environment", "ResourceModel",
-                "Primitives", "copier",
-                .product(name: "Logging", package: "swift-log"),
-            ]),
-        testModule(
-            "TransportTests",
-            [
-                "Transport", "Certificates", "Primitives", "CTLS",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-            ]),
-        testModule(
-            "ControllersTests",
-            [
-                "Controllers", "Reconciliation", "Planning", "APIClient", "APIServer",
-                "Authorization", "Kinds", "EtcdServer", "Transport", "Storage", "StoreModel",
-                "Environment", "ResourceModel", "Primitives",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        testModule("DescribingTests", ["Describing", "ResourceModel"]),
-        testModule("PrintingTests", ["Printing", "ResourceModel", "Manifests"]),
-        testModule("DraftingTests", ["Drafting", "ResourceModel"]),
-        testModule(
-            "ClusterAccessTests", ["ClusterAccess", "HTTPClient", "ResourceModel", "Primitives"]),
-        testModule("HTTPClientTests", ["HTTPClient", "Primitives"]),
-        testModule("ManifestsTests", ["Manifests", "ResourceModel", "Primitives"]),
-        testModule(
-            "APIServerTests",
-            [
-                "APIServer", "EtcdServer", "Transport", "Storage", "Certificates", "Kinds",
-                "ResourceModel", "StoreModel", "Primitives",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        testModule("PodModelTests", ["PodModel", "ResourceModel", "Primitives"]),
-        testModule(
-            "RuntimesTests", ["Runtimes", "PodModel", "Primitives", "ResourceModel", "keelson"]),
-        testModule(
-            "NodeAgentTests",
-            [
-                "NodeAgent", "ServiceModel", "ResourceModel", "PodModel", "HTTPClient",
-                "APIClient", "Reconciliation", "Planning", "Environment",
-                .product(name: "Logging", package: "swift-log"),
-            ]),
-        // In processes of their own, which the testing library looks for in vain where other tests
-        // leave children behind: those of "RuntimesTests" do.
-        testModule(
-            "OpenFilesTests",
-            [
-                "Runtimes", "Transport",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        testModule("CertificatesTests", ["Certificates", "Primitives"]),
-        testModule("WireTests", ["Wire", "Primitives"]),
-        testModule("NameServiceTests", ["NameService", "ServiceModel", "Primitives"]),
-        testModule(
-            "ServiceProxyTests",
-            [
-                "ServiceProxy", "ServiceModel", "Primitives",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        testModule(
-            "NameServerTests",
-            [
-                "NameServer", "NameService", "ServiceModel", "Primitives",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        testModule(
-            "BackupsTests",
-            [
-                "Backups", "EtcdServer", "EtcdClient", "ReplicatedStore", "MVCC", "Storage",
-                "StoreModel", "ResourceModel", "Environment", "Primitives", "StoreCommands",
-                "SimulatedEnvironment", "Raft",
-                "keelson",
-                .product(name: "Logging", package: "swift-log"),
-            ]),
-        testModule("EtcdAPITests", ["EtcdAPI", "Wire", "StoreModel", "Primitives"]),
-        testModule(
-            "EtcdServerTests",
-            [
-                "EtcdServer", "ReplicatedStore", "EtcdAPI", "Transport", "Wire", "StoreModel",
-                "Primitives", "Environment", "Raft", "Storage", "SimulatedEnvironment",
-            ]),
-        testModule(
-            "EtcdClientTests",
-            [
-                "EtcdClient", "EtcdServer", "StoreModel", "Primitives", "Storage", "EtcdAPI",
-                "Environment", "Transport", "Wire", "StoreCommands", "ReplicatedStore", "keelson",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-            ]),
-        testModule(
-            "BenchmarkTests", ["benchmark", "EtcdAPI", "Wire", "StoreModel", "Primitives"]),
-        testModule("HostileTests", ["keelson", "Wire", "Primitives", "CNGHTTP2"]),
-        // Starts the program that the same build makes.
-        testModule(
-            "EndToEndTests",
-            [
-                "keelson", "copier", "CNGHTTP2", "EtcdAPI", "Verification", "Wire", "StoreModel",
-                "ResourceModel", "Primitives",
-            ]),
-        // It reads all sources, letter by letter, for each of its rules.
-        testModule("TidyTests", [], [.unsafeFlags(["-O"], .when(configuration: .debug))]),
-    ]
+    targets: modules.map(\.target)
 )

@@ -1,0 +1,80 @@
+/// Who may import whom, as Package.swift says.
+let importRules: [Rule] = [
+    importRule(
+        "a module imports only its own subject and those that Package.swift allows",
+        good: [("Raft", "import Primitives"), ("Raft", "// import Kinds"), ("Kinds", "import Raft")],
+        bad: [("Raft", "package import Kinds"), ("Primitives", "import struct Raft.Entry")]
+    ) { module, name, manifest in
+        guard !module.isTest, let imported = manifest.modules[name] else { return true }
+        return imported.subject == module.subject
+            || manifest.importable[module.subject, default: []].contains(imported.subject)
+    },
+    importRule(
+        "a pure module imports only pure and vocabulary modules",
+        good: [("Raft", "import Primitives"), ("Storage", "import Raft")],
+        bad: [("Raft", "import Storage")]
+    ) { module, name, manifest in
+        guard module.kind == "pure", let imported = manifest.modules[name] else { return true }
+        return ["pure", "vocabulary"].contains(imported.kind)
+    },
+    importRule(
+        "a module declares what it imports",
+        good: [("Raft", "import Primitives"), ("Storage", "import Glibc")],
+        bad: [("Storage", "import NIOCore"), ("Storage", "import Raft")]
+    ) { module, name, _ in
+        module.dependencies.contains(name) || toolchainModules.contains(name)
+            || (module.isTest && ["TestSupport", "TestThreads", "Testing"].contains(name))
+    },
+    // docs/decisions/0014-foundation-essentials.md
+    importRule(
+        "only tools and tests import all of Foundation",
+        good: [("Storage", "import FoundationEssentials")], bad: [("Storage", "import Foundation")]
+    ) { module, name, _ in
+        name != "Foundation" || module.isTest || module.subject == "tools"
+    },
+    Rule(
+        "a module imports what it declares",
+        good: [example("Raft", "import Primitives")], bad: [example("Raft", "")]
+    ) { tree in
+        Dictionary(grouping: tree.swiftFiles) { $0.module ?? "" }.flatMap { name, files in
+            let imported = files.flatMap { $0.imports.map(\.module) }
+            let unused = tree.manifest.modules[name]?.dependencies.subtracting(imported) ?? []
+            return unused.map {
+                Violation(path: "Package.swift", line: 0, message: "\(name) never imports \($0)")
+            }
+        }
+    },
+]
+
+private let toolchainModules: Set = [
+    "Dispatch", "Foundation", "FoundationEssentials", "Glibc", "Swift", "Synchronization",
+]
+
+private func importRule(
+    _ name: String, good: [(String, String)], bad: [(String, String)],
+    allows: @escaping @Sendable (Manifest.Module, String, Manifest) -> Bool
+) -> Rule {
+    Rule(name, good: good.map(example), bad: bad.map(example)) { tree in
+        tree.swiftFiles.flatMap { file -> [Violation] in
+            guard let module = tree.manifest.module(of: file) else { return [] }
+            return file.imports.filter { !allows(module, $0.module, tree.manifest) }.map {
+                Violation(
+                    path: file.path, line: $0.line, message: "\(module.name) imports \($0.module)")
+            }
+        }
+    }
+}
+
+private func example(_ module: String, _ text: String) -> Tree {
+    Tree([
+        "Sources/Subject/\(module)/A.swift": text,
+        "Package.swift": """
+        case .store: [.base]
+        case .api: [.base, .store]
+        module(.base, "Primitives", .vocabulary),
+        module(.store, "Raft", .pure, "Primitives"),
+        module(.store, "Storage", .library),
+        module(.api, "Kinds", .pure),
+        """,
+    ])
+}
