@@ -109,20 +109,20 @@ private struct Decoding {
         of value: inout JSON, _ schema: ObjectSchema, _ place: Place
     ) throws(WrongType) {
         let owner = schema.name.isEmpty ? place.owner : String(shortName(schema.name))
-        var dropped: Set<String> = []
+        var dropped: Set<ExactText> = []
         try value.withMembers { (object: inout JSONObject) throws(WrongType) in
             try object.transformValues { (name, member) throws(WrongType) in
                 let inner = place.field(name, in: owner)
                 guard let field = schema.field(name) else {
                     if !schema.preservesUnknown {
                         note(inner.path)
-                        dropped.insert(name)
+                        dropped.insert(name.exact)
                     }
                     return
                 }
                 if member.isNull {
                     // Also in custom resources: Go's clients write null for a list without items.
-                    if !field.isNullable { dropped.insert(name) }
+                    if !field.isNullable { dropped.insert(name.exact) }
                     return
                 }
                 // Of custom resources only the metadata has types before validation.
@@ -131,7 +131,7 @@ private struct Decoding {
             }
         }
         if !dropped.isEmpty {
-            value.withMembers { $0.removeAll { dropped.contains($0.name) } }
+            value.withMembers { $0.removeAll { dropped.contains($0.name.exact) } }
         }
     }
 

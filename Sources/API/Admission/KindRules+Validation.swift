@@ -100,7 +100,7 @@ private struct Validation {
                 path, .string(text), custom: "should match '\(pattern)'",
                 builtIn: "must match '\(pattern)'")
         }
-        if !string.allowed.isEmpty, !string.allowed.contains(text) {
+        if !string.allowed.isEmpty, !string.allowed.containsExactly(text) {
             add(.notSupported(path, .string(text), string.allowed))
         }
         if isCustom, let format = string.format, !StringFormat.allows(text, format) {

@@ -35,22 +35,22 @@ package struct AccessPolicy: Sendable {
     /// Somebody, and the namespace where they are given something; empty for the whole cluster.
     private struct Holder: Hashable, Sendable {
         var isGroup: Bool
-        var name: String
+        var name: ExactText
         var namespace: String
     }
 
     /// A binding and the subject in it, in words.
     private struct Grant: Sendable {
-        var place: String
+        var place: ExactText
         var subject: String
     }
 
     /// All by their places: NAME in the cluster, NAMESPACE/NAME in a namespace.
-    private var roles: [String: Role] = [:]
-    private var bindings: [String: Binding] = [:]
+    private var roles: [ExactText: Role] = [:]
+    private var bindings: [ExactText: Binding] = [:]
     private var grants: [Holder: [Grant]] = [:]
     /// The rights of cluster roles that put others' together.
-    private var gathered: [String: [PolicyRule]] = [:]
+    private var gathered: [ExactText: [PolicyRule]] = [:]
 
     /// Allows nothing.
     package init() {}
@@ -66,16 +66,16 @@ extension AccessPolicy {
         if isAll { forget(source) }
         for (place, object) in objects {
             if source.isOfBindings {
-                setBinding(object, at: place)
+                setBinding(object, at: place.exact)
             } else {
-                roles[place] = object.map(Self.role)
+                roles[place.exact] = object.map(Self.role)
             }
         }
         if source == .clusterRoles { gatherRights() }
     }
 
     private mutating func forget(_ source: Source) {
-        func isOfSource(_ place: String) -> Bool {
+        func isOfSource(_ place: ExactText) -> Bool {
             Self.namespace(of: place).isEmpty != source.isNamespaced
         }
         if source.isOfBindings {
@@ -85,8 +85,10 @@ extension AccessPolicy {
         }
     }
 
-    private static func namespace(of place: String) -> String {
-        place.firstIndex(of: "/").map { String(place[..<$0]) } ?? ""
+    private static func namespace(of place: ExactText) -> String {
+        // By scalars: a slash and a combining mark behind it are one Character.
+        let scalars: String.UnicodeScalarView = place.string.unicodeScalars
+        return scalars.firstIndex(of: "/").map { String(scalars[..<$0]) } ?? ""
     }
 
     private static func role(_ object: JSON) -> Role {
@@ -104,7 +106,7 @@ extension AccessPolicy {
             labels: object["metadata"]["labels"], selectors: selectors)
     }
 
-    private mutating func setBinding(_ object: JSON?, at place: String) {
+    private mutating func setBinding(_ object: JSON?, at place: ExactText) {
         for holder in bindings[place]?.holders ?? [] {
             grants[holder]?.removeAll { $0.place == place }
             if grants[holder]?.isEmpty == true { grants[holder] = nil }
@@ -132,7 +134,7 @@ extension AccessPolicy {
         switch kind {
         case "User", "Group":
             return (
-                Holder(isGroup: kind == "Group", name: name, namespace: namespace),
+                Holder(isGroup: kind == "Group", name: name.exact, namespace: namespace),
                 "\(kind) \(GoText.quoted(name))"
             )
         case "ServiceAccount":
@@ -141,7 +143,7 @@ extension AccessPolicy {
             guard !home.isEmpty else { return nil }
             let user = "system:serviceaccount:\(home):\(name)"
             return (
-                Holder(isGroup: false, name: user, namespace: namespace),
+                Holder(isGroup: false, name: user.exact, namespace: namespace),
                 "\(kind) " + GoText.quoted("\(name)/\(home)")
             )
         default: return nil
@@ -158,10 +160,10 @@ extension AccessPolicy {
     }
 
     /// What is selected may select others itself, also in a circle.
-    private func rights(gatheredBy name: String, among names: [String]) -> [PolicyRule] {
+    private func rights(gatheredBy name: ExactText, among names: [ExactText]) -> [PolicyRule] {
         var rules: [PolicyRule] = []
         var known: Set<PolicyRule> = []
-        var seen: Set<String> = [name]
+        var seen: Set<ExactText> = [name]
         var next = [name]
         while let name = next.popLast() {
             guard let role = roles[name] else { continue }
@@ -227,19 +229,19 @@ extension AccessPolicy {
         // Names have no slash: with one, it would be a place in some other namespace.
         guard !name.utf8.contains(UInt8(ascii: "/")) else { return nil }
         let place = kind == "ClusterRole" ? name : "\(namespace)/\(name)"
-        return gathered[place] ?? roles[place]?.rules
+        return gathered[place.exact] ?? roles[place.exact]?.rules
     }
 
     /// The rights that one cluster role puts together, of all that there are.
     package static func rules(gatheredBy name: String, among clusterRoles: [JSON]) -> [PolicyRule] {
         var policy = AccessPolicy()
         for object in clusterRoles {
-            policy.roles[object["metadata"]["name"].stringValue ?? ""] = role(object)
+            policy.roles[ExactText(object["metadata"]["name"].stringValue ?? "")] = role(object)
         }
-        return policy.rights(gatheredBy: name, among: policy.roles.keys.sorted())
+        return policy.rights(gatheredBy: name.exact, among: policy.roles.keys.sorted())
     }
 
-    private func rules(of binding: Binding, at place: String) -> [PolicyRule]? {
+    private func rules(of binding: Binding, at place: ExactText) -> [PolicyRule]? {
         rules(ofRole: binding.roleKind, binding.roleName, at: Self.namespace(of: place))
     }
 
@@ -248,16 +250,17 @@ extension AccessPolicy {
         to user: String, in groups: [String], at namespace: String
     ) -> [Grant] {
         (namespace.isEmpty ? [""] : ["", namespace]).flatMap { place -> [Grant] in
-            var found = grants[Holder(isGroup: false, name: user, namespace: place)] ?? []
+            var found = grants[Holder(isGroup: false, name: user.exact, namespace: place)] ?? []
             for group in groups {
-                found += grants[Holder(isGroup: true, name: group, namespace: place)] ?? []
+                found += grants[Holder(isGroup: true, name: group.exact, namespace: place)] ?? []
             }
             return found
         }
     }
 
     private static func text(_ binding: Binding, _ grant: Grant) -> String {
-        let parts = grant.place.split(separator: "/", maxSplits: 1).map(String.init)
+        let parts = grant.place.string.unicodeScalars.split(separator: "/", maxSplits: 1)
+            .map { String($0) }
         let kind = parts.count == 2 ? "RoleBinding" : "ClusterRoleBinding"
         let name = GoText.quoted(parts.reversed().joined(separator: "/"))
         return "\(kind) \(name) of \(binding.roleKind) \(GoText.quoted(binding.roleName)) to "

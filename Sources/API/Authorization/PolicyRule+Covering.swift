@@ -29,7 +29,7 @@ extension PolicyRule {
         else { return false }
         if resourceNames.isEmpty { return true }
         return !other.resourceNames.isEmpty
-            && other.resourceNames.allSatisfy { resourceNames.contains($0) }
+            && other.resourceNames.allSatisfy { resourceNames.containsExactly($0) }
     }
 
     private var partCount: Double {
@@ -68,7 +68,7 @@ extension PolicyRule {
             var thing = rule
             thing.verbs = []
             if let place = places[thing] {
-                for verb in rule.verbs where !joined[place].verbs.contains(verb) {
+                for verb in rule.verbs where !joined[place].verbs.containsExactly(verb) {
                     joined[place].verbs.append(verb)
                 }
             } else {

@@ -61,6 +61,14 @@ package struct PolicyRule: Sendable, Hashable {
 
     private static func list(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
 
+    package static func == (left: Self, right: Self) -> Bool { left.exactLists == right.exactLists }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(exactLists) }
+
+    private var exactLists: [[ExactText]] {
+        [verbs, apiGroups, resources, resourceNames, nonResourceURLs].map { $0.map(\.exact) }
+    }
+
     /// Whether it allows what is wanted.
     /// - Parameter resource: the request's `qualifiedResource`.
     func allows(_ request: AccessAttributes, on resource: String) -> Bool {
@@ -68,11 +76,11 @@ package struct PolicyRule: Sendable, Hashable {
         if request.resource.isEmpty { return Self.addresses(nonResourceURLs, cover: request.path) }
         return Self.includes(apiGroups, request.group)
             && Self.resources(resources, cover: resource)
-            && (resourceNames.isEmpty || resourceNames.contains(request.name))
+            && (resourceNames.isEmpty || resourceNames.containsExactly(request.name))
     }
 
     static func includes(_ texts: [String], _ text: String) -> Bool {
-        texts.contains { $0 == "*" || $0 == text }
+        texts.contains { $0 == "*" || $0.hasSameBytes(as: text) }
     }
 
     /// `*` are all resources with all their parts, `*/scale` is that part of all.
@@ -80,15 +88,15 @@ package struct PolicyRule: Sendable, Hashable {
         if includes(resources, resource) { return true }
         guard let slash = resource.firstIndex(of: "/") else { return false }
         let part = "*\(resource[slash...])"
-        return resources.contains(part)
+        return resources.containsExactly(part)
     }
 
     static func addresses(_ addresses: [String], cover path: String) -> Bool {
         addresses.contains { address in
-            guard address.hasSuffix("*") else { return address == path }
+            guard address.hasSuffix("*") else { return address.hasSameBytes(as: path) }
             var start = address[...]
             while start.last == "*" { start.removeLast() }
-            return path.hasPrefix(start)
+            return path.utf8.starts(with: start.utf8)
         }
     }
 }

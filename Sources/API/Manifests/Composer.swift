@@ -128,7 +128,7 @@ struct Composer: ~Copyable {
         var members: [JSONObject.Member] = []
         var fields: [String: FieldPlaces] = [:]
         var mergedFields: [String: FieldPlaces] = [:]
-        var places: [String: Place] = [:]
+        var places: [ExactText: Place] = [:]
         var merged: [JSONObject] = []
         var mapping = Node(value: .null)
         while true {
@@ -137,7 +137,7 @@ struct Composer: ~Copyable {
             let isMerge = Self.isMergeKey(event)
             let key = isMerge ? "" : try key(event, place)
             if !isMerge {
-                if let first = places.updateValue(place, forKey: key) {
+                if let first = places.updateValue(place, forKey: key.exact) {
                     throw ManifestError(
                         .duplicateKey(key, firstLine: first.line, firstColumn: first.column),
                         at: place)
@@ -157,8 +157,8 @@ struct Composer: ~Copyable {
         }
         // What is written here counts, then what is merged first.
         for object in merged {
-            for member in object.members where places[member.name] == nil {
-                places[member.name] = Place(line: 0, column: 0)
+            for member in object.members where places[member.name.exact] == nil {
+                places[member.name.exact] = Place(line: 0, column: 0)
                 members.append(member)
             }
         }

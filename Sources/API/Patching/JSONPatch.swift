@@ -46,12 +46,13 @@ package struct JSONPatch: Sendable {
             guard let text = item[name].stringValue else {
                 throw .malformed("operation \(index) of the JSON patch has no \"\(name)\"")
             }
-            guard text.isEmpty || text.hasPrefix("/") else {
+            guard text.isEmpty || text.utf8.first == UInt8(ascii: "/") else {
                 throw .malformed(
                     "operation \(index) of the JSON patch: the \(name) \(GoText.quoted(text)) "
                         + "must be empty or begin with \"/\"")
             }
-            let names = text.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
+            let names = text.unicodeScalars.split(separator: "/", omittingEmptySubsequences: false)
+                .dropFirst()
             return Pointer(text: text, names: names.map(unescaped)[...])
         }
         func value() throws(PatchFailure) -> JSON {
@@ -73,7 +74,7 @@ package struct JSONPatch: Sendable {
         }
     }
 
-    private static func unescaped(_ name: Substring) -> String {
+    private static func unescaped(_ name: Substring.UnicodeScalarView) -> String {
         guard name.contains("~") else { return String(name) }
         var text = ""
         var isEscaped = false
@@ -84,7 +85,7 @@ package struct JSONPatch: Sendable {
             } else if character == "~" {
                 isEscaped = true
             } else {
-                text.append(character)
+                text.unicodeScalars.append(character)
             }
         }
         return isEscaped ? text + "~" : text
@@ -100,7 +101,9 @@ package struct JSONPatch: Sendable {
             case .remove(let path): _ = try Self.remove(path, from: &result, "remove")
             case .replace(let path, let value): try Self.replace(path, in: &result, with: value)
             case .move(let from, let to):
-                guard !to.names.starts(with: from.names) || to.names.count == from.names.count
+                guard
+                    !to.names.map(\.exact).starts(with: from.names.map(\.exact))
+                        || to.names.count == from.names.count
                 else {
                     throw .inapplicable(
                         "move operation does not apply: \(from.text) would move into itself")

@@ -31,7 +31,8 @@ package struct FieldOwner: Hashable, Sendable {
 
     /// Whether both are one manager: an applier is so in every version.
     func isSame(as other: FieldOwner) -> Bool {
-        name == other.name && operation == other.operation && subresource == other.subresource
+        name.hasSameBytes(as: other.name) && operation == other.operation
+            && subresource == other.subresource
             && (operation == .apply || apiVersion == other.apiVersion)
     }
 

@@ -17,10 +17,10 @@ package enum MergePatch {
         }
         if target.objectValue == nil { target = .emptyObject }
         target.withMembers { members in
-            var removed: Set<String> = []
+            var removed: Set<ExactText> = []
             for change in changes.members {
                 if change.value.isNull {
-                    removed.insert(change.name)
+                    removed.insert(change.name.exact)
                 } else {
                     var member = members[change.name] ?? .null
                     members[change.name] = JSON.null
@@ -28,7 +28,7 @@ package enum MergePatch {
                     members[change.name] = member
                 }
             }
-            if !removed.isEmpty { members.removeAll { removed.contains($0.name) } }
+            if !removed.isEmpty { members.removeAll { removed.contains($0.name.exact) } }
         }
     }
 }

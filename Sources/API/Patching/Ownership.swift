@@ -197,7 +197,7 @@ extension Ownership.Failure {
         var lines: [String] = []
         var current: FieldOwner?
         for conflict in conflicts {
-            if conflict.manager != current {
+            if current?.isSame(as: conflict.manager) != true {
                 lines.append("conflicts with \(conflict.manager.description):")
                 current = conflict.manager
             }

@@ -8,8 +8,8 @@ package struct PathElement: Hashable, Comparable, Sendable {
 
     /// Takes the form in `managedFields`; nil if it is none.
     package init?(text: String) {
-        guard text.count >= 2, "fkvi".contains(text.first ?? " "),
-            text.dropFirst().first == ":"
+        guard "fkvi".utf8.contains(text.utf8.first ?? 0),
+            text.utf8.dropFirst().first == UInt8(ascii: ":")
         else { return nil }
         self.text = text
     }
@@ -28,18 +28,22 @@ package struct PathElement: Hashable, Comparable, Sendable {
 
     /// An item of a list, by the values of its keys.
     package static func key(_ members: [JSONObject.Member]) -> PathElement {
-        let sorted = JSONObject(uniqueMembers: members.sorted { $0.name < $1.name })
+        let sorted = JSONObject(uniqueMembers: members.sorted { $0.name.exact < $1.name.exact })
         return .init(unchecked: "k:" + JSON.object(sorted).encodedText)
     }
 
     /// Orders by kind and text.
-    package static func < (left: Self, right: Self) -> Bool { left.text < right.text }
+    package static func < (left: Self, right: Self) -> Bool { left.text.exact < right.text.exact }
+
+    package static func == (left: Self, right: Self) -> Bool { left.text.exact == right.text.exact }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(text.exact) }
 }
 
 extension PathElement: CustomStringConvertible {
     /// The form in messages, as in `.spec` and `[name="web"]`.
     package var description: String {
-        let content = String(text.dropFirst(2))
+        let content = String(text.unicodeScalars.dropFirst(2))
         switch text.first {
         case "f": return "." + content
         case "v": return "[=\(content)]"

@@ -45,7 +45,7 @@ package struct StrategicMergePatch: Sendable {
         }
         var result = original
         try retainKeys(&patch, &result)
-        var removed: Set<String> = []
+        var removed: Set<ExactText> = []
         for change in patch.members {
             let name = change.name
             if name.hasPrefix(Self.orderPrefix) {
@@ -61,14 +61,14 @@ package struct StrategicMergePatch: Sendable {
                     items.removeAll { values.contains($0.encoded) }
                 }
             } else if change.value.isNull {
-                removed.insert(name)
+                removed.insert(name.exact)
             } else {
                 result[name] = try value(
                     change.value, into: result[name], name, schema,
                     order: patch[Self.orderPrefix + name])
             }
         }
-        if !removed.isEmpty { result.removeAll { removed.contains($0.name) } }
+        if !removed.isEmpty { result.removeAll { removed.contains($0.name.exact) } }
         return result
     }
 
@@ -80,15 +80,15 @@ package struct StrategicMergePatch: Sendable {
         guard case .array(let names) = retained else {
             throw .malformed("$retainKeys must be a list of names")
         }
-        let kept = Set(names.compactMap(\.stringValue))
+        let kept = Set(names.compactMap { $0.stringValue?.exact })
         for member in patch.members where !member.name.hasPrefix("$") && !member.value.isNull {
-            guard kept.contains(member.name) else {
+            guard kept.contains(member.name.exact) else {
                 throw .malformed(
                     "if $retainKeys is in the patch, then all its fields must be listed: "
                         + member.name)
             }
         }
-        result.removeAll { !kept.contains($0.name) }
+        result.removeAll { !kept.contains($0.name.exact) }
     }
 
     private func value(

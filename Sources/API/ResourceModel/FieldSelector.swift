@@ -48,7 +48,7 @@ public struct FieldSelector: Sendable, Equatable {
 
     /// Whether fields are as wanted; `value` tells a field's value, empty where it has none.
     public func matches(_ value: (_ field: String) -> String) -> Bool {
-        terms.allSatisfy { (value($0.field) == $0.value) == $0.isEqual }
+        terms.allSatisfy { value($0.field).hasSameBytes(as: $0.value) == $0.isEqual }
     }
 
     /// The value that a field must have, if one is demanded.
@@ -64,11 +64,11 @@ public struct FieldSelector: Sendable, Equatable {
     private static func split(_ text: String) -> [String] {
         var parts = [""]
         var isEscaped = false
-        for character in text {
+        for character in text.unicodeScalars {
             if character == ",", !isEscaped {
                 parts.append("")
             } else {
-                parts[parts.count - 1].append(character)
+                parts[parts.count - 1].unicodeScalars.append(character)
             }
             isEscaped = character == "\\" && !isEscaped
         }
@@ -76,7 +76,7 @@ public struct FieldSelector: Sendable, Equatable {
     }
 
     private static func term(_ part: String) throws(Failure) -> Term? {
-        let characters = Array(part)
+        let characters = Array(part.unicodeScalars)
         var isEscaped = false
         for (index, character) in characters.enumerated() {
             if isEscaped {
@@ -85,25 +85,26 @@ public struct FieldSelector: Sendable, Equatable {
             }
             isEscaped = character == "\\"
             for (sign, isEqual) in [("!=", false), ("==", true), ("=", true)]
-            where characters[index...].starts(with: sign) {
+            where characters[index...].starts(with: sign.unicodeScalars) {
                 let value = try unescaped(characters[(index + sign.count)...])
-                return Term(String(characters[..<index]), value, isEqual: isEqual)
+                let field: String = String(String.UnicodeScalarView(characters[..<index]))
+                return Term(field, value, isEqual: isEqual)
             }
         }
         return nil
     }
 
-    private static func unescaped(_ value: ArraySlice<Character>) throws(Failure) -> String {
+    private static func unescaped(_ value: ArraySlice<Unicode.Scalar>) throws(Failure) -> String {
         var text = ""
         var isEscaped = false
         for character in value {
             if isEscaped {
-                guard ",=\\".contains(character) else {
+                guard ",=\\".unicodeScalars.contains(character) else {
                     throw Failure(
                         description:
                             "invalid field selector: invalid escape sequence: \\\(character)")
                 }
-                text.append(character)
+                text.unicodeScalars.append(character)
                 isEscaped = false
             } else if character == "\\" {
                 isEscaped = true
@@ -112,7 +113,7 @@ public struct FieldSelector: Sendable, Equatable {
                     description:
                         "invalid field selector: unescaped character in value: \(character)")
             } else {
-                text.append(character)
+                text.unicodeScalars.append(character)
             }
         }
         if isEscaped {
@@ -126,7 +127,9 @@ extension FieldSelector: CustomStringConvertible {
     /// The text form.
     public var description: String {
         terms.map { term in
-            let value = term.value.map { ",=\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
+            let value = term.value.unicodeScalars.map {
+                ",=\\".unicodeScalars.contains($0) ? "\\\($0)" : "\($0)"
+            }.joined()
             return "\(term.field)\(term.isEqual ? "=" : "!=")\(value)"
         }.joined(separator: ",")
     }

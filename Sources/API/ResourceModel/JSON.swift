@@ -32,7 +32,7 @@ public struct JSONObject: Sendable {
     /// The members in order.
     public private(set) var members: [Member] = []
     /// Where names are in `members`; empty up to `scanMax` members.
-    private var positions: [String: Int] = [:]
+    private var positions: [ExactText: Int] = [:]
 
     /// Makes an empty object.
     public init() {}
@@ -84,8 +84,10 @@ public struct JSONObject: Sendable {
     public func contains(_ name: String) -> Bool { position(of: name) != nil }
 
     private func position(of name: String) -> Int? {
-        if members.count > Self.scanMax { return positions[name] }
-        for index in members.indices where members[index].name == name { return index }
+        if members.count > Self.scanMax { return positions[name.exact] }
+        for index in members.indices where members[index].name.hasSameBytes(as: name) {
+            return index
+        }
         return nil
     }
 
@@ -100,7 +102,7 @@ public struct JSONObject: Sendable {
             if members.count == Self.scanMax + 1 {
                 indexMembers()
             } else if members.count > Self.scanMax {
-                positions[name] = members.count - 1
+                positions[name.exact] = members.count - 1
             }
         case (nil, nil): break
         }
@@ -110,7 +112,7 @@ public struct JSONObject: Sendable {
         positions.removeAll(keepingCapacity: false)
         guard members.count > Self.scanMax else { return }
         positions.reserveCapacity(members.count)
-        for index in members.indices { positions[members[index].name] = index }
+        for index in members.indices { positions[members[index].name.exact] = index }
     }
 }
 
@@ -120,7 +122,7 @@ extension JSONObject: Equatable {
         guard left.count == right.count else { return false }
         for index in left.members.indices {
             let member = left.members[index]
-            if right.members[index].name == member.name {
+            if right.members[index].name.hasSameBytes(as: member.name) {
                 guard right.members[index].value == member.value else { return false }
             } else {
                 guard right[member.name] == member.value else { return false }

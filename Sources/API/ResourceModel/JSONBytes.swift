@@ -125,3 +125,10 @@ func forEachName(in path: String, _ take: (String) -> Bool) {
         }
     }
 }
+
+func hashBytes(of text: String, into hasher: inout Hasher) {
+    var text: String = text
+    text.withUTF8 { unsafe hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+    // No UTF-8 holds this byte, so adjacent strings cannot run together.
+    hasher.combine(UInt8.max)
+}

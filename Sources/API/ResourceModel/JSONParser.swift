@@ -58,7 +58,7 @@ struct JSONParser {
         if depth > Self.depthMax { throw failure(.tooDeep) }
         position += 1
         var members: [JSONObject.Member] = []
-        var positions: [String: Int] = [:]
+        var positions: [ExactText: Int] = [:]
         skipSpace()
         if take(UInt8(ascii: "}")) { return .object(JSONObject()) }
         repeat {
@@ -145,18 +145,21 @@ struct JSONParser {
 extension JSONParser {
     /// Where a name already is among members. Large objects are indexed, small ones gone through.
     private func place(
-        of name: String, in members: [JSONObject.Member], _ positions: inout [String: Int]
+        of name: String, in members: [JSONObject.Member], _ positions: inout [ExactText: Int]
     ) -> Int? {
         guard members.count > JSONObject.scanMax else {
-            for index in members.indices where members[index].name == name { return index }
-            return nil
+            return members.firstIndex { $0.name.hasSameBytes(as: name) }
         }
-        for index in positions.count..<members.count { positions[members[index].name] = index }
-        return positions[name]
+        for index in positions.count..<members.count {
+            positions[members[index].name.exact] = index
+        }
+        return positions[name.exact]
     }
 
     private mutating func addDuplicate(_ name: String) {
-        guard duplicates.count < Self.duplicatesMax, !duplicates.contains(name) else { return }
+        guard duplicates.count < Self.duplicatesMax, !duplicates.containsExactly(name) else {
+            return
+        }
         duplicates.append(name)
     }
 

@@ -32,8 +32,8 @@ public struct LabelSelector: Sendable, Equatable {
         /// Whether it holds for a label's value, nil where there is no such label.
         public func matches(_ value: String?) -> Bool {
             switch relation {
-            case .equals, .doubleEquals, .isIn: value.map(values.contains) ?? false
-            case .notEquals, .isNotIn: !(value.map(values.contains) ?? false)
+            case .equals, .doubleEquals, .isIn: value.map(values.containsExactly) ?? false
+            case .notEquals, .isNotIn: !(value.map(values.containsExactly) ?? false)
             case .exists: value != nil
             case .doesNotExist: value == nil
             case .greaterThan: compares(value) { $0 > $1 }
@@ -74,7 +74,7 @@ public struct LabelSelector: Sendable, Equatable {
     /// Whether labels are as wanted.
     public func matches(_ labels: [(name: String, value: String)]) -> Bool {
         requirements.allSatisfy { requirement in
-            requirement.matches(labels.first { $0.name == requirement.key }?.value)
+            requirement.matches(labels.first { $0.name.hasSameBytes(as: requirement.key) }?.value)
         }
     }
 

@@ -113,7 +113,9 @@ public struct ObjectSchema: Sendable {
     }
 
     /// A field of this name.
-    public func field(_ name: String) -> Field? { fields.first { $0.name == name } }
+    public func field(_ name: String) -> Field? {
+        fields.first { $0.name.hasSameBytes(as: name) }
+    }
 }
 
 /// A named field of an object.

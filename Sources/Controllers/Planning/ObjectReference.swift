@@ -22,10 +22,13 @@ public struct ObjectReference: Hashable, Comparable, Sendable, CustomStringConve
     /// As in `Pod default/web-1`; for the clusters' own objects `Node n1`.
     public var description: String { "\(kind.kind) \(key)" }
 
+    public static func == (left: Self, right: Self) -> Bool {
+        left.key == right.key && left.kind == right.kind
+    }
+
     /// Orders by kind, namespace and name.
     public static func < (left: Self, right: Self) -> Bool {
-        (left.kind.kind, left.kind.group, left.namespace, left.name)
-            < (right.kind.kind, right.kind.group, right.namespace, right.name)
+        (left.kind.kind, left.kind.group, left.key) < (right.kind.kind, right.kind.group, right.key)
     }
 }
 
@@ -45,9 +48,14 @@ public struct ObjectKey: Hashable, Comparable, Sendable, CustomStringConvertible
     /// `NAMESPACE/NAME`, or the name alone.
     public var description: String { namespace.isEmpty ? name : "\(namespace)/\(name)" }
 
+    /// By bytes: the names of RBAC objects may be any text.
+    public static func == (left: Self, right: Self) -> Bool {
+        left.name.hasSameBytes(as: right.name) && left.namespace == right.namespace
+    }
+
     /// Orders by namespace and name.
     public static func < (left: Self, right: Self) -> Bool {
-        (left.namespace, left.name) < (right.namespace, right.name)
+        (left.namespace, left.name.exact) < (right.namespace, right.name.exact)
     }
 }
 

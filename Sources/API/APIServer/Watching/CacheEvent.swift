@@ -102,7 +102,8 @@ struct WatchFilter: Sendable {
     func covers(_ place: String) -> Bool {
         if let namespace, !Self.isPrefix(namespace, of: place) { return false }
         guard let name else { return true }
-        return place == name || place.hasSuffix("/" + name)
+        return place.hasSameBytes(as: name)
+            || place.utf8.reversed().starts(with: ("/" + name).utf8.reversed())
     }
 
     /// Whether selectors choose the object.

@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import Primitives
+internal import ResourceModel
 internal import StoreModel
 
 /// All objects of one resource and its latest changes, fed by one watch of the store and shared by
@@ -104,7 +105,7 @@ final class ResourceCache {
     /// The object at a place, if there is one.
     func object(at place: String) -> VersionedObject? {
         let index = position(of: place)
-        guard index < entries.count, entries[index].place == place else { return nil }
+        guard index < entries.count, entries[index].place.exact == place.exact else { return nil }
         return entries[index].object
     }
 
@@ -231,7 +232,7 @@ extension ResourceCache {
     private func append(_ change: Event) {
         let place = keys.place(of: change.keyValue.key)
         let index = position(of: place)
-        let isThere = index < entries.count && entries[index].place == place
+        let isThere = index < entries.count && entries[index].place.exact == place.exact
         let previous = isThere ? entries[index].object : nil
         var object: VersionedObject?
         switch change.kind {
@@ -293,7 +294,7 @@ extension ResourceCache {
         var (low, high) = (0, entries.count)
         while low < high {
             let middle = (low + high) / 2
-            if entries[middle].place < place { low = middle + 1 } else { high = middle }
+            if entries[middle].place.exact < place.exact { low = middle + 1 } else { high = middle }
         }
         return low
     }

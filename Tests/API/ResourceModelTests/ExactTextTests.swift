@@ -1,0 +1,43 @@
+import ResourceModel
+import Testing
+
+/// Canonically equivalent spellings are different text.
+@Suite struct ExactTextTests {
+    static let pairs = [
+        ("caf\u{e9}", "cafe\u{301}"), ("K", "\u{212a}"), ("a\u{323}\u{307}", "a\u{307}\u{323}"),
+    ]
+
+    @Test(arguments: pairs) func `values differ`(one: String, other: String) {
+        #expect(one == other)
+        #expect(JSON.string(one) != JSON.string(other))
+        #expect(JSON.string(one) == JSON.string(one))
+        #expect(Set([one.exact, other.exact]).count == 2)
+        #expect((one.exact < other.exact) != (other.exact < one.exact))
+    }
+
+    @Test(arguments: pairs, [0, 40])
+    func `an object keeps both keys`(pair: (String, String), others: Int) throws {
+        let padding = (0..<others).map { "\"k\($0)\":0," }.joined()
+        var duplicates: [String] = []
+        let text = "{\(padding)\"\(pair.0)\":1,\"\(pair.1)\":2}"
+        var object = try JSON(parsing: Array(text.utf8), duplicates: &duplicates)
+        #expect(duplicates.isEmpty)
+        #expect(object[pair.0] == 1)
+        #expect(object[pair.1] == 2)
+        object[pair.0] = nil
+        #expect(object[pair.0] == nil)
+        #expect(object[pair.1] == 2)
+        #expect([pair.0: 1] as JSON != [pair.1: 1] as JSON)
+    }
+
+    @Test(arguments: pairs) func `selectors tell them apart`(one: String, other: String) throws {
+        #expect(!LabelSelector([.init("a", .equals, [one])]).matches(["a": .string(other)] as JSON))
+        let fields = try FieldSelector(parsing: "metadata.name=\(one)")
+        #expect(fields.matches { _ in one })
+        #expect(!fields.matches { _ in other })
+    }
+
+    @Test func `a combining mark does not hide a field selector's operator`() throws {
+        #expect(try FieldSelector(parsing: "a=\u{338}b").requiredValue(of: "a") == "\u{338}b")
+    }
+}
