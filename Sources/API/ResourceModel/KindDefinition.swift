@@ -22,7 +22,13 @@ public struct KindDefinition: Sendable {
     /// The paths of the scale subresource, if there is one.
     public var scale: ScalePaths?
     /// The whole object: apiVersion, kind, metadata and the rest.
-    public var schema: ObjectSchema
+    public var schema: ObjectSchema {
+        get { loadSchema() }
+        set { loadSchema = { newValue } }
+    }
+    /// Where `schema` comes from. Built-in kinds parse theirs at first use.
+    public var loadSchema: @Sendable () -> ObjectSchema
+    public var traits: KindTraits = KindTraits()
     /// Columns of tables, AGE among them where it is shown. NAME comes before them, unless one of
     /// them has that name.
     public var columns: [Column]
@@ -46,7 +52,7 @@ public struct KindDefinition: Sendable {
         self.isNamespaced = isNamespaced
         self.hasStatus = hasStatus
         self.scale = scale
-        self.schema = schema
+        loadSchema = { schema }
         self.columns = columns
         self.strategy = strategy
     }
@@ -110,6 +116,8 @@ public struct Strategy: Sendable {
     public var prepareForUpdate: @Sendable (_ object: inout JSON, _ old: JSON) -> Void
     /// Rules across fields; `old` is nil on creation, and there for immutability rules.
     public var validate: @Sendable (_ object: JSON, _ old: JSON?) -> [FieldError]
+    /// What is accepted but probably a mistake, for `Warning` headers; `old` is nil on creation.
+    public var warnings: @Sendable (_ object: JSON, _ old: JSON?) -> [String] = { _, _ in [] }
     /// Extra fields that a field selector may use, as in `status.phase`, with their value;
     /// `metadata.name` and `metadata.namespace` always work.
     public var selectableFields: @Sendable (_ object: JSON) -> [(name: String, value: String)]

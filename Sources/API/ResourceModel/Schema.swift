@@ -137,6 +137,9 @@ public struct Field: Sendable {
     /// Whether zero, false or an empty text is a value of its own in protobuf, where other fields
     /// are written with it when they are absent (Go: a pointer).
     public var keepsZero = false
+    /// Whether zero, false, an empty text, list or map means the same as absence and is not
+    /// stored (Go: `omitempty` on what is no pointer).
+    public var dropsZero: Bool = false
     /// The number of the message around it in protobuf, where JSON has it one level higher up
     /// (Go: an embedded struct); 0 if there is none.
     public var messageNumber = 0
