@@ -14,6 +14,10 @@ package struct ClusterEndpoint: Sendable {
     package var namespace = "default"
     /// The name of the context in its file; empty without one.
     package var contextName = ""
+    /// Whether a token or password is configured, but not sent because the server has no TLS.
+    package var withholdsCredentials: Bool = false
+
+    package var usesTLS: Bool { server.lowercased().hasPrefix("https://") }
 
     /// Knows nothing but the address; `https` unless it says otherwise.
     package init(server: String) {

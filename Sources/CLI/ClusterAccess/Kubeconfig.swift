@@ -95,6 +95,10 @@ package struct Kubeconfig: Sendable {
         package var token: String?
         /// A file with the authorities that sign for servers.
         package var authorityFile: String?
+        package var certificateFile: String?
+        package var keyFile: String?
+        /// The name that the server's certificate must be valid for.
+        package var serverName: String?
         /// Takes any certificate of a server.
         package var trustsAnyone = false
         /// Whom to be instead.
@@ -123,7 +127,7 @@ package struct Kubeconfig: Sendable {
                 description: "no server is configured: name a file with --kubeconfig or KUBECONFIG,"
                     + " or a server with --server")
         }
-        guard user["exec"] == nil, user["auth-provider"] == nil else {
+        guard (user["exec"] ?? .null) == .null, (user["auth-provider"] ?? .null) == .null else {
             throw Failure(
                 description: "the user's credentials come from a plugin, which is not supported")
         }
@@ -134,19 +138,46 @@ package struct Kubeconfig: Sendable {
         // With Go's clients the proxy looks names up, for which libcurl has a scheme of its own.
         endpoint.proxy = Self.given(cluster["proxy-url"].stringValue)?
             .replacing("socks5://", with: "socks5h://")
-        endpoint.identity.trustsAnyone =
-            overrides.trustsAnyone || cluster["insecure-skip-tls-verify"] == true
         // As for kubectl, it belongs to the server beside it.
-        endpoint.identity.serverName =
-            overrides.server == nil ? Self.given(cluster["tls-server-name"].stringValue) : nil
-        endpoint.identity.authorities = try overrides.authorityFile.map(readFile)
-            ?? Self.bytes(cluster, "certificate-authority", readFile)
-        endpoint.identity.certificate = try Self.bytes(user, "client-certificate", readFile)
-        endpoint.identity.key = try Self.bytes(user, "client-key", readFile)
-        endpoint.headers = try Self.credentials(user, overrides, readFile)
+        endpoint.identity.serverName = Self.given(
+            overrides.serverName,
+            overrides.server == nil ? cluster["tls-server-name"].stringValue : nil)
+        if endpoint.usesTLS {
+            try Self.setTrust(of: &endpoint.identity, cluster, overrides, readFile)
+            endpoint.identity.certificate = try Self.given(overrides.certificateFile).map(readFile)
+                ?? Self.bytes(user, "client-certificate", readFile)
+            endpoint.identity.key = try Self.given(overrides.keyFile).map(readFile)
+                ?? Self.bytes(user, "client-key", readFile)
+            endpoint.headers = try Self.credentials(user, overrides, readFile)
+        } else {
+            let fields = ["token", "tokenFile", "username"]
+            endpoint.withholdsCredentials =
+                Self.given(overrides.token) != nil
+                || fields.contains { Self.given(user[$0].stringValue) != nil }
+        }
         let userName = overrides.user ?? context["user"].stringValue ?? ""
         endpoint.headers += try Self.impersonation(user, userName, overrides)
         return endpoint
+    }
+
+    /// Either flag replaces both of the cluster's settings, as in client-go.
+    private static func setTrust(
+        of identity: inout HTTPIdentity, _ cluster: JSON?, _ overrides: Overrides,
+        _ readFile: FileReader
+    ) throws {
+        let file: String? = given(overrides.authorityFile)
+        if overrides.trustsAnyone || file != nil {
+            identity.trustsAnyone = overrides.trustsAnyone
+            identity.authorities = try file.map(readFile)
+        } else {
+            identity.trustsAnyone = cluster["insecure-skip-tls-verify"] == true
+            identity.authorities = try bytes(cluster, "certificate-authority", readFile)
+        }
+        guard !identity.trustsAnyone || identity.authorities == nil else {
+            throw Failure(
+                description: "specifying a root certificates file with the insecure flag is not"
+                    + " allowed")
+        }
     }
 
     /// What shows a server who one is.

@@ -25,6 +25,7 @@ extension ClusterCommands {
     private static let commonOptions: Set = [
         "-n", "-s", "--as", "--as-group", "--certificate-authority", "--cluster", "--context",
         "--kubeconfig", "--namespace", "--request-timeout", "--server", "--token", "--user",
+        "--client-certificate", "--client-key", "--tls-server-name",
     ]
 
     /// Arguments with the words of one of the commands first, as of `-n shop get pods`.

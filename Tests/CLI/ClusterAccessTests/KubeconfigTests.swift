@@ -13,7 +13,7 @@ import Testing
         - name: c1
           cluster: {server: "https://s1:6443/", certificate-authority-data: Y2E=}
         - name: c2
-          cluster: {server: "http://s2", certificate-authority: ca.crt}
+          cluster: {server: "https://s2", certificate-authority: ca.crt}
         users:
         - name: u1
           user: {client-certificate-data: Y2VydA==, client-key: /keys/u1.key}

@@ -6,32 +6,40 @@ internal import FoundationEssentials
 struct ClusterOptions: ParsableArguments {
     @Option(
         name: [.customShort("n", allowingJoined: true), .long],
-        help: "The namespace of the objects.", completion: Completion.namespaces)
+        help: "Namespace (default: the context's).", completion: Completion.namespaces)
     var namespace: String?
     @Option(
-        help: "The file that says where the cluster is and who one is there.",
+        help: "Path to the kubeconfig file.",
         completion: .file())
     var kubeconfig: String?
     @Option(
-        help: "The context of the file to use.", completion: Completion.configured(.contexts))
+        help: "Kubeconfig context (default: the current one).",
+        completion: Completion.configured(.contexts))
     var context: String?
     @Option(
-        help: "The cluster of the file to use.", completion: Completion.configured(.clusters))
+        help: "Kubeconfig cluster (default: the context's).",
+        completion: Completion.configured(.clusters))
     var cluster: String?
-    @Option(help: "The user of the file to be.", completion: Completion.configured(.users))
+    @Option(help: "Kubeconfig user (default: the context's).", completion: Completion.configured(.users))
     var user: [String] = []
     @Option(
-        name: [.customShort("s", allowingJoined: true), .long], help: "Where the server is.")
+        name: [.customShort("s", allowingJoined: true), .long], help: "URL of the API server.")
     var server: String?
-    @Option(help: "The token to show to the server.") var token: String?
+    @Option(help: "Bearer token.") var token: String?
     @Option(
-        help: "A file with the authorities that sign for the server.", completion: .file())
+        help: "Path to the CA certificate.", completion: .file())
     var certificateAuthority: String?
-    @Flag(help: "Take any certificate of the server.") var insecureSkipTlsVerify = false
-    @Option(help: "How long the server may take to answer, as in 30s (no limit).")
+    @Option(help: "Path to the client certificate.", completion: .file())
+    var clientCertificate: String?
+    @Option(help: "Path to the client certificate's key.", completion: .file())
+    var clientKey: String?
+    @Option(help: "Name to verify the server's certificate for (default: the URL's host).")
+    var tlsServerName: String?
+    @Flag(help: "Do not verify the server's certificate.") var insecureSkipTlsVerify = false
+    @Option(help: "Timeout of each request, such as 30s (default: none).")
     var requestTimeout: String?
-    @Option(name: .customLong("as"), help: "The user to act as.") var impersonated: String?
-    @Option(name: .customLong("as-group"), help: "A group to act in; may stand several times.")
+    @Option(name: .customLong("as"), help: "User to impersonate.") var impersonated: String?
+    @Option(name: .customLong("as-group"), help: "Group to impersonate; repeatable.")
     var impersonatedGroups: [String] = []
 
     /// What the flags and files lead to.
@@ -45,11 +53,17 @@ struct ClusterOptions: ParsableArguments {
         overrides.server = server
         overrides.token = token
         overrides.authorityFile = certificateAuthority
+        overrides.certificateFile = clientCertificate
+        overrides.keyFile = clientKey
+        overrides.serverName = tlsServerName
         overrides.trustsAnyone = insecureSkipTlsVerify
         overrides.impersonatedUser = impersonated
         overrides.impersonatedGroups = impersonatedGroups
         let endpoint = try configuration().access(overrides, readFile: Standard.read)
         try ObjectPlace.check(endpoint.namespace, as: "namespace")
+        if endpoint.withholdsCredentials {
+            Standard.complain("Warning: credentials are not sent to \(endpoint.server): no TLS")
+        }
         let timeout = try requestTimeout.flatMap {
             try ShortDuration.parse($0, flag: "request-timeout")
         }

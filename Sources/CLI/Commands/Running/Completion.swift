@@ -128,7 +128,8 @@ struct CompletedLine {
     ]
     private static let cluster: Set = [
         "-n", "--namespace", "--kubeconfig", "--context", "--cluster", "--user", "-s", "--server",
-        "--token", "--certificate-authority", "--as", "--as-group",
+        "--token", "--certificate-authority", "--as", "--as-group", "--client-certificate",
+        "--client-key", "--tls-server-name",
     ]
 
     init(_ words: [String], _ index: Int) {
