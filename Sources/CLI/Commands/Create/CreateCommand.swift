@@ -24,7 +24,7 @@ enum FieldValidation: String, ExpressibleByArgument, CaseIterable {
 /// `keelson create`.
 struct CreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Create objects, from files or from flags.",
+        commandName: "create", abstract: "Create objects from files or flags.",
         discussion: """
             keelson create -f web.yaml
             keelson create deployment web --image=web:1 --replicas=2
@@ -49,13 +49,13 @@ struct CreateCommand: ParsableCommand {
 /// `keelson create -f`.
 struct CreateFilesCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "files", abstract: "Create the objects of files; need not be named.")
+        commandName: "files", abstract: "Create objects from files (the default).")
     @Argument(help: .hidden) var others: [String] = []
     @OptionGroup var files: FileOptions
-    @Option(help: "strict, warn or ignore: what becomes of fields that nobody knows.")
+    @Option(help: "How to treat unknown and duplicate fields.")
     var validate: FieldValidation = .strict
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard others.isEmpty else {

@@ -7,7 +7,8 @@ internal import Transport
 /// `keelson create namespace`.
 struct CreateNamespaceCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "namespace", abstract: "Create a namespace.", aliases: ["ns"])
+        commandName: "namespace", abstract: "Create a namespace.",
+        discussion: "keelson create namespace shop", aliases: ["ns"])
     static let refusal = ""
     @OptionGroup var draft: DraftOptions
 
@@ -17,7 +18,8 @@ struct CreateNamespaceCommand: DraftCommand {
 /// `keelson create serviceaccount`.
 struct CreateServiceAccountCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "serviceaccount", abstract: "Create a service account.", aliases: ["sa"])
+        commandName: "serviceaccount", abstract: "Create a ServiceAccount.",
+        discussion: "keelson create serviceaccount builder", aliases: ["sa"])
     @OptionGroup var draft: DraftOptions
 
     func object(_ name: String, _ session: Session) -> JSON {
@@ -28,12 +30,12 @@ struct CreateServiceAccountCommand: DraftCommand {
 /// Where the data of config maps and secrets comes from.
 struct DataOptions: ParsableArguments {
     @Option(
-        help: "A file, or KEY=FILE, or a folder of files; may stand several times.",
+        help: "FILE, KEY=FILE or a directory; repeatable.",
         completion: .file())
     var fromFile: [String] = []
-    @Option(help: "KEY=VALUE; may stand several times.") var fromLiteral: [String] = []
+    @Option(help: "KEY=VALUE; repeatable.") var fromLiteral: [String] = []
     @Option(
-        help: "A file with lines NAME=VALUE; may stand several times.", completion: .file())
+        help: "A file of NAME=VALUE lines; repeatable.", completion: .file())
     var fromEnvFile: [String] = []
 
     /// Puts everything into a draft.
@@ -81,7 +83,8 @@ struct DataOptions: ParsableArguments {
 /// `keelson create configmap`.
 struct CreateConfigMapCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "configmap", abstract: "Create a config map.", aliases: ["cm"])
+        commandName: "configmap", abstract: "Create a ConfigMap.",
+        discussion: "keelson create configmap settings --from-literal=mode=fast", aliases: ["cm"])
     @OptionGroup var draft: DraftOptions
     @OptionGroup var data: DataOptions
 
@@ -95,7 +98,7 @@ struct CreateConfigMapCommand: DraftCommand {
 /// `keelson create secret`.
 struct CreateSecretCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "secret", abstract: "Create a secret.",
+        commandName: "secret", abstract: "Create a Secret.",
         subcommands: [
             CreateGenericSecretCommand.self, CreateRegistrySecretCommand.self,
             CreateTLSSecretCommand.self,
@@ -107,10 +110,11 @@ struct CreateSecretCommand: ParsableCommand {
 /// `keelson create secret generic`.
 struct CreateGenericSecretCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "generic", abstract: "Create a secret from files or values.")
+        commandName: "generic", abstract: "Create a Secret from files or literal values.",
+        discussion: "keelson create secret generic db --from-file=password.txt")
     static let parent = CreateSecretCommand.path
     static let refusal = CreateSecretCommand.refusal
-    @Option(help: "The type of the secret (Opaque).") var type = ""
+    @Option(help: "Secret type (default: Opaque).") var type = ""
     @OptionGroup var draft: DraftOptions
     @OptionGroup var data: DataOptions
 
@@ -124,14 +128,15 @@ struct CreateGenericSecretCommand: DraftCommand {
 /// `keelson create secret docker-registry`.
 struct CreateRegistrySecretCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "docker-registry", abstract: "Create a secret for a registry of images.")
+        commandName: "docker-registry", abstract: "Create a Secret for an image registry.",
+        discussion: "keelson create secret docker-registry pull --from-file=config.json")
     static let parent = CreateSecretCommand.path
     static let refusal = CreateSecretCommand.refusal
-    @Option(help: "The registry.") var dockerServer = "https://index.docker.io/v1/"
-    @Option(help: "The user.") var dockerUsername = ""
-    @Option(help: "The user's password.") var dockerPassword = ""
-    @Option(help: "The user's mail address.") var dockerEmail = ""
-    @Option(help: "A file of Docker's instead.") var fromFile: [String] = []
+    @Option(help: "Registry server.") var dockerServer = "https://index.docker.io/v1/"
+    @Option(help: "Registry username.") var dockerUsername = ""
+    @Option(help: "Registry password.") var dockerPassword = ""
+    @Option(help: "Registry email address.") var dockerEmail = ""
+    @Option(help: "Read the credentials from a Docker config.json.") var fromFile: [String] = []
     @OptionGroup var draft: DraftOptions
 
     func object(_ name: String, _ session: Session) throws -> JSON {
@@ -159,11 +164,12 @@ struct CreateRegistrySecretCommand: DraftCommand {
 /// `keelson create secret tls`.
 struct CreateTLSSecretCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "tls", abstract: "Create a secret from a certificate and its key.")
+        commandName: "tls", abstract: "Create a TLS Secret.",
+        discussion: "keelson create secret tls web --cert=web.crt --key=web.key")
     static let parent = CreateSecretCommand.path
     static let refusal = CreateSecretCommand.refusal
-    @Option(help: "A PEM file with the certificate.", completion: .file()) var cert = ""
-    @Option(help: "A PEM file with its key.", completion: .file()) var key = ""
+    @Option(help: "Path to the PEM certificate.", completion: .file()) var cert = ""
+    @Option(help: "Path to the PEM private key.", completion: .file()) var key = ""
     @OptionGroup var draft: DraftOptions
 
     func object(_ name: String, _ session: Session) throws -> JSON {

@@ -5,9 +5,9 @@ internal import ResourceModel
 
 /// What a role is about.
 struct RuleOptions: ParsableArguments {
-    @Option(help: "What may be done, as in get,list.") var verb: [String] = []
-    @Option(help: "With what, as in pods,deployments.apps,pods/log.") var resource: [String] = []
-    @Option(help: "With which of them alone; may stand several times.")
+    @Option(help: "Allowed verbs, such as get,list.") var verb: [String] = []
+    @Option(help: "Resources, such as pods,deployments.apps,pods/log.") var resource: [String] = []
+    @Option(help: "Limit the rule to this object name; repeatable.")
     var resourceName: [String] = []
 
     var verbs: [String] { verb.contains("*") ? ["*"] : verb.apart }
@@ -51,7 +51,8 @@ struct RuleOptions: ParsableArguments {
 /// `keelson create role`.
 struct CreateRoleCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "role", abstract: "Create a role with one rule.")
+        commandName: "role", abstract: "Create a Role with one rule.",
+        discussion: "keelson create role reader --verb=get,list --resource=pods")
     static let refusal = ""
     @OptionGroup var rule: RuleOptions
     @OptionGroup var draft: DraftOptions
@@ -72,12 +73,13 @@ struct CreateRoleCommand: DraftCommand {
 /// `keelson create clusterrole`.
 struct CreateClusterRoleCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "clusterrole", abstract: "Create a role for the whole cluster.")
+        commandName: "clusterrole", abstract: "Create a ClusterRole.",
+        discussion: "keelson create clusterrole reader --verb=get,list --resource=nodes")
     static let refusal = ""
     @OptionGroup var rule: RuleOptions
-    @Option(help: "A path that may be asked for; may stand several times.")
+    @Option(help: "Allowed non-resource URL; repeatable.")
     var nonResourceUrl: [String] = []
-    @Option(help: "NAME=VALUE: all roles with this label together; may stand several times.")
+    @Option(help: "Aggregate the ClusterRoles with this KEY=VALUE label; repeatable.")
     var aggregationRule: [String] = []
     @OptionGroup var draft: DraftOptions
 
@@ -139,18 +141,18 @@ extension BindingCommand {
 
 /// Who gets a role, beside users.
 struct SubjectOptions: ParsableArguments {
-    @Option(help: "A group; may stand several times.") var group: [String] = []
-    @Option(help: "NAMESPACE:NAME of a service account; may stand several times.")
+    @Option(help: "Group to bind; repeatable.") var group: [String] = []
+    @Option(help: "ServiceAccount to bind, as NAMESPACE:NAME; repeatable.")
     var serviceaccount: [String] = []
 }
 
 /// `keelson create rolebinding`.
 struct CreateRoleBindingCommand: BindingCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rolebinding", abstract: "Give a role to somebody.",
+        commandName: "rolebinding", abstract: "Create a RoleBinding.",
         discussion: "keelson create rolebinding readers --role=reader --user=jane")
-    @Option(name: .customLong("role"), help: "The role.") var ownRole = ""
-    @Option(help: "The role for the whole cluster, which counts in the namespace alone.")
+    @Option(name: .customLong("role"), help: "Role to bind.") var ownRole = ""
+    @Option(help: "ClusterRole to bind within the namespace.")
     var clusterrole = ""
     @OptionGroup var people: SubjectOptions
     @OptionGroup var draft: DraftOptions
@@ -168,9 +170,9 @@ struct CreateRoleBindingCommand: BindingCommand {
 /// `keelson create clusterrolebinding`.
 struct CreateClusterRoleBindingCommand: BindingCommand {
     static let configuration = CommandConfiguration(
-        commandName: "clusterrolebinding", abstract: "Give a role to somebody everywhere.",
+        commandName: "clusterrolebinding", abstract: "Create a ClusterRoleBinding.",
         discussion: "keelson create clusterrolebinding readers --clusterrole=reader --user=jane")
-    @Option(help: "The role.") var clusterrole: String?
+    @Option(help: "Role to bind.") var clusterrole: String?
     @OptionGroup var people: SubjectOptions
     @OptionGroup var draft: DraftOptions
 

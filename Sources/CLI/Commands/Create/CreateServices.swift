@@ -5,7 +5,7 @@ internal import ResourceModel
 /// `keelson create service`.
 struct CreateServiceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "service", abstract: "Create a service.",
+        commandName: "service", abstract: "Create a Service.",
         subcommands: [
             CreateClusterIPCommand.self, CreateNodePortCommand.self,
             CreateLoadBalancerCommand.self, CreateExternalNameCommand.self,
@@ -29,10 +29,12 @@ extension ServiceDraftCommand {
 /// `keelson create service clusterip`.
 struct CreateClusterIPCommand: ServiceDraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "clusterip", abstract: "Create a service with an address in the cluster.")
+        commandName: "clusterip", abstract: "Create a ClusterIP Service.",
+        discussion: "keelson create service clusterip web --tcp=80:8080")
     static let refusal = "failed to create ClusterIP service: "
-    @Option(help: "PORT or PORT:TARGET; may stand several times.") var tcp: [String] = []
-    @Option(help: "The address, or None (the server chooses).") var clusterip: String?
+    @Option(help: "PORT or PORT:TARGET_PORT; repeatable.") var tcp: [String] = []
+    @Option(help: "Cluster IP, or None for a headless Service (default: allocated).")
+    var clusterip: String?
     @OptionGroup var draft: DraftOptions
 
     var form: Draft.ServiceForm { .clusterIP(clusterip == "" ? nil : clusterip) }
@@ -41,10 +43,11 @@ struct CreateClusterIPCommand: ServiceDraftCommand {
 /// `keelson create service nodeport`.
 struct CreateNodePortCommand: ServiceDraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "nodeport", abstract: "Create a service with a port on every node.")
+        commandName: "nodeport", abstract: "Create a NodePort Service.",
+        discussion: "keelson create service nodeport web --tcp=80:8080")
     static let refusal = "failed to create NodePort service: "
-    @Option(help: "PORT or PORT:TARGET; may stand several times.") var tcp: [String] = []
-    @Option(help: "The port of the nodes (Keelson opens none).") var nodePort = 0
+    @Option(help: "PORT or PORT:TARGET_PORT; repeatable.") var tcp: [String] = []
+    @Option(help: "Port to open on every node (default: allocated).") var nodePort = 0
     @OptionGroup var draft: DraftOptions
 
     var form: Draft.ServiceForm { .nodePort(nodePort == 0 ? nil : nodePort) }
@@ -53,9 +56,10 @@ struct CreateNodePortCommand: ServiceDraftCommand {
 /// `keelson create service loadbalancer`.
 struct CreateLoadBalancerCommand: ServiceDraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "loadbalancer", abstract: "Create a service with a load balancer.")
+        commandName: "loadbalancer", abstract: "Create a LoadBalancer Service.",
+        discussion: "keelson create service loadbalancer web --tcp=80:8080")
     static let refusal = "failed to create LoadBalancer service: "
-    @Option(help: "PORT or PORT:TARGET; may stand several times.") var tcp: [String] = []
+    @Option(help: "PORT or PORT:TARGET_PORT; repeatable.") var tcp: [String] = []
     @OptionGroup var draft: DraftOptions
 
     var form: Draft.ServiceForm { .loadBalancer }
@@ -64,10 +68,11 @@ struct CreateLoadBalancerCommand: ServiceDraftCommand {
 /// `keelson create service externalname`.
 struct CreateExternalNameCommand: ServiceDraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "externalname", abstract: "Create a service that stands for another name.")
+        commandName: "externalname", abstract: "Create an ExternalName Service.",
+        discussion: "keelson create service externalname db --external-name=db.example.org")
     static let refusal = "failed to create ExternalName service: "
-    @Option(help: "The name that it stands for.") var externalName: String?
-    @Option(help: "PORT or PORT:TARGET; may stand several times.") var tcp: [String] = []
+    @Option(help: "DNS name that the Service is an alias for.") var externalName: String?
+    @Option(help: "PORT or PORT:TARGET_PORT; repeatable.") var tcp: [String] = []
     @OptionGroup var draft: DraftOptions
 
     var missing: [String] { externalName == nil ? ["external-name"] : [] }

@@ -5,14 +5,14 @@ internal import ResourceModel
 /// `keelson create deployment`.
 struct CreateDeploymentCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "deployment", abstract: "Create a deployment.",
+        commandName: "deployment", abstract: "Create a Deployment.",
         discussion: "keelson create deployment web --image=web:1 --port=8080 -- serve --fast",
         aliases: ["deploy"])
-    @Option(help: "The image; each of several is a container.") var image: [String] = []
-    @Option(name: .shortAndLong, help: "How many copies.") var replicas = 1
-    @Option(help: "The port on which the first container listens.") var port = -1
+    @Option(help: "Container image; repeat it for more containers.") var image: [String] = []
+    @Option(name: .shortAndLong, help: "Number of replicas.") var replicas = 1
+    @Option(help: "Port of the first container.") var port = -1
     @OptionGroup var draft: DraftOptions
-    @Argument(parsing: .postTerminator, help: "What runs instead of what the image names.")
+    @Argument(parsing: .postTerminator, help: "Command that replaces the image's entrypoint.")
     var command: [String] = []
 
     var missing: [String] { image.isEmpty ? ["image"] : [] }
@@ -31,12 +31,12 @@ struct CreateDeploymentCommand: DraftCommand {
 /// `keelson create job`.
 struct CreateJobCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "job", abstract: "Create a job.",
+        commandName: "job", abstract: "Create a Job.",
         discussion: "keelson create job report --from=cronjob/nightly")
-    @Option(help: "The image.") var image = ""
-    @Option(help: "The cron job whose job it is, as in cronjob/nightly.") var from = ""
+    @Option(help: "Container image.") var image = ""
+    @Option(help: "CronJob to copy the Job from, such as cronjob/nightly.") var from = ""
     @OptionGroup var draft: DraftOptions
-    @Argument(parsing: .postTerminator, help: "What runs instead of what the image names.")
+    @Argument(parsing: .postTerminator, help: "Command that replaces the image's entrypoint.")
     var command: [String] = []
 
     func object(_ name: String, _ session: Session) throws -> JSON {
@@ -57,15 +57,15 @@ struct CreateJobCommand: DraftCommand {
 /// `keelson create cronjob`.
 struct CreateCronJobCommand: DraftCommand {
     static let configuration = CommandConfiguration(
-        commandName: "cronjob", abstract: "Create a cron job.",
+        commandName: "cronjob", abstract: "Create a CronJob.",
         discussion: "keelson create cronjob nightly --image=report --schedule='0 1 * * *'",
         aliases: ["cj"])
-    @Option(help: "The image.") var image: String?
-    @Option(help: "When it begins: minute, hour, day, month and day of the week.")
+    @Option(help: "Container image.") var image: String?
+    @Option(help: "Cron schedule: minute, hour, day, month and weekday.")
     var schedule: String?
-    @Option(help: "OnFailure or Never: when a container begins anew.") var restart = ""
+    @Option(help: "Restart policy: OnFailure or Never.") var restart = ""
     @OptionGroup var draft: DraftOptions
-    @Argument(parsing: .postTerminator, help: "What runs instead of what the image names.")
+    @Argument(parsing: .postTerminator, help: "Command that replaces the image's entrypoint.")
     var command: [String] = []
 
     var missing: [String] {

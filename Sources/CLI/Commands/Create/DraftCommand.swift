@@ -5,13 +5,13 @@ internal import ResourceModel
 
 /// The flags of every `create KIND`.
 struct DraftOptions: ParsableArguments {
-    @Argument(help: "The name of the object.") var name: String?
+    @Argument(help: "Object name.") var name: String?
     @OptionGroup var change: ChangeOptions
-    @Option(help: "strict, warn or ignore: what becomes of fields that nobody knows.")
+    @Option(help: "How to treat unknown and duplicate fields.")
     var validate: FieldValidation = .strict
-    @Flag(help: "Note down in the object what is asked for, as kubectl's apply does.")
+    @Flag(help: "Record the object in its last-applied-configuration annotation.")
     var saveConfig = false
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 }
 
 /// A command that creates an object from its flags.

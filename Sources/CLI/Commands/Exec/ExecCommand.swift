@@ -14,13 +14,13 @@ struct ExecCommand: ClusterCommand {
     @Argument(help: "POD or TYPE/NAME.", completion: Completion.pods(behind: 1))
     var target: String?
     @Option(
-        name: [.customShort("c", allowingJoined: true), .long], help: "The container.",
+        name: [.customShort("c", allowingJoined: true), .long], help: "Container name.",
         completion: Completion.containers(behind: 1))
     var container: String?
-    @Flag(name: [.customShort("i"), .long], help: "Pass standard input on.") var stdin = false
-    @Flag(name: [.customShort("t"), .long], help: "Give the command a terminal.") var tty = false
-    @Flag(name: .shortAndLong, help: "Do not say which container it is.") var quiet = false
-    @OptionGroup var cluster: ClusterOptions
+    @Flag(name: [.customShort("i"), .long], help: "Pass stdin to the container.") var stdin = false
+    @Flag(name: [.customShort("t"), .long], help: "Allocate a TTY.") var tty = false
+    @Flag(name: .shortAndLong, help: "Do not print which container was chosen.") var quiet = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
     @Argument(parsing: .postTerminator, help: "The command and its arguments.")
     var command: [String] = []
 

@@ -7,11 +7,11 @@ internal import ResourceModel
 struct SelectorOptions: ParsableArguments {
     @Option(
         name: [.customShort("l", allowingJoined: true), .long],
-        help: "Only objects with these labels, as in app=web,tier!=back.")
+        help: "Label selector, such as app=web,tier!=back.")
     var selector: String?
-    @Option(help: "Only objects with these fields, as in status.phase=Running.")
+    @Option(help: "Field selector, such as status.phase=Running.")
     var fieldSelector: String?
-    @Flag(name: [.customShort("A"), .long], help: "Objects of all namespaces.")
+    @Flag(name: [.customShort("A"), .long], help: "Use all namespaces.")
     var allNamespaces = false
 
     var labels: String { Self.terms(ClusterOptions.plain(selector)) }
@@ -33,7 +33,7 @@ struct SelectorOptions: ParsableArguments {
 /// `keelson get`.
 struct GetCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "get", abstract: "Show objects.",
+        commandName: "get", abstract: "List or print objects.",
         discussion: """
             keelson get pods -o wide
             keelson get deployment/web service/web -o yaml
@@ -45,30 +45,30 @@ struct GetCommand: ClusterCommand {
     var resources: [String] = []
     @Option(
         name: [.customShort("o", allowingJoined: true), .long],
-        help: "wide, json, yaml, name, jsonpath=…, custom-columns=….",
+        help: "Output format: wide, json, yaml, name, jsonpath=… or custom-columns=….",
         completion: .list(ObjectOutput.names))
     var output: String?
-    @Flag(name: .shortAndLong, help: "Then show what changes, until interrupted.")
+    @Flag(name: .shortAndLong, help: "Watch for changes after listing.")
     var watch = false
-    @Flag(help: "Show only what changes.") var watchOnly = false
-    @Flag(help: "Say before each line of a watch what has happened.")
+    @Flag(help: "Watch for changes without listing first.") var watchOnly = false
+    @Flag(help: "Print the event type of each change.")
     var outputWatchEvents = false
-    @Flag(help: "Leave out the headings.") var noHeaders = false
+    @Flag(help: "Omit column headers.") var noHeaders = false
     @Flag(help: "Show all labels.") var showLabels = false
-    @Flag(help: "Show kinds with names.") var showKind = false
-    @Flag(help: "Show who manages which field.") var showManagedFields = false
+    @Flag(help: "Prefix names with their kind.") var showKind = false
+    @Flag(help: "Keep managedFields in JSON and YAML output.") var showManagedFields = false
     @Option(
         name: [.customShort("L", allowingJoined: true), .long],
-        help: "Show this label as a column; may stand several times.")
+        help: "Show this label as a column; repeatable.")
     var labelColumns: [String] = []
-    @Option(help: "Order by what this path finds, as in .metadata.name.") var sortBy: String?
-    @Option(help: "How many objects to ask for at a time; 0 for all.") var chunkSize = 500
-    @Flag(help: "An object that is not there is no error.") var ignoreNotFound = false
-    @Option(help: "Show this part of the object, as in status.") var subresource: String?
-    @Option(help: "Show what the server answers to this path.") var raw: String?
+    @Option(help: "Sort by a JSONPath, such as .metadata.name.") var sortBy: String?
+    @Option(help: "Page size of list requests; 0 disables paging.") var chunkSize = 500
+    @Flag(help: "Succeed if the object does not exist.") var ignoreNotFound = false
+    @Option(help: "Get this subresource, such as status.") var subresource: String?
+    @Option(help: "Print the response to a GET of this path.") var raw: String?
     @OptionGroup var files: FileOptions
     @OptionGroup var selectors: SelectorOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         if let raw {

@@ -6,10 +6,11 @@ internal import ResourceModel
 struct PlanCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "plan",
-        abstract: "Show what `apply` would create, change and restart, and do nothing.")
+        abstract: "Preview what `apply` would create, change and restart.",
+        discussion: "keelson plan -f manifests/")
     @OptionGroup var files: FileOptions
     @OptionGroup var prune: PruneOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }
@@ -52,11 +53,11 @@ struct PlanCommand: ClusterCommand {
 struct DriftCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "drift",
-        abstract: "Show where the cluster is not as files say.",
-        discussion: "Ends with exit code 1 if it is not.")
+        abstract: "Show where the cluster differs from manifests.",
+        discussion: "Exits with 1 if it differs.\n\nkeelson drift -f manifests/")
     @OptionGroup var files: FileOptions
     @OptionGroup var prune: PruneOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }

@@ -8,11 +8,11 @@ internal import ResourceModel
 struct StatusCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Show the store, nodes, workloads, models and what is wrong, on one screen.",
-        discussion: "Ends with exit code 1 if anything is wrong.")
-    @Option(help: "Where members of the store are, with commas between them.")
+        abstract: "Summarize the store, nodes, workloads, models and problems.",
+        discussion: "Exits with 1 if there is a problem.\n\nkeelson status")
+    @Option(help: "Comma-separated store endpoints.")
     var endpoints: String?
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let store = try StoreOverview.ask(

@@ -5,13 +5,13 @@ internal import ResourceModel
 /// `keelson tree`.
 struct TreeCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "tree", abstract: "Show an object with its owners and what it owns.",
+        commandName: "tree", abstract: "Show an object with its owners and dependents.",
         discussion: "keelson tree deployment/web")
     @Argument(
         help: "TYPE NAME or TYPE/NAME.",
         completion: Completion.resources(behind: 1))
     var resources: [String] = []
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let places = try ResourceArguments.places(resources, session)

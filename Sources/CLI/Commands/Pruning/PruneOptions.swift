@@ -4,16 +4,17 @@ internal import ResourceModel
 
 /// The flags by which objects go that files say no more.
 struct PruneOptions: ParsableArguments {
-    @Flag(help: "Delete what was applied before and is in no file any more.") var prune = false
+    @Flag(help: "Delete objects that were applied earlier and are no longer in the manifests.")
+    var prune = false
     @Option(
-        help: "With --prune: the object that keeps record of the set, as in web or configmap/web.")
+        help: "With --prune: the ApplySet's parent, such as web or configmap/web.")
     var applyset: String?
     @Option(
         name: [.customShort("l", allowingJoined: true), .long],
-        help: "Only objects with these labels, as in app=web.")
+        help: "Label selector, such as app=web.")
     var selector: String?
-    @Flag(help: "With --prune: among all objects.") var all = false
-    @Option(help: "With --prune: among objects of this kind, as in core/v1/ConfigMap.")
+    @Flag(help: "With --prune: consider all objects.") var all = false
+    @Option(help: "With --prune: consider this kind, such as core/v1/ConfigMap.")
     var pruneAllowlist: [String] = []
 
     /// Whether files may bring the kinds of their objects with them. The record of a set must not

@@ -9,10 +9,10 @@ internal import ResourceModel
 struct FileOptions: ParsableArguments {
     @Option(
         name: [.customShort("f", allowingJoined: true), .long],
-        help: "A file, a folder, a URL or - for standard input; may stand several times.",
+        help: "Manifest file, directory, URL, or - for stdin; repeatable.",
         completion: .file())
     var filename: [String] = []
-    @Flag(name: [.customShort("R"), .long], help: "Look into folders inside folders too.")
+    @Flag(name: [.customShort("R"), .long], help: "Read directories recursively.")
     var recursive = false
 
     var isEmpty: Bool { filename.isEmpty }

@@ -87,12 +87,13 @@ struct TargetOptions: ParsableArguments {
 /// How far a change goes.
 struct ChangeOptions: ParsableArguments {
     @Option(
-        help: "client says what would happen; server lets the server do all but keep it.")
+        help: "Persist nothing; server also runs validation and admission.")
     var dryRun: DryRun = .none
-    @Option(help: "The name under which the server notes down changes.")
+    @Option(help: "Field manager name for this change.")
     var fieldManager: String?
     @Option(
-        name: [.customShort("o", allowingJoined: true), .long], help: "Show the outcome so.",
+        name: [.customShort("o", allowingJoined: true), .long],
+        help: "Output format: json, yaml or name.",
         completion: .list(ObjectOutput.names))
     var output: String?
 

@@ -5,16 +5,19 @@ internal import Printing
 /// `keelson api-resources`.
 struct APIResourcesCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "api-resources", abstract: "Show the kinds that the server offers.")
-    @Option(name: .customLong("api-group"), help: "Only kinds of this group.") var group: String?
-    @Option(help: "Only kinds with (true) or without (false) namespaces.") var namespaced: Bool?
-    @Option(help: "Only kinds with these verbs, as in list,watch.") var verbs: String?
-    @Option(help: "Only kinds of these categories, as in all.") var categories: String?
-    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "wide or name.")
+        commandName: "api-resources", abstract: "List the resources that the server serves.",
+        discussion: "keelson api-resources --api-group=apps")
+    @Option(name: .customLong("api-group"), help: "Only resources of this API group.")
+    var group: String?
+    @Option(help: "Only namespaced (true) or cluster-scoped (false) resources.")
+    var namespaced: Bool?
+    @Option(help: "Only resources with these verbs, such as list,watch.") var verbs: String?
+    @Option(help: "Only resources in these categories, such as all.") var categories: String?
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: wide or name.")
     var output: String?
-    @Option(help: "name or kind.") var sortBy: String?
-    @Flag(help: "Leave out the headings.") var noHeaders = false
-    @OptionGroup var cluster: ClusterOptions
+    @Option(help: "Sort by name or kind.") var sortBy: String?
+    @Flag(help: "Omit column headers.") var noHeaders = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let output = ClusterOptions.plain(output) ?? ""

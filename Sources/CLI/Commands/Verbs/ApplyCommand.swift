@@ -6,27 +6,26 @@ internal import ResourceModel
 /// `keelson apply`.
 struct ApplyCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "apply", abstract: "Make objects as files say.",
+        commandName: "apply", abstract: "Create or update objects from manifests.",
         discussion: """
-            What the files say is set, what they say no more is removed, and what others have \
-            added stays. With --server-side, fields that others manage are conflicts. Namespaces \
-            and definitions of kinds come first, wherever they stand.
+            Sets the fields in the manifests, removes those that an earlier apply set and they no \
+            longer have, and keeps those that others set. Namespaces and CRDs are applied first.
 
             keelson apply -f web.yaml
             keelson apply -f manifests/ -R --dry-run=server
             keelson apply -f manifests/ --prune --applyset=site -n default
             """)
     @OptionGroup var files: FileOptions
-    @Flag(help: "Refuse to change fields that others manage.") var serverSide = false
-    @Flag(help: "With --server-side: take over fields that others manage.")
+    @Flag(help: "Use server-side apply.") var serverSide = false
+    @Flag(help: "With --server-side: take ownership of conflicting fields.")
     var forceConflicts = false
-    @Option(help: "strict, warn or ignore: what becomes of fields that nobody knows.")
+    @Option(help: "How to treat unknown and duplicate fields.")
     var validate: FieldValidation = .strict
     @OptionGroup var prune: PruneOptions
-    @Flag(help: "Wait until what was applied is ready.") var wait = false
-    @Option(help: "How long to wait, as in 30s; 0 for ever.") var timeout: String?
+    @Flag(help: "Wait until the applied objects are ready.") var wait = false
+    @Option(help: "Timeout, such as 30s; 0 for none.") var timeout: String?
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }

@@ -5,24 +5,26 @@ internal import ResourceModel
 /// `keelson delete`.
 struct DeleteCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Delete objects, by files, names or selectors.")
+        commandName: "delete", abstract: "Delete objects by manifest, name or selector.",
+        discussion: "keelson delete deployment web")
     @Argument(
         help: "TYPE[,TYPE] [NAME…] or TYPE/NAME….",
         completion: Completion.resources(behind: 1))
     var resources: [String] = []
     @OptionGroup var targets: TargetOptions
-    @Option(help: "What becomes of dependents: background, foreground or orphan.")
+    @Option(help: "Deletion policy for dependents.")
     var cascade: Cascade = .background
-    @Option(help: "Seconds for the object to end; -1 for its own time.") var gracePeriod = -1
-    @Flag(help: "As --grace-period=1.") var now = false
-    @Flag(help: "Do not wait for what runs to end.") var force = false
+    @Option(help: "Grace period in seconds; -1 uses the object's own.") var gracePeriod = -1
+    @Flag(help: "Same as --grace-period=1.") var now = false
+    @Flag(help: "Delete at once, without graceful termination.") var force = false
     @Flag(inversion: .prefixedNo, help: "Wait until the objects are gone.") var wait = true
-    @Option(help: "How long to wait, as in 30s; 0 for ever.") var timeout: String?
-    @Flag(help: "An object that is not there is no error.") var ignoreNotFound = false
-    @Option(help: "server lets the server do all but keep it.") var dryRun: DryRun = .none
-    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "name, for names alone.")
+    @Option(help: "Timeout, such as 30s; 0 for none.") var timeout: String?
+    @Flag(help: "Succeed if the object does not exist.") var ignoreNotFound = false
+    @Option(help: "Persist nothing; server also runs validation and admission.")
+    var dryRun: DryRun = .none
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: name.")
     var output: String?
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     enum Cascade: String, ExpressibleByArgument, CaseIterable {
         case background

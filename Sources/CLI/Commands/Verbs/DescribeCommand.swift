@@ -5,11 +5,11 @@ internal import ResourceModel
 /// `keelson describe`.
 struct DescribeCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "describe", abstract: "Show objects in detail, and what has happened to them.",
+        commandName: "describe", abstract: "Show objects in detail, with their events.",
         discussion: """
             keelson describe pod web-0
             keelson describe deployment/web node/n1
-            keelson describe pods web     (that pod, or all whose names begin so)
+            keelson describe pods web     (that pod, or all with this prefix)
             """)
     @Argument(
         help: "TYPE[,TYPE] [NAME…], TYPE NAME_PREFIX or TYPE/NAME….",
@@ -17,17 +17,17 @@ struct DescribeCommand: ClusterCommand {
     var resources: [String] = []
     @Option(
         name: [.customShort("l", allowingJoined: true), .long],
-        help: "Only objects with these labels, as in app=web,tier!=back.")
+        help: "Label selector, such as app=web,tier!=back.")
     var selector: String?
-    @Flag(name: [.customShort("A"), .long], help: "Objects of all namespaces.")
+    @Flag(name: [.customShort("A"), .long], help: "Use all namespaces.")
     var allNamespaces = false
     @Flag(
         inversion: .prefixedNo,
-        help: "What has happened; of several objects it is shown only if asked for.")
+        help: "Show events (default: only for a single object).")
     var showEvents: Bool?
-    @Option(help: "How many objects to ask for at a time; 0 for all.") var chunkSize = 500
+    @Option(help: "Page size of list requests; 0 disables paging.") var chunkSize = 500
     @OptionGroup var files: FileOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     private var labels: String { ClusterOptions.plain(selector) ?? "" }
 

@@ -9,21 +9,22 @@ internal import ResourceModel
 struct DiffCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "diff",
-        abstract: "Show what `apply` would change, line by line.",
+        abstract: "Diff the live objects against manifests.",
         discussion: """
-            Ends with exit code 1 if there are differences, and a greater one if something is \
-            wrong. KUBECTL_EXTERNAL_DIFF names another program than diff -u -N. Values of secrets \
-            are not shown, only whether they differ.
+            Exits with 1 if there are differences and above 1 on an error. KUBECTL_EXTERNAL_DIFF \
+            replaces diff -u -N. Secret values are masked.
+
+            keelson diff -f web.yaml
             """)
     @OptionGroup var files: FileOptions
-    @Flag(help: "Refuse to change fields that others manage.") var serverSide = false
-    @Flag(help: "With --server-side: take over fields that others manage.")
+    @Flag(help: "Use server-side apply.") var serverSide = false
+    @Flag(help: "With --server-side: take ownership of conflicting fields.")
     var forceConflicts = false
-    @Option(help: "The name under which the server would note down the changes.")
+    @Option(help: "Field manager name for the dry run.")
     var fieldManager: String?
-    @Flag(help: "Show who manages which field.") var showManagedFields = false
+    @Flag(help: "Keep managedFields in JSON and YAML output.") var showManagedFields = false
     @OptionGroup var prune: PruneOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
     /// 1 would say that there are differences.
     static let failureCode: Int32 = 2
 

@@ -6,16 +6,17 @@ internal import ResourceModel
 /// `keelson events`.
 struct EventsCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "events", abstract: "Show what has happened, the latest last.")
-    @Option(name: .customLong("for"), help: "Only of this object, as in pod/web.")
+        commandName: "events", abstract: "List events, oldest first.",
+        discussion: "keelson events --for pod/web-0")
+    @Option(name: .customLong("for"), help: "Only events of this object, such as pod/web.")
     var object: String?
-    @Option(help: "Only of these types, as in Warning,Normal.") var types: [String] = []
+    @Option(help: "Only these event types, such as Warning,Normal.") var types: [String] = []
     @Flag(name: [.customShort("A"), .long], help: "Events of all namespaces.")
     var allNamespaces = false
-    @Flag(name: .shortAndLong, help: "Then show what happens, until interrupted.")
+    @Flag(name: .shortAndLong, help: "Watch for new events after listing.")
     var watch = false
-    @Flag(help: "Leave out the headings.") var noHeaders = false
-    @OptionGroup var cluster: ClusterOptions
+    @Flag(help: "Omit column headers.") var noHeaders = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     private var wantedTypes: [String] {
         types.flatMap { $0.split(separator: ",") }.map { $0.lowercased() }

@@ -6,7 +6,7 @@ internal import ResourceModel
 /// `keelson explain`.
 struct ExplainCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "explain", abstract: "Say what the fields of a kind mean.",
+        commandName: "explain", abstract: "Document the fields of a resource.",
         discussion: """
             keelson explain pods
             keelson explain deployment.spec.strategy
@@ -15,11 +15,11 @@ struct ExplainCommand: ClusterCommand {
     @Argument(
         help: "TYPE, or TYPE.FIELD[.FIELD…].", completion: Completion.resources(behind: 1))
     var resources: [String] = []
-    @Flag(help: "Show the fields of fields too, without their meaning.") var recursive = false
-    @Option(name: .customLong("api-version"), help: "Another version of the kind, as in apps/v1.")
+    @Flag(help: "List nested fields too, without descriptions.") var recursive = false
+    @Option(name: .customLong("api-version"), help: "API version, such as apps/v1.")
     var version: String?
-    @Option(help: "plaintext.") var output = "plaintext"
-    @OptionGroup var cluster: ClusterOptions
+    @Option(help: "Output format: plaintext.") var output = "plaintext"
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard let resource = resources.first else {

@@ -12,7 +12,7 @@ struct LabelCommand: ClusterCommand {
         completion: Completion.resources(behind: 1))
     var arguments: [String] = []
     @OptionGroup var options: MetadataOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         try MetadataChange(field: "labels", word: "label", options: options)
@@ -30,7 +30,7 @@ struct AnnotateCommand: ClusterCommand {
         completion: Completion.resources(behind: 1))
     var arguments: [String] = []
     @OptionGroup var options: MetadataOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         try MetadataChange(field: "annotations", word: "annotation", options: options)
@@ -41,9 +41,10 @@ struct AnnotateCommand: ClusterCommand {
 /// The flags of `label` and `annotate`.
 struct MetadataOptions: ParsableArguments {
     @OptionGroup var targets: TargetOptions
-    @Flag(help: "Replace values that are there.") var overwrite = false
-    @Flag(help: "Show what there is.") var list = false
-    @Option(help: "Only if the object is of this version.") var resourceVersion: String?
+    @Flag(help: "Replace existing values.") var overwrite = false
+    @Flag(help: "List the current values.") var list = false
+    @Option(help: "Update only if the object has this resourceVersion.")
+    var resourceVersion: String?
     @OptionGroup var change: ChangeOptions
 }
 

@@ -5,36 +5,39 @@ internal import ResourceModel
 /// `keelson logs`.
 struct LogsCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "logs", abstract: "Show what containers have written.",
+        commandName: "logs", abstract: "Print container logs.",
         discussion: """
             keelson logs web-7d4 -f
             keelson logs deployment/web --since=5m
             keelson logs -l app=web --prefix
             """)
     @Argument(
-        help: "POD or TYPE/NAME, and perhaps the container.",
+        help: "POD or TYPE/NAME, then optionally the container.",
         completion: Completion.pods(behind: 1))
     var arguments: [String] = []
     @Option(
-        name: [.customShort("l", allowingJoined: true), .long], help: "All pods with these labels.")
+        name: [.customShort("l", allowingJoined: true), .long], help: "Label selector of the pods.")
     var selector: String?
     @Option(
-        name: [.customShort("c", allowingJoined: true), .long], help: "The container.",
+        name: [.customShort("c", allowingJoined: true), .long], help: "Container name.",
         completion: Completion.containers(behind: 1))
     var container: String?
     @Flag(help: "All containers of the pods.") var allContainers = false
     @Flag(help: "All pods of the workload, with --prefix.") var allPods = false
-    @Flag(name: .shortAndLong, help: "Go on as the container writes.") var follow = false
-    @Flag(name: .shortAndLong, help: "Of the container's run before.") var previous = false
-    @Flag(help: "Say before each line where it comes from.") var prefix = false
-    @Flag(help: "Say before each line when it was written.") var timestamps = false
-    @Option(help: "So many lines at the end; -1 for all (10 with a selector).") var tail: Int?
-    @Option(help: "Only of the last time, as in 5m.") var since: String?
-    @Option(help: "Only from this time on, as in 2026-01-02T03:04:05Z.") var sinceTime: String?
-    @Option(help: "At most so many bytes.") var limitBytes: Int?
-    @Option(help: "How many containers may be followed at once.") var maxLogRequests = 5
-    @Flag(help: "Go on where a container has no log.") var ignoreErrors = false
-    @OptionGroup var cluster: ClusterOptions
+    @Flag(name: .shortAndLong, help: "Stream new lines.") var follow = false
+    @Flag(name: .shortAndLong, help: "Print the logs of the container's previous run.")
+    var previous = false
+    @Flag(help: "Prefix each line with its pod and container.") var prefix = false
+    @Flag(help: "Prefix each line with its timestamp.") var timestamps = false
+    @Option(help: "Number of last lines; -1 for all (default: all, or 10 with a selector).")
+    var tail: Int?
+    @Option(help: "Only lines newer than this, such as 5m.") var since: String?
+    @Option(help: "Only lines after this time, such as 2026-01-02T03:04:05Z.")
+    var sinceTime: String?
+    @Option(help: "Maximum number of bytes.") var limitBytes: Int?
+    @Option(help: "Maximum number of logs to follow at once.") var maxLogRequests = 5
+    @Flag(help: "Continue if a container's log cannot be read.") var ignoreErrors = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let query = try query()

@@ -6,7 +6,7 @@ internal import ResourceModel
 /// `keelson patch`.
 struct PatchCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "patch", abstract: "Change some fields of objects.",
+        commandName: "patch", abstract: "Patch fields of objects.",
         discussion: """
             keelson patch deployment web -p '{"spec":{"replicas":3}}'
             keelson patch configmap a --type=json -p '[{"op":"remove","path":"/data/b"}]'
@@ -20,10 +20,10 @@ struct PatchCommand: ClusterCommand {
         name: [.customShort("p", allowingJoined: true), .long], help: "The patch, JSON or YAML.")
     var patch: String?
     @Option(help: "A file with the patch.") var patchFile: String?
-    @Option(help: "json, merge or strategic.") var type: Kind = .strategic
-    @Option(help: "The part of the object that is changed, as in status.") var subresource: String?
+    @Option(help: "Patch type.") var type: Kind = .strategic
+    @Option(help: "Patch this subresource, such as status.") var subresource: String?
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {
         case json

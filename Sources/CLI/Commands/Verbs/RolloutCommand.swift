@@ -6,7 +6,7 @@ internal import ResourceModel
 /// `keelson rollout`.
 struct RolloutCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rollout", abstract: "Follow, undo and repeat roll-outs.",
+        commandName: "rollout", abstract: "Manage the rollout of a workload.",
         subcommands: [
             RolloutStatusCommand.self, RolloutHistoryCommand.self, RolloutUndoCommand.self,
             RolloutRestartCommand.self, RolloutPauseCommand.self, RolloutResumeCommand.self,
@@ -16,13 +16,14 @@ struct RolloutCommand: ParsableCommand {
 /// `keelson rollout status`.
 struct RolloutStatusCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Follow a roll-out to its end.")
+        commandName: "status", abstract: "Wait for a rollout to finish.",
+        discussion: "keelson rollout status deployment/web")
     @OptionGroup var workloads: WorkloadOptions
-    @Flag(name: .shortAndLong, inversion: .prefixedNo, help: "Follow it to its end.")
+    @Flag(name: .shortAndLong, inversion: .prefixedNo, help: "Wait until the rollout finishes.")
     var watch = true
-    @Option(help: "How long, as in 60s; 0 for ever.") var timeout = "0s"
+    @Option(help: "Timeout, such as 60s; 0 for none.") var timeout = "0s"
     @Option(help: "Fail if a deployment is at another revision; 0 for any.") var revision = 0
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let places = try workloads.places(session, verb: "view the status of")
@@ -73,10 +74,11 @@ struct RolloutStatusCommand: ClusterCommand {
 /// `keelson rollout history`.
 struct RolloutHistoryCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "history", abstract: "Show the revisions of a workload.")
+        commandName: "history", abstract: "List the revisions of a workload.",
+        discussion: "keelson rollout history deployment/web")
     @OptionGroup var workloads: WorkloadOptions
-    @Option(help: "What the pods of this revision were made of.") var revision = 0
-    @OptionGroup var cluster: ClusterOptions
+    @Option(help: "Show the pod template of this revision.") var revision = 0
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard revision >= 0 else {
@@ -117,11 +119,12 @@ struct RolloutHistoryCommand: ClusterCommand {
 /// `keelson rollout undo`.
 struct RolloutUndoCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "undo", abstract: "Go back to an earlier revision of a workload.")
+        commandName: "undo", abstract: "Roll back to an earlier revision.",
+        discussion: "keelson rollout undo deployment/web")
     @OptionGroup var workloads: WorkloadOptions
-    @Option(help: "The revision; 0 for the one before.") var toRevision = 0
+    @Option(help: "Revision to roll back to; 0 for the previous one.") var toRevision = 0
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         for place in try workloads.places(session, verb: "undo") {
@@ -166,10 +169,11 @@ struct RolloutUndoCommand: ClusterCommand {
 /// `keelson rollout restart`.
 struct RolloutRestartCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "restart", abstract: "Replace all pods by new ones, step by step.")
+        commandName: "restart", abstract: "Restart a workload with a rolling update.",
+        discussion: "keelson rollout restart deployment/web")
     @OptionGroup var workloads: WorkloadOptions
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         for place in try workloads.places(session, verb: "restart") {
@@ -196,10 +200,11 @@ struct RolloutRestartCommand: ClusterCommand {
 /// `keelson rollout pause`.
 struct RolloutPauseCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "pause", abstract: "Roll nothing out until told to.")
+        commandName: "pause", abstract: "Pause a rollout.",
+        discussion: "keelson rollout pause deployment/web")
     @OptionGroup var workloads: WorkloadOptions
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         for place in try workloads.places(session, verb: "pause") {
@@ -216,10 +221,11 @@ struct RolloutPauseCommand: ClusterCommand {
 /// `keelson rollout resume`.
 struct RolloutResumeCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "resume", abstract: "Roll out again.")
+        commandName: "resume", abstract: "Resume a paused rollout.",
+        discussion: "keelson rollout resume deployment/web")
     @OptionGroup var workloads: WorkloadOptions
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         for place in try workloads.places(session, verb: "resume") {

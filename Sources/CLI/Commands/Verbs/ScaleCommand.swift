@@ -5,17 +5,19 @@ internal import ResourceModel
 /// `keelson scale`.
 struct ScaleCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "scale", abstract: "Say how many copies there are to be.")
+        commandName: "scale", abstract: "Set the number of replicas.",
+        discussion: "keelson scale deployment web --replicas=5")
     @Argument(
         help: "TYPE NAME… or TYPE/NAME….",
         completion: Completion.resources(behind: 1, of: Completion.scalable))
     var resources: [String] = []
     @OptionGroup var targets: TargetOptions
-    @Option(help: "How many copies.") var replicas: Int?
-    @Option(help: "Only if there are to be so many now.") var currentReplicas: Int?
-    @Option(help: "Only if the object is of this version.") var resourceVersion: String?
+    @Option(help: "Number of replicas.") var replicas: Int?
+    @Option(help: "Scale only if this is the current number of replicas.") var currentReplicas: Int?
+    @Option(help: "Update only if the object has this resourceVersion.")
+    var resourceVersion: String?
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard let replicas, replicas >= 0 else {

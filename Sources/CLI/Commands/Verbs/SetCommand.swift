@@ -5,14 +5,14 @@ internal import ResourceModel
 /// `keelson set`.
 struct SetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "set", abstract: "Change what pods are made of.",
+        commandName: "set", abstract: "Change a workload's pod template.",
         subcommands: [SetImageCommand.self])
 }
 
 /// `keelson set image`.
 struct SetImageCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "image", abstract: "Change the images of containers.",
+        commandName: "image", abstract: "Set container images.",
         discussion: "keelson set image deployment/web web=web:2")
     @Argument(
         help: "TYPE NAME… or TYPE/NAME…, then CONTAINER=IMAGE; * is every container.",
@@ -20,7 +20,7 @@ struct SetImageCommand: ClusterCommand {
     var arguments: [String] = []
     @OptionGroup var targets: TargetOptions
     @OptionGroup var change: ChangeOptions
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let first = arguments.firstIndex { $0.contains("=") } ?? arguments.count

@@ -6,7 +6,7 @@ internal import ResourceModel
 /// `keelson wait`.
 struct WaitCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "wait", abstract: "Wait until something holds for objects.",
+        commandName: "wait", abstract: "Wait for a condition on objects.",
         discussion: """
             keelson wait pod/web --for=condition=Ready --timeout=60s
             keelson wait deployment/web --for=jsonpath='{.status.readyReplicas}'=2
@@ -20,9 +20,9 @@ struct WaitCommand: ClusterCommand {
         name: .customLong("for"),
         help: "condition=NAME[=STATUS], jsonpath=PATH[=VALUE], create or delete; may be repeated.")
     var goals: [String] = []
-    @Option(help: "How long to wait; 0 looks once, a negative time waits a week.")
+    @Option(help: "Timeout; 0 checks once, and a negative value waits a week.")
     var timeout = "30s"
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let given = try (goals.isEmpty ? [""] : goals).map { try Goal($0) }
