@@ -49,6 +49,14 @@ PYTHON_CLIENT := kubernetes~=32.0
 KUBERNETES := kubernetes-server=1.34
 PIP := /usr/bin/python3 -m pip install --quiet --disable-pip-version-check $\
 	--root-user-action=ignore
+# For the package and its tests.
+TEST_PACKAGES += dpkg-dev systemd xz-utils
+
+# Where `make install` puts things.
+PREFIX ?= /usr/local
+DESTDIR ?=
+# What `keelson --version` names.
+COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 
 # Where `make run` keeps its data, its log and its process number.
 DATA ?= $(HOME)/.keelson
@@ -127,15 +135,25 @@ define conda
 endef
 
 build: ## Builds all programs for release
-	$(BUILD) $(RELEASE)
+	KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE)
 
 keelson: .build/release/keelson ## Builds keelson alone for release
 
 # The package manager takes up to ten seconds to find that nothing has changed.
-.build/release/keelson: Makefile Package.swift $(shell find Sources)
+.build/release/keelson: Makefile Package.swift .build/commit-$(COMMIT) $(shell find Sources)
 	@[ -x $@ ] || echo "building keelson: about 10 minutes the first time on two idle cores"
-	@$(BUILD) $(RELEASE) --product keelson
+	@KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product keelson
 	@touch $@
+
+.build/commit-%:
+	@mkdir -p .build && rm -f .build/commit-* && touch $@
+
+install: $(if $(KEELSON),,deps keelson) ## Installs the binary, completions and units (PREFIX= DESTDIR=)
+	@manifests/system/install '$(PROGRAM)' '$(PREFIX)' '$(DESTDIR)'
+
+package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package
+	@$(call install,dpkg-dev)
+	@manifests/system/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 
 run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON=)
 	@mkdir -p '$(DATA)' && chmod 700 '$(DATA)'

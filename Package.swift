@@ -250,9 +250,11 @@ let backup: [Module] = [
 ]
 
 let cli: [Module] = [
+    module(.cli, "CBuildInfo", .c),
     module(
         .cli, "keelson", .executable,
         """
+        CBuildInfo
         APIServer ArgumentParser Commands Console Controllers Environment EtcdServer HTTPClient
         Logging NameService NodeAgent Planning PodModel Reconciliation ResourceModel Runtimes
         Storage StoreCommands
@@ -287,7 +289,7 @@ let cli: [Module] = [
     module(
         .cli, "EndToEndTests", .liveTests,
         "CNGHTTP2 EtcdAPI Primitives ResourceModel StoreModel Verification Wire",
-        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python"]),
+        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a"]),
 ]
 
 let tools: [Module] = [
@@ -364,6 +366,8 @@ func module(
         settings.append(
             .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
     }
+    let commit: CSetting = .define(
+        "KEELSON_COMMIT", to: "\"\(Context.environment["KEELSON_COMMIT"] ?? "unknown")\"")
     let target: Target =
         switch kind {
         case .pure, .vocabulary, .library, .testSupport:
@@ -378,7 +382,7 @@ func module(
         case .c, .testC:
             .target(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
-                cSettings: [.unsafeFlags(["-O2"])])
+                cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []))
         case .tests, .liveTests:
             .testTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,

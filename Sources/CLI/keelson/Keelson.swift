@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Commands
+internal import Console
 internal import EtcdServer
 internal import Runtimes
 internal import StoreCommands
@@ -9,7 +10,8 @@ internal import StoreCommands
 struct Keelson: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keelson", abstract: "A control plane in one binary.",
-        version: "keelson \(ServerVersion.keelson)\netcd Version: \(ServerVersion.etcd)",
+        version: "keelson \(ServerVersion.keelson)\netcd Version: \(ServerVersion.etcd)\n"
+            + "Git SHA: \(BuildInfo.commit)",
         subcommands: [
             ServerCommand.self, StoreCommand.self, MemberCommand.self, EndpointCommand.self,
             CheckCommand.self, SnapshotCommand.self, CompletionCommand.self,
@@ -18,6 +20,7 @@ struct Keelson: ParsableCommand {
     /// Parses the arguments and runs what they ask for.
     static func main() {
         ContainerShim.runIfAsked(CommandLine.arguments)
+        SystemdNotifier.claimSocket()
         let arguments = ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst()))
         guard arguments.first != "help" else { return main(arguments) }
         let path = checkedPath(arguments)

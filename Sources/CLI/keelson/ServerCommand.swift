@@ -91,6 +91,7 @@ struct ServerCommand: ParsableCommand {
             group.addTask {
                 try await server.run(disk: PosixDisk()) { port, local in
                     isServing.yield(local)
+                    SystemdNotifier.ready()
                     log.info(
                         "ready to serve client requests",
                         metadata: [

@@ -22,6 +22,7 @@ struct StoreCommand: ParsableCommand {
         case .showVersion:
             print("keelson Version: \(ServerVersion.keelson)")
             print("etcd Version: \(ServerVersion.etcd)")
+            print("Git SHA: \(BuildInfo.commit)")
         case .run(let settings): try serve(settings)
         }
     }
@@ -63,6 +64,7 @@ struct StoreCommand: ParsableCommand {
             log.critical("cannot start", metadata: ["reason": "\(error)"])
             Glibc.exit(1)
         }
+        SystemdNotifier.ready()
         // Not inside of the call: below its level a logger evaluates nothing.
         let signal = signals.wait()
         log.info("received signal", metadata: ["signal": "\(signal)"])

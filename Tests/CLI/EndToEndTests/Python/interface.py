@@ -1,0 +1,70 @@
+"""Prints an interface of Keelson, one element a line.
+
+    interface.py commands KEELSON          subcommands and flags of a binary
+    interface.py library MODULES SOURCES   public declarations of KeelsonControllers
+"""
+import glob
+import json
+import re
+import subprocess
+import sys
+import tempfile
+
+LIBRARY = ["Primitives", "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation",
+           "ControllerHost"]
+
+
+def run(*command):
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def commands(keelson):
+    def walk(command, parent):
+        for name in [command["commandName"]] + command.get("aliases", []):
+            path = f"{parent} {name}".strip()
+            yield path
+            for argument in command.get("arguments", []):
+                for flag in argument.get("names", []):
+                    dashes = "--" if flag["kind"] == "long" else "-"
+                    value = " VALUE" if argument["kind"] == "option" else ""
+                    yield f"{path} {dashes}{flag['name']}{value}"
+            for child in command.get("subcommands", []):
+                yield from walk(child, path)
+
+    yield from walk(json.loads(run(keelson, "--experimental-dump-help"))["command"], "")
+    # These two parse their flags themselves.
+    for name in ["server", "store"]:
+        for flag in re.findall(r"--[a-z][a-z-]*", run(keelson, name, "--help")):
+            yield f"keelson {name} {flag}"
+
+
+def library(modules, sources):
+    maps = glob.glob(sources + "/*/C*/module.modulemap")
+    maps += glob.glob(modules + "/../CNIO*.build/module.modulemap")
+    maps += glob.glob(modules + "/../../../checkouts/*/Sources/*/include/module.modulemap")
+    flags = [word for path in maps for word in ("-Xcc", "-fmodule-map-file=" + path)]
+    target = json.loads(run("swiftc", "-print-target-info"))["target"]["triple"]
+    with tempfile.TemporaryDirectory() as output:
+        for module in LIBRARY:
+            run("swift-symbolgraph-extract", "-module-name", module, "-I", modules,
+                "-target", target, "-output-dir", output, "-module-cache-path", output + "/cache",
+                "-minimum-access-level", "public", "-skip-synthesized-members", *flags)
+        for path in glob.glob(output + "/*.json"):
+            with open(path) as file:
+                graph = json.load(file)
+            names = {}
+            for symbol in graph["symbols"]:
+                name = ".".join(symbol["pathComponents"])
+                names[symbol["identifier"]["precise"]] = name
+                text = "".join(part["spelling"] for part in symbol["declarationFragments"]
+                               if part["kind"] != "internalParam")
+                yield f"{name}: {text}"
+            for relation in graph["relationships"]:
+                if relation["kind"] == "conformsTo" and "targetFallback" in relation:
+                    if relation["source"] in names:
+                        yield f"{names[relation['source']]} conforms to {relation['targetFallback']}"
+
+
+if __name__ == "__main__":
+    lines = {"commands": commands, "library": library}[sys.argv[1]](*sys.argv[2:])
+    print("\n".join(sorted(set(lines))))
