@@ -65,6 +65,7 @@ let base: [Module] = [
     module(.base, "Certificates", .library, "CCrypto Primitives"),
     module(.base, "Console", .library),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
+    module(.base, "ObjectStorage", .library, "HTTPClient Primitives"),
     module(
         .base, "Transport", .library,
         "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire"),
@@ -78,6 +79,8 @@ let base: [Module] = [
         .base, "HTTPClientTests", .liveTests,
         "HTTPClient Primitives",
         exclude: ["Support/server.py"]),
+    module(.base, "MockS3", .testSupport, "HTTPClient ObjectStorage", exclude: ["s3.py"]),
+    module(.base, "ObjectStorageTests", .liveTests, "HTTPClient MockS3 ObjectStorage Primitives"),
     module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
     module(.base, "TestSupport", .testSupport),

@@ -132,6 +132,11 @@ package final class HTTPConnection: @unchecked Sendable {
         set(CURLOPT_TCP_KEEPINTVL, Self.questionSeconds)
         set(CURLOPT_CONNECTTIMEOUT_MS, request.connectTimeout.milliseconds)
         if let timeout = request.timeout { set(CURLOPT_TIMEOUT_MS, timeout.milliseconds) }
+        if let stall = request.stallTimeout {
+            set(CURLOPT_LOW_SPEED_LIMIT, 1)
+            set(CURLOPT_LOW_SPEED_TIME, (stall.milliseconds + 999) / 1_000)
+        }
+        set(CURLOPT_PATH_AS_IS, request.keepsPath ? 1 : 0)
         set(CURLOPT_FOLLOWLOCATION, request.redirectsMax > 0 ? 1 : 0)
         set(CURLOPT_MAXREDIRS, request.redirectsMax)
         var direct = Self.hostsWithoutProxy { name in

@@ -20,6 +20,10 @@ package struct HTTPRequest: Sendable {
     package var timeout: Duration?
     /// The address of the proxy that leads there; nil for what the environment says.
     package var proxy: String?
+    /// Fails the request with `.timedOut` when no byte moves for this long; nil for no limit.
+    package var stallTimeout: Duration?
+    /// Sends `.` and `..` segments of the path instead of resolving them.
+    package var keepsPath: Bool = false
 
     /// Describes a request.
     package init(

@@ -1,0 +1,47 @@
+package import HTTPClient
+
+/// Why an S3 request failed. Never contains a credential.
+package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
+    /// The location, endpoint or credentials are invalid; nothing was sent.
+    case configuration(String)
+    case transport(HTTPFailure)
+    /// The service's error, with its code, such as `NoSuchKey`.
+    case response(status: Int, code: String, message: String)
+    /// The response is not what S3 specifies.
+    case malformed(String)
+    /// The caller cancelled.
+    case stopped
+
+    /// Whether the object is missing. A missing bucket is a different mistake.
+    package var isNotFound: Bool {
+        guard case .response(404, let code, _) = self else { return false }
+        return code != "NoSuchBucket"
+    }
+
+    /// Whether the same request may succeed later.
+    package var isTransient: Bool {
+        switch self {
+        case .transport(let failure):
+            switch failure {
+            case .unknownHost, .refused, .unreachable, .timedOut, .lost: true
+            default: false
+            }
+        case .response(let status, let code, _):
+            [408, 429, 500, 502, 503, 504].contains(status)
+                || ["RequestTimeout", "SlowDown", "InternalError", "ServiceUnavailable"]
+                    .contains(code)
+        case .configuration, .malformed, .stopped: false
+        }
+    }
+
+    package var description: String {
+        switch self {
+        case .configuration(let reason): reason
+        case .transport(let failure): failure.description
+        case .response(let status, let code, let message):
+            [code, message].filter { !$0.isEmpty }.map { $0 + ": " }.joined() + "HTTP \(status)"
+        case .malformed(let reason): "invalid S3 response: \(reason)"
+        case .stopped: "cancelled"
+        }
+    }
+}
