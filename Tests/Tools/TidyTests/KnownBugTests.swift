@@ -55,9 +55,9 @@ import Testing
 
     @Test func `filling the table changes only its last column`() {
         let table = "| B1 | a | old |\n| B2 | b | |\n| B29 | c | x |\ntext | B1 |"
-        let filled = Self.filled(table, [1: ["`one`", "`two`"]])
+        let filled = Self.filled(table, [1: ["`one`", "`two`"], 3: ["`one`"]])
         #expect(
-            filled == "| B1 | a | `one`; `two` |\n| B2 | b | none yet |\n"
+            filled == "| B1 | a | `two` |\n| B2 | b | none yet |\n"
                 + "| B29 | c | none: \(bugsWithoutTests[29]!) |\ntext | B1 |")
     }
 
@@ -68,7 +68,11 @@ import Testing
                 let number = Int(match.2)
             else { return String(line) }
             let reason = bugsWithoutTests[number].map { "none: \($0)" } ?? "none yet"
-            return "\(match.1) \(tests[number]?.joined(separator: "; ") ?? reason) |"
+            // The test that cites the fewest bugs says the most about this one.
+            let best = tests[number]?.min { left, right in
+                tests.values.count { $0.contains(left) } < tests.values.count { $0.contains(right) }
+            }
+            return "\(match.1) \(best ?? reason) |"
         }.joined(separator: "\n")
     }
 

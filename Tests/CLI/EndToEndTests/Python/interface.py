@@ -58,7 +58,8 @@ def library(modules, sources):
                 names[symbol["identifier"]["precise"]] = name
                 text = "".join(part["spelling"] for part in symbol["declarationFragments"]
                                if part["kind"] != "internalParam")
-                yield f"{name}: {text}"
+                # A stored property may become a computed one.
+                yield f"{name}: {text}".removesuffix(" { get set }")
             for relation in graph["relationships"]:
                 if relation["kind"] == "conformsTo" and "targetFallback" in relation:
                     if relation["source"] in names:
