@@ -34,7 +34,7 @@ TEST := $(if $(IS_BUILT),.build-test,.build)/debug/keelsonPackageTests.xctest $\
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
 build_only = $(if $(IS_BUILT),true,KEELSON_ONLY='$(strip $(1))' $(BUILD) $(LOOP) --build-tests)
 # Debian packages that are needed to build; later layers add theirs here.
-PACKAGES := libcurl4-openssl-dev liblmdb-dev libnghttp2-dev libssl-dev libyaml-dev $\
+PACKAGES := libcurl4-openssl-dev liblmdb-dev libnghttp2-dev libre2-dev libssl-dev libyaml-dev $\
 	python3 zlib1g-dev
 # What tests run beside our own programs.
 TEST_PACKAGES := bind9-dnsutils bsdutils curl etcd-client etcd-server git iproute2 openssl procps \

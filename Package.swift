@@ -59,6 +59,8 @@ let base: [Module] = [
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
     module(.base, "CProcess", .c),
+    module(.base, "CRE2", .c),
+    module(.base, "RegularExpressions", .vocabulary, "CRE2"),
     module(.base, "Primitives", .vocabulary, "CChecksum CCrypto CPrefetch", hot: true),
     module(.base, "Environment", .vocabulary, "Primitives", hot: true),
     module(.base, "Wire", .vocabulary, "Primitives", hot: true),
@@ -137,6 +139,8 @@ let store: [Module] = [
 
 let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "Primitives", hot: true),
+    module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
+    module(.api, "CELTests", .tests, "CEL Primitives"),
     module(.api, "Admission", .pure, "ResourceModel"),
     module(.api, "Authorization", .pure, "ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
