@@ -73,6 +73,7 @@ let base: [Module] = [
         "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire"),
     module(.base, "CDescriptors", .testC),
     module(.base, "TestThreads", .testSupport),
+    module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
     module(.base, "PrimitivesTests", .tests, "Primitives"),
     module(
         .base, "TransportTests", .liveTests,
@@ -141,7 +142,13 @@ let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "Primitives", hot: true),
     module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
     module(.api, "CELTests", .tests, "CEL Primitives"),
-    module(.api, "Admission", .pure, "ResourceModel"),
+    module(
+        .api, "CustomResources", .pure, "Admission CEL RegularExpressions ResourceModel",
+        release: "-Osize"),
+    module(
+        .api, "CustomResourcesTests", .tests, "CustomResources ResourceModel",
+        exclude: ["Recorded"]),
+    module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
     module(.api, "Authorization", .pure, "ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
     module(.api, "Kinds", .pure, "ResourceModel", release: "-Osize"),
@@ -151,12 +158,12 @@ let api: [Module] = [
     module(
         .api, "APIServer", .library,
         """
-        APIClient Admission Authorization Certificates Environment Kinds Logging Manifests NIOCore
-        NIOPosix NameService ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel
-        Transport
+        APIClient Admission Authorization CEL Certificates CustomResources Environment Kinds Logging
+        Manifests NIOCore NIOPosix NameService ObjectCoding Patching Primitives ResourceModel
+        ServiceModel StoreModel Transport
         """),
     module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
-    module(.api, "AdmissionTests", .tests, "Admission Primitives ResourceModel"),
+    module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),
     module(.api, "PatchingTests", .tests, "Patching Primitives ResourceModel"),
     module(.api, "KindsTests", .tests, "Admission Kinds ResourceModel"),

@@ -1,3 +1,4 @@
+internal import RegularExpressions
 package import ResourceModel
 
 extension KindRules {
@@ -95,7 +96,7 @@ private struct Validation {
                 path, .string(text), custom: "should be at least \(lengthMin) chars long",
                 builtIn: "must be at least \(lengthMin) characters")
         }
-        if let pattern = string.pattern, rules.patterns[pattern]?.matches(text) == false {
+        if let pattern = string.pattern, rules.patterns[pattern.exact]?.matches(text) == false {
             invalid(
                 path, .string(text), custom: "should match '\(pattern)'",
                 builtIn: "must match '\(pattern)'")

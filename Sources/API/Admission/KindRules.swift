@@ -1,3 +1,4 @@
+internal import RegularExpressions
 package import ResourceModel
 
 /// What a kind's schema demands of its objects, made ready once and used for every request:
@@ -26,7 +27,7 @@ package struct KindRules: Sendable {
     let schema: ObjectSchema
     let wording: Wording
     let table: SchemaTable
-    let patterns: [String: Pattern]
+    let patterns: [ExactText: RegularExpression]
 
     /// Makes the rules of a kind. Patterns that cannot be read match everything; whoever accepts
     /// a schema from outside asks `problems(of:table:)` first.
@@ -38,10 +39,10 @@ package struct KindRules: Sendable {
         self.schema = schema
         self.wording = wording
         self.table = table
-        var patterns: [String: Pattern] = [:]
+        var patterns: [ExactText: RegularExpression] = [:]
         Self.visitPatterns(.object(schema), path: "") { pattern, _ in
             // The caller has been told above what becomes of it.
-            patterns[pattern] = try? Pattern(pattern)
+            patterns[pattern.exact] = patterns[pattern.exact] ?? (try? RegularExpression(pattern))
         }
         self.patterns = patterns
     }
@@ -51,8 +52,8 @@ package struct KindRules: Sendable {
         var errors: [FieldError] = []
         visitPatterns(schema, path: path) { pattern, path in
             do {
-                _ = try Pattern(pattern)
-            } catch let failure as Pattern.Failure {
+                _ = try RegularExpression(pattern)
+            } catch let failure as RegularExpression.Failure {
                 errors.append(.invalid(path, .string(pattern), failure.description))
             } catch {}
         }

@@ -1,11 +1,12 @@
-import ResourceModel
+internal import RegularExpressions
+internal import ResourceModel
 
 /// OpenAPI's formats of texts, as far as custom resources are held to them. Where Kubernetes' rule
 /// is a long one (`email`, `uri`, `duration`), only what it always demands is looked at; a format
 /// that is not known allows everything.
-enum StringFormat {
+package enum StringFormat {
     /// Whether a text may stand where a format is demanded.
-    static func allows(_ text: String, _ format: String) -> Bool {
+    package static func allows(_ text: String, _ format: String) -> Bool {
         // `date-time` and `datetime` are the same.
         switch format.filter({ $0 != "-" }) {
         case "datetime": Timestamp.problem(text.uppercased()) == nil
@@ -21,7 +22,8 @@ enum StringFormat {
         case "email": isEmail(text)
         case "uri": isURI(text)
         case "duration": isDuration(text)
-        default: true
+        case "", "password": true
+        case let name: patterns[name]?.matches(text) ?? true
         }
     }
 

@@ -376,11 +376,11 @@ import Testing
             ["type": "object", "properties": ["a": ["type": "string", "pattern": "("]]],
             "properties[a].pattern"
         ),
-        (["type": "object", "x-kubernetes-validations": [["rule": "true"]]], "validations"),
-        (["type": "object", "oneOf": [["required": ["a"]]]], "oneOf"),
+        (["type": "object", "x-kubernetes-validations": [["rule": "self.a"]]], "validations[0].rule"),
+        (["type": "object", "oneOf": [["type": "object"]]], "oneOf[0].type"),
         (["type": "object", "properties": ["a": ["type": "array"]]], "properties[a].items"),
         (["type": "object", "properties": ["a": ["type": "text"]]], "properties[a].type"),
-        (["type": "object", "properties": ["a": ["type": "string", "not": [:]]]], "not"),
+        (["type": "object", "properties": ["a": ["type": "string", "default": 1]]], "default"),
     ] as [(JSON, String)])
     func `a schema that cannot be kept is refused with its place`(
         schema: JSON, field: String

@@ -35,7 +35,7 @@ extension APIService {
     func completed(
         _ given: JSON, old: JSON?, _ call: ResourceCall
     ) async throws(APIFailure) -> JSON {
-        let object = try completed(given, call.resource)
+        let object = try completed(given, old: old, call.resource)
         try await checkGrant(object, old: old, call)
         return object
     }

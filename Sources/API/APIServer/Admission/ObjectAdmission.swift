@@ -1,4 +1,5 @@
 internal import Admission
+internal import CustomResources
 internal import ResourceModel
 
 /// Takes an object on its way into the store through what its kind demands. Pure.
@@ -17,7 +18,8 @@ enum ObjectAdmission {
     /// - Parameter old: the stored object; nil for one that is new.
     /// - Throws: 422 with all that is wrong.
     static func admitted(
-        _ given: JSON, old: JSON?, _ resource: ServedResource, _ part: Part
+        _ given: JSON, old: JSON?, _ resource: ServedResource, _ part: Part,
+        warnings: ResponseWarnings? = nil
     ) throws(APIFailure) -> JSON {
         var object = given
         let kind = resource.kind
@@ -29,9 +31,11 @@ enum ObjectAdmission {
         } else {
             kind.strategy.prepareForCreate(&object)
         }
+        let custom = resource.customSchema?.schema.validate(object, old: old)
+        warnings?.add(custom?.warnings ?? [])
         let errors =
             metadataErrors(of: object, resource) + ObjectMetadata.errors(of: object, old: old)
-            + resource.rules.validate(object, replacing: resource.isCustom ? old : nil)
+            + (custom?.errors ?? resource.rules.validate(object))
             + kind.strategy.validate(object, old)
         guard errors.isEmpty else {
             throw .invalid(kind, object["metadata"]["name"].stringValue ?? "", errors)

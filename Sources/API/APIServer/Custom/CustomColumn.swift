@@ -1,3 +1,4 @@
+internal import CustomResources
 internal import ResourceModel
 
 /// The columns that a CustomResourceDefinition asks for.
@@ -35,7 +36,7 @@ enum CustomColumn {
             return value
         case ("string", .string): return value
         case ("string", _):
-            return .string(values.map(\.encodedText).joined(separator: ","))
+            return .string(value.encodedText)
         default: return .null
         }
     }

@@ -87,6 +87,11 @@ struct CustomDefinition {
                 columns: columns, strategy: Self.strategy(version)), isCustom: true,
             prunes: hasOtherSchemas)
         resource.storageVersion = storageVersion
+        resource.customSchema = CompiledSchema(json)
+        if version["deprecated"] == true {
+            resource.deprecation =
+                version["deprecationWarning"].stringValue ?? "\(group)/\(name) \(kind) is deprecated"
+        }
         resources.append(resource)
     }
 

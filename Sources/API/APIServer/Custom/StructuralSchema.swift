@@ -1,8 +1,7 @@
-internal import Admission
 internal import ResourceModel
 
-/// Reads the schema of a CustomResourceDefinition (a structural schema, OpenAPI v3) as ours. What
-/// cannot be kept is refused with its path: a rule that is dropped would let wrong objects in.
+/// Reads the schema of a CustomResourceDefinition (a structural schema, OpenAPI v3) as ours, for
+/// pruning, defaults, field ownership and OpenAPI. `CustomSchema` validates objects.
 struct StructuralSchema {
     /// What is wrong with it.
     private(set) var errors: [FieldError] = []
@@ -10,26 +9,9 @@ struct StructuralSchema {
     /// Nested deeper than this a schema is refused.
     static let depthMax = 64
     /// Properties of all levels together.
-    static let propertiesMax = 20_000
+    static let propertiesMax = 200_000
 
     private var propertyCount = 0
-
-    /// Keywords of JSON Schema and of Kubernetes that are refused, with what to say.
-    private static let refused: [(keyword: String, why: String)] = [
-        ("x-kubernetes-validations", "CEL rules are not supported by this server"),
-        ("$ref", "references are not allowed in structural schemas"),
-        ("allOf", "allOf is not supported by this server"),
-        ("oneOf", "oneOf is not supported by this server"),
-        ("anyOf", "anyOf is supported with x-kubernetes-int-or-string only"),
-        ("not", "not is not supported by this server"),
-        ("minProperties", "minProperties is not supported by this server"),
-        ("maxProperties", "maxProperties is not supported by this server"),
-        ("patternProperties", "patternProperties is not allowed in structural schemas"),
-        ("dependencies", "dependencies is not allowed in structural schemas"),
-        ("definitions", "definitions is not allowed in structural schemas"),
-        ("additionalItems", "additionalItems is not allowed in structural schemas"),
-        ("id", "id is not allowed in structural schemas"),
-    ]
 
     init() {}
 
@@ -39,18 +21,11 @@ struct StructuralSchema {
             refuse(path, "is nested deeper than \(Self.depthMax) levels")
             return .any(preservesUnknown: true)
         }
-        guard case .object(let object) = json else {
+        guard case .object = json else {
             errors.append(.typeInvalid(path, json, "must be an object"))
             return .any(preservesUnknown: true)
         }
         let isIntegerOrString = json["x-kubernetes-int-or-string"].boolValue == true
-        for (keyword, why) in Self.refused where object.contains(keyword) {
-            if isIntegerOrString, ["anyOf", "allOf"].contains(keyword) { continue }
-            refuse("\(path).\(keyword)", why)
-        }
-        if json["uniqueItems"].boolValue == true {
-            refuse("\(path).uniqueItems", "uniqueItems cannot be set to true")
-        }
         if isIntegerOrString { return .integerOrString }
         let preserves = json["x-kubernetes-preserve-unknown-fields"].boolValue == true
         switch json["type"].stringValue {
@@ -60,7 +35,7 @@ struct StructuralSchema {
             }
             return objectSchema(json, path, preserves, depth)
         case "array": return array(json, path, depth)
-        case "string": return .string(string(json, path))
+        case "string": return .string(string(json))
         case "integer": return .integer(integer(json, path))
         case "number": return .number(number(json))
         case "boolean": return .boolean
@@ -86,11 +61,6 @@ struct StructuralSchema {
     ) -> Schema {
         let isAtomic = json["x-kubernetes-map-type"].stringValue == "atomic"
         if let values = json["additionalProperties"], values != .bool(false) {
-            if json["properties"] != nil {
-                refuse(
-                    "\(path).additionalProperties",
-                    "additionalProperties and properties are mutual exclusive")
-            }
             if case .bool = values { return .any(preservesUnknown: true) }
             let place = "\(path).additionalProperties"
             let schema = schema(values, at: place, depth: depth + 1)
@@ -178,7 +148,7 @@ struct StructuralSchema {
         return .array(list)
     }
 
-    private mutating func string(_ json: JSON, _ path: String) -> StringRules {
+    private func string(_ json: JSON) -> StringRules {
         var rules = StringRules(allowed: [])
         for value in json["enum"].arrayValue ?? [] {
             if let text = value.stringValue { rules.allowed.append(text) }
@@ -186,10 +156,7 @@ struct StructuralSchema {
         rules.lengthMin = json["minLength"].integerValue.map(Int.init)
         rules.lengthMax = json["maxLength"].integerValue.map(Int.init)
         rules.format = json["format"].stringValue
-        if let pattern = json["pattern"].stringValue {
-            rules.pattern = pattern
-            errors += KindRules.problems(of: .string(rules), path: "\(path).pattern")
-        }
+        rules.pattern = json["pattern"].stringValue
         return rules
     }
 

@@ -104,12 +104,13 @@ extension APIService {
 
     /// Completes what only this server can know of an object, and checks it.
     func completed(
-        _ object: JSON, _ resource: ServedResource
+        _ object: JSON, old: JSON?, _ resource: ServedResource
     ) throws(APIFailure) -> JSON {
         guard Self.isDefinition(resource) else { return object }
         let name = object["metadata"]["name"].stringValue ?? ""
         let read = CustomDefinition(object, metadata: registry.metadataSchema)
-        var errors = read.errors
+        var errors = DefinitionChecks.errors(of: object, old: old)
+        if errors.isEmpty { errors = read.errors }
         if registry.isBuiltIn(read.name) {
             errors.append(
                 .invalid(
@@ -144,6 +145,7 @@ extension APIService {
     /// what their schema did not have.
     func serve(_ definition: JSON, at revision: Revision) async {
         let name = definition["metadata"]["name"].stringValue ?? ""
+        guard registry.lastingRevision(of: name) != revision else { return }
         let read = CustomDefinition(definition, metadata: registry.metadataSchema)
         let source: JSON = [
             "spec": definition["spec"] ?? .null, "isEnding": .bool(read.isEnding),

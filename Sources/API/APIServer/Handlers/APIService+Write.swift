@@ -106,7 +106,8 @@ extension APIService {
                 uid: GeneratedName.uid(surroundings.random(), surroundings.random()),
                 nowSeconds: surroundings.now())
             try ObjectMetadata.prepareForCreate(&object, kind, birth)
-            object = try ObjectAdmission.admitted(object, old: nil, call.resource, .main)
+            object = try ObjectAdmission.admitted(
+                object, old: nil, call.resource, .main, warnings: call.warnings)
             var conditions = try await checkNamespace(
                 call, of: object["metadata"]["name"].stringValue ?? "")
             conditions += try await checkDefinition(of: call.resource)
@@ -229,7 +230,8 @@ extension APIService {
                 object["metadata"]["managedFields"]
             object = whole
         }
-        object = try ObjectAdmission.admitted(object, old: old, call.resource, part)
+        object = try ObjectAdmission.admitted(
+            object, old: old, call.resource, part, warnings: call.warnings)
         if part == .main { ObjectMetadata.countGeneration(&object, old: old, kind) }
         return object
     }

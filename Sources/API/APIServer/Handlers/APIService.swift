@@ -75,7 +75,19 @@ struct APIService: Sendable {
         // Also `namespaces/NAME/namespaces`: rights in one namespace are none to all of them.
         guard resource.kind.isNamespaced || address.namespace == nil else { throw .pageNotFound }
         let call = ResourceCall(address: address, resource: resource, request: request, user: user)
-        return try await outcome(of: call, verb, exchange)
+        if let deprecation = resource.deprecation { call.warnings.add([deprecation]) }
+        var answer: Answer
+        do throws(APIFailure) {
+            guard case .answer(let found) = try await outcome(of: call, verb, exchange) else {
+                return .stream
+            }
+            answer = found
+        } catch {
+            guard error.code < 500, !call.warnings.headers.isEmpty else { throw error }
+            answer = Answer(error)
+        }
+        answer.headers += call.warnings.headers
+        return .answer(answer)
     }
 
     private func outcome(
@@ -160,6 +172,7 @@ struct ResourceCall: Sendable {
     let request: HTTPRequest
     /// Who makes it.
     let user: UserInfo
+    let warnings: ResponseWarnings = ResponseWarnings()
 
     /// Its kind.
     var kind: KindDefinition { resource.kind }

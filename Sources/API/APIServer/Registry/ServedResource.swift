@@ -19,6 +19,11 @@ struct ServedResource: Sendable {
     /// Nothing is stored: a question that is asked with `create` and answered at once.
     var isVirtual = false
 
+    /// Validates the objects of a custom resource.
+    var customSchema: CompiledSchema?
+    /// The warning that every request for this version gets.
+    var deprecation: String?
+
     /// What its schema demands.
     let rules: KindRules
     /// What objects in the store may still lack.

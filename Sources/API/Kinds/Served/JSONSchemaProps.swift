@@ -63,7 +63,7 @@ extension ObjectSchema {
                 "How an object is merged: granular or atomic.").keepingZero,
             Field(
                 44, "x-kubernetes-validations", .list(.object(.validationRule)),
-                "Rules in CEL; not supported."),
+                "Validation rules in CEL."),
         ])
 
     static let externalDocumentation = ObjectSchema(
@@ -74,7 +74,7 @@ extension ObjectSchema {
         ])
 
     static let validationRule = ObjectSchema(
-        "\(apiExtensions)ValidationRule", "A rule in CEL; not supported.",
+        "\(apiExtensions)ValidationRule", "A validation rule in CEL.",
         [
             Field(1, "rule", .text, "The rule.", isRequired: true),
             Field(2, "message", .text, "What is said when it does not hold."),

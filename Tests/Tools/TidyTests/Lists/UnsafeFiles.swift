@@ -16,6 +16,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Primitives/CRC32C.swift",
     "Sources/Base/Primitives/Digest.swift",
     "Sources/Base/Primitives/SplitMix64.swift",
+    "Sources/Base/RegularExpressions/RegularExpression.swift",
     "Sources/Base/Transport/FramePort.swift",
     "Sources/Base/Transport/GRPCCall.swift",
     "Sources/Base/Transport/GRPCClientCall.swift",

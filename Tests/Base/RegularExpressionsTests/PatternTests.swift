@@ -1,13 +1,11 @@
 import Primitives
+import RegularExpressions
 import Testing
 
-@testable import Admission
-
-/// The common part of RE2's syntax.
 @Suite struct PatternTests {
     private static let table: [(String, [String], [String])] = [
         ("^abc$", ["abc"], ["ab", "xabc", "abcx", ""]), ("b", ["abc"], ["ac"]),
-        ("", ["", "x"], []),
+        ("", ["", "x"], []), ("^\\p{Greek}$", ["α"], ["a"]), ("^[(?<]+$", ["(?<"], ["P"]),
         ("^a|b$", ["ax", "xb"], ["xa", "bx"]), ("^(a|bc)+$", ["a", "bca", "abcbc"], ["", "b"]),
         ("^a*$", ["", "aaa"], ["b"]), ("^a+?$", ["a", "aa"], [""]),
         ("^ab?c$", ["ac", "abc"], ["abbc"]),
@@ -33,7 +31,7 @@ import Testing
 
     @Test(arguments: table)
     func `texts match or not`(_ pattern: String, _ good: [String], _ bad: [String]) throws {
-        let compiled = try Pattern(pattern)
+        let compiled = try RegularExpression(pattern)
         for text in good { #expect(compiled.matches(text), "\(pattern) on \(text)") }
         for text in bad { #expect(!compiled.matches(text), "\(pattern) on \(text)") }
     }
@@ -43,23 +41,18 @@ import Testing
         (")", "error parsing regexp: unexpected ): `)`"),
         ("[a", "error parsing regexp: missing closing ]: `[a`"),
         ("*a", "error parsing regexp: missing argument to repetition operator: `*`"),
-        ("a**", "error parsing regexp: invalid nested repetition operator: `*`"),
+        ("a**", "error parsing regexp: invalid nested repetition operator: `**`"),
         ("a{2,1}", "error parsing regexp: invalid repeat count: `{2,1}`"),
         ("a{1001}", "error parsing regexp: invalid repeat count: `{1001}`"),
-        ("[z-a]", "error parsing regexp: invalid character class range: `[z-a`"),
+        ("[z-a]", "error parsing regexp: invalid character class range: `z-a`"),
         ("\\", "error parsing regexp: trailing backslash at end of expression: ``"),
         ("(?=a)", "error parsing regexp: invalid or unsupported Perl syntax: `(?=`"),
-        ("\\p{Greek}", "error parsing regexp: invalid escape sequence: `\\p`"),
-        (
-            "((a{1000}){1000}){1000}",
-            "error parsing regexp: expression too large:"
-                + " `(a{1000}){1000}`"
-        ),
+        ("(a{1000}){1000}", "error parsing regexp: invalid repeat count: `{1000}`"),
     ]
 
     @Test(arguments: mistakes)
     func `what is no expression is refused`(_ pattern: String, _ message: String) {
-        let error = #expect(throws: Pattern.Failure.self) { try Pattern(pattern) }
+        let error = #expect(throws: RegularExpression.Failure.self) { try RegularExpression(pattern) }
         #expect(error?.description == message)
     }
 
@@ -67,7 +60,7 @@ import Testing
     @Test func `no expression takes exponential time`() throws {
         let text = String(repeating: "a", count: 2000)
         for pattern in ["^(a+)+$", "^(a|a)*$", "^(a|aa)+$", "(x+x+)+y", "^(.*.*.*)*!$"] {
-            let compiled = try Pattern(pattern)
+            let compiled = try RegularExpression(pattern)
             #expect(!compiled.matches(text + "!b"))
         }
     }
@@ -79,7 +72,7 @@ import Testing
             let text = String(
                 (0..<random.below(12)).map { _ in alphabet[random.below(alphabet.count)] })
             // Most of these are no expressions; that is an answer too.
-            guard let pattern = try? Pattern(text) else { continue }
+            guard let pattern = try? RegularExpression(text) else { continue }
             _ = pattern.matches("ab1(a)b-")
         }
     }
