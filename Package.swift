@@ -108,8 +108,8 @@ let store: [Module] = [
     module(
         .store, "EtcdServer", .library,
         """
-        Environment EtcdAPI Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage
-        StoreModel Transport Wire
+        CYAML Certificates Environment EtcdAPI Logging NIOCore NIOPosix Primitives Raft
+        ReplicatedStore Storage StoreModel Transport Wire
         """),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
     module(.store, "StoreModelTests", .tests, "Primitives StoreModel"),
@@ -135,6 +135,7 @@ let store: [Module] = [
         Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
         StoreCommands StoreModel Transport Wire
         """),
+    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"]),
     module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire"),
 ]
 

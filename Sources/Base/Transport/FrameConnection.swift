@@ -1,4 +1,6 @@
+internal import Glibc
 package import NIOCore
+internal import NIOPosix
 package import Primitives
 
 /// A connection between members: frames with a checksum, in both directions. Belongs to its event
@@ -38,6 +40,21 @@ package final class FrameConnection: ChannelInboundHandler {
 
     /// Whether more should be sent now.
     package var isWritable: Bool { !isOver && context?.channel.isWritable == true }
+
+    /// The other end's IP address; nil over a Unix domain socket.
+    package var remoteIP: String? { context?.channel.remoteAddress?.ipAddress }
+
+    /// The other end's verified certificate in DER; nil without one.
+    package var peerCertificate: Bytes? {
+        // Without TLS there is no handler.
+        try? context?.pipeline.syncOperations.handler(type: TLSHandler.self).peerCertificate
+    }
+
+    /// Reports the kernel's smoothed round-trip time, if this is a TCP connection.
+    package func measureRoundTrip(_ done: @escaping (_ nanoseconds: Int64) -> Void) {
+        guard let socket = context?.channel as? any SocketOptionProvider else { return }
+        socket.getTCPInfo().assumeIsolated().whenSuccess { done(Int64($0.tcpi_rtt) * 1_000) }
+    }
 
     /// The channel is there.
     package func handlerAdded(context: ChannelHandlerContext) {

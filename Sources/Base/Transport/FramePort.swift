@@ -51,30 +51,46 @@ package final class FramePort: @unchecked Sendable {
             }
     }
 
+    /// The same for a Unix domain socket.
+    package func bind(unixPath: String, usesTLS: Bool) -> EventLoopFuture<Void> {
+        let bootstrap: ServerBootstrap = ServerBootstrap(group: loop)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try self.accept(channel, usesTLS) }
+            }
+        return UnixSocket.bind(bootstrap, path: unixPath, isPrivate: false, loop: loop)
+            .map { channel in
+                self.channels.append(channel)
+                channel.closeFuture.whenComplete { _ in UnixSocket.remove(unixPath) }
+            }
+    }
+
     /// Connects to another member. The future has a connection whose closures are set by `setUp`
     /// before anything can arrive.
     package func connect(
-        host: String, port: Int, usesTLS: Bool, timeoutSeconds: Int64,
+        host: String, port: Int, usesTLS: Bool, timeoutSeconds: Int64, unixPath: String? = nil,
         setUp: @escaping (FrameConnection) -> Void
     ) -> EventLoopFuture<FrameConnection> {
         connect(
             host: host, port: port, usesTLS: usesTLS, timeoutSeconds: timeoutSeconds,
-            resolver: nil, setUp: setUp)
+            resolver: nil, unixPath: unixPath, setUp: setUp)
     }
 
     /// The same; `resolver` knows the addresses of names, nil for the system's.
     func connect(
         host: String, port: Int, usesTLS: Bool, timeoutSeconds: Int64,
-        resolver: (any Resolver & Sendable)?, setUp: @escaping (FrameConnection) -> Void
+        resolver: (any Resolver & Sendable)?, unixPath: String? = nil,
+        setUp: @escaping (FrameConnection) -> Void
     ) -> EventLoopFuture<FrameConnection> {
         let setUp = UncheckedBox(setUp)
-        return ClientBootstrap(group: loop)
-            .resolver(resolver)
+        var bootstrap: ClientBootstrap = ClientBootstrap(group: loop)
+        if unixPath == nil {
+            bootstrap = bootstrap.channelOption(.tcpOption(.tcp_nodelay), value: 1)
+                .channelOption(
+                    .tcpOption(.init(rawValue: TCP_USER_TIMEOUT)),
+                    value: Self.unacknowledgedMilliseconds)
+        }
+        bootstrap = bootstrap.resolver(resolver)
             .connectTimeout(.seconds(timeoutSeconds))
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelOption(
-                .tcpOption(.init(rawValue: TCP_USER_TIMEOUT)),
-                value: Self.unacknowledgedMilliseconds)
             .channelOption(
                 .writeBufferWaterMark,
                 value: .init(
@@ -97,7 +113,10 @@ package final class FramePort: @unchecked Sendable {
                     try pipeline.addHandler(FrameConnection())
                 }
             }
-            .connect(host: host, port: port)
+        let connected: EventLoopFuture<any Channel> =
+            unixPath.map { UnixSocket.connect(bootstrap, path: $0, loop: loop) }
+            ?? bootstrap.connect(host: host, port: port)
+        return connected
             .flatMapThrowing { channel in
                 let pipeline = channel.pipeline.syncOperations
                 let connection = try pipeline.handler(type: FrameConnection.self)

@@ -1,5 +1,5 @@
 package import NIOCore
-internal import Primitives
+package import Primitives
 package import Wire
 
 /// One gRPC call on an HTTP/2 stream: message framing, deadline and status. Belongs to the
@@ -18,6 +18,8 @@ package final class GRPCCall: StreamReceiver {
     /// The stream below.
     package let stream: HTTPStream
     private let router: GRPCRouter
+    private let route: GRPCRoute
+    private let began: NIODeadline?
     private var method: GRPCMethod?
     private var receiver: (any GRPCMessageReceiver)?
     private var buffer: Bytes = []
@@ -42,9 +44,12 @@ package final class GRPCCall: StreamReceiver {
         case other(String)
     }
 
-    init(stream: HTTPStream, router: GRPCRouter) {
+    init(stream: HTTPStream, router: GRPCRouter, route: GRPCRoute) {
         self.stream = stream
         self.router = router
+        self.route = route
+        began = router.measuresLatency ? .now() : nil
+        route.started += 1
     }
 
     /// A header or metadata entry of the request, by its name in lower case.
@@ -174,6 +179,7 @@ package final class GRPCCall: StreamReceiver {
     }
 
     private func take(_ message: ProtobufReader) {
+        router.receivedBytes += UInt64(message.remaining)
         switch method {
         case .unary(let handle):
             // grpc-go looks at no message behind the first.
@@ -207,8 +213,29 @@ package final class GRPCCall: StreamReceiver {
         // The writer gives its bytes up, or the next line would copy them.
         var bytes = writer.takeBytes()
         Self.writeLength(into: &bytes)
+        router.sentBytes += UInt64(bytes.count - Self.prefixBytes)
         stream.start(status: 200, headers: Self.answerHeaders)
         stream.send(bytes)
+    }
+
+    /// Begins a message of `count` bytes, which `sendPart` then sends piece by piece.
+    package func beginMessage(count: Int) {
+        guard !isFinished else { return }
+        invariant(count <= Int32.max, "a message of \(count) bytes")
+        stream.start(status: 200, headers: Self.answerHeaders)
+        stream.send([0] + [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: count >> $0) })
+    }
+
+    /// Sends the next bytes of the message that was begun.
+    package func sendPart(_ bytes: Bytes) {
+        guard !isFinished else { return }
+        router.sentBytes += UInt64(bytes.count)
+        stream.send(bytes)
+    }
+
+    /// Lets a unary call that answers in parts hear of room and of its cancellation.
+    package func attach(_ receiver: any GRPCMessageReceiver) {
+        if !isFinished { self.receiver = receiver }
     }
 
     /// A writer for a message to `send`, with the room for its prefix.
@@ -240,7 +267,7 @@ package final class GRPCCall: StreamReceiver {
         router.unwatch(self)
         receiver = nil
         onCancel = nil
-        router.ended(stream.head.target, status.code)
+        route.ended(status.code, began: began)
         var trailers: [(name: String, value: String)] = [("grpc-status", "\(status.code.rawValue)")]
         if !status.message.isEmpty { trailers.append(("grpc-message", status.encodedMessage)) }
         if stream.isStarted {
@@ -267,7 +294,7 @@ package final class GRPCCall: StreamReceiver {
         guard !isFinished else { return }
         isFinished = true
         router.unwatch(self)
-        router.ended(stream.head.target, code)
+        route.ended(code, began: began)
         let (receiver, onCancel) = (receiver, onCancel)
         self.receiver = nil
         self.onCancel = nil

@@ -84,11 +84,41 @@ package enum GRPCConnector {
             }
     }
 
+    /// Connects to a Unix domain socket; with `tls`, the server must be valid for `localhost`.
+    package static func connect(
+        unixPath: String, tls: ClientTLSFiles?, timeout: TimeAmount, loop: any EventLoop,
+        _ done: @escaping (Result<GRPCClientConnection, GRPCConnectFailure>) -> Void
+    ) {
+        let bootstrap: ClientBootstrap = ClientBootstrap(group: loop)
+            .connectTimeout(timeout)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    if let tls {
+                        try channel.pipeline.syncOperations.addHandler(
+                            TLSHandler(client: try tls.makeContext(), host: "localhost"))
+                    }
+                    try channel.pipeline.syncOperations.addHandler(
+                        GRPCClientConnection(authority: "localhost", isSecure: tls != nil))
+                }
+            }
+        UnixSocket.connect(bootstrap, path: unixPath, loop: loop).assumeIsolated()
+            .whenComplete { result in
+                do {
+                    let connection: GRPCClientConnection = try result.get().pipeline
+                        .syncOperations.handler(type: GRPCClientConnection.self)
+                    greet(connection, timeout: timeout, loop: loop, done)
+                } catch {
+                    done(.failure(.init(text(error))))
+                }
+            }
+    }
+
     /// The usual reasons in plain words.
     static func text(_ error: any Error) -> String {
         switch error {
         case ChannelError.connectTimeout: "no connection in time"
         case let error as IOError where error.errnoCode == ECONNREFUSED: "connection refused"
+        case let error as IOError where error.errnoCode == ENOENT: "no such socket"
         case let error as IOError where error.errnoCode == EHOSTUNREACH: "no route to host"
         case let error as IOError where error.errnoCode == ENETUNREACH: "network is unreachable"
         case let error as NIOConnectionError where error.connectionErrors.isEmpty:

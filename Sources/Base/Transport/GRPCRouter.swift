@@ -26,21 +26,32 @@ package protocol GRPCMessageReceiver: AnyObject {
 package protocol HTTPResponder: AnyObject {
     /// A request's head has arrived: set `stream.receiver`, or answer at once.
     func accept(_ stream: HTTPStream)
+    /// Whether it takes an HTTP/2 request that is not gRPC.
+    func serves(_ head: RequestHead) -> Bool
+}
+
+extension HTTPResponder {
+    /// Pages only.
+    package func serves(_ head: RequestHead) -> Bool { ["GET", "HEAD"].contains(head.method) }
 }
 
 /// Finds the method for each gRPC call and hands other requests on. Belongs to one event loop.
 package final class GRPCRouter: StreamRouter {
-    private var methods: [String: GRPCMethod] = [:]
+    private var methods: [String: GRPCRoute] = [:]
     private var services: Set<String> = []
     private let http: any HTTPResponder
     /// Bytes of one request message (etcd: its request limit and 512 KiB).
     package let messageBytesMax: Int
     /// Calls that have a deadline.
     private var timed: [GRPCCall] = []
-    /// Called when a call of a registered method has ended: service and method, and its status
-    /// code. Of other paths, which clients may make up without end, nothing is said.
-    package var ended: (_ path: String, _ code: GRPCStatus.Code) -> Void = { _, _ in }
-
+    /// Whether the routes count their calls by latency too.
+    package var measuresLatency: Bool = false
+    /// Bytes of all request messages.
+    package internal(set) var receivedBytes: UInt64 = 0
+    /// Bytes of all response messages.
+    package internal(set) var sentBytes: UInt64 = 0
+    /// The registered methods, by path. Other paths, which clients can make up, are not counted.
+    package var routes: [GRPCRoute] { methods.sorted { $0.key < $1.key }.map(\.value) }
     /// Called with the ticket of a call that nobody waits for any more.
     package var dropped: (_ ticket: UInt64) -> Void = { _ in }
 
@@ -53,7 +64,7 @@ package final class GRPCRouter: StreamRouter {
     /// Adds a method, `service` with its package.
     package func register(_ service: String, _ name: String, _ method: GRPCMethod) {
         services.insert(service)
-        methods["/\(service)/\(name)"] = method
+        methods["/\(service)/\(name)"] = GRPCRoute(service: service, name: name, method: method)
     }
 
     /// Takes a request in.
@@ -64,7 +75,7 @@ package final class GRPCRouter: StreamRouter {
             type == "application/grpc" || type.hasPrefix("application/grpc+")
             || type.hasPrefix("application/grpc;")
         // gRPC needs HTTP/2; pages may be asked for in both versions (etcd).
-        if head.version != 2 || (!isGRPC && ["GET", "HEAD"].contains(head.method)) {
+        if head.version != 2 || (!isGRPC && http.serves(head)) {
             http.accept(stream)
             return
         }
@@ -72,16 +83,16 @@ package final class GRPCRouter: StreamRouter {
             refuse(stream, status, refusal)
             return
         }
-        guard let method = methods[head.target] else {
+        guard let route = methods[head.target] else {
             refuse(stream, 200, unknown(head.target))
             return
         }
-        let call = GRPCCall(stream: stream, router: self)
+        let call = GRPCCall(stream: stream, router: self, route: route)
         if let refusal = call.readHead() {
             call.finish(refusal)
             return
         }
-        call.begin(method)
+        call.begin(route.method)
     }
 
     /// What is wrong with a head whatever its method, with the HTTP status: grpc-go's.

@@ -207,7 +207,7 @@ extension HTTP1Connection: StreamCarrier {
     func start(_ stream: HTTPStream, status: Int, headers: [(name: String, value: String)]) {
         if status == 101 { return upgrade(headers) }
         write(status, headers, hasBody: true)
-        context?.flush()
+        if !stream.isFinished { context?.flush() }
     }
 
     func startWithoutBody(

@@ -11,10 +11,10 @@ package enum HTTPPage {
     /// - Throws: what went wrong, also a status other than 200.
     package static func get(
         _ path: String, host: String, port: Int, tls: ClientTLSFiles?, timeout: TimeAmount,
-        loop: any EventLoop
+        loop: any EventLoop, unixPath: String? = nil
     ) async throws -> String {
         let done = loop.makePromise(of: String.self)
-        let connected = ClientBootstrap(group: loop)
+        let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(timeout)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -29,7 +29,9 @@ package enum HTTPPage {
                         PageReader(path, "\(host):\(port)", bytesMax: bytesMax, done))
                 }
             }
-            .connect(host: host, port: port)
+        let connected: EventLoopFuture<any Channel> =
+            unixPath.map { UnixSocket.connect(bootstrap, path: $0, loop: loop) }
+            ?? bootstrap.connect(host: host, port: port)
         connected.whenFailure { done.fail($0) }
         connected.whenSuccess { channel in
             channel.closeFuture.whenComplete { _ in done.fail(GRPCConnectFailure("hung up")) }

@@ -29,6 +29,8 @@ package final class HTTPStream {
     package let head: RequestHead
     /// Who is told about the body and the end.
     package var receiver: (any StreamReceiver)?
+    /// Set by the router of a listener that only the owner of the process can reach.
+    package var isPrivileged: Bool = false
     /// The client's certificate in DER, if it showed a valid one.
     package var peerCertificate: Bytes? { carrier?.peerCertificate }
 
@@ -100,6 +102,21 @@ package final class HTTPStream {
         guard !isGone, isStarted, !isFinished else { return }
         isFinished = true
         self.trailers = trailers
+        carrier?.outgoingChanged(self)
+        receiver = nil
+    }
+
+    /// Sends a whole response, head and body in one write.
+    package func respond(status: Int, headers: [(name: String, value: String)], body: Bytes) {
+        guard !isGone, !isStarted else { return }
+        guard !body.isEmpty else { return finishWithoutBody(status: status, headers: headers) }
+        isStarted = true
+        isFinished = true
+        trailers = []
+        queue.append(body)
+        bufferedBytes += body.count
+        carrier?.outgoing?.add(body.count)
+        carrier?.start(self, status: status, headers: headers)
         carrier?.outgoingChanged(self)
         receiver = nil
     }

@@ -16,6 +16,7 @@ package final class Listener: @unchecked Sendable {
     private let contexts: TLSContexts?
     private let connectionsMax: Int
     private var channel: (any Channel)?
+    private var socketPath: String?
     private var http2: [ObjectIdentifier: HTTP2Connection] = [:]
     private var http1: [ObjectIdentifier: HTTP1Connection] = [:]
     private var accepted: [ObjectIdentifier: any Channel] = [:]
@@ -56,8 +57,7 @@ package final class Listener: @unchecked Sendable {
 
     /// Binds and begins to accept; the future has the port that was bound.
     package func bind(host: String, port: Int) -> EventLoopFuture<Int> {
-        let bootstrap = ServerBootstrap(group: loop)
-            .serverChannelOption(.backlog, value: 1_024)
+        let bootstrap = makeBootstrap()
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.socketOption(.so_keepalive), value: 1)
@@ -66,6 +66,26 @@ package final class Listener: @unchecked Sendable {
             .childChannelOption(
                 .tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: Self.keepAliveSeconds / 3)
             .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 3)
+        return bootstrap.bind(host: host, port: port).map { channel in
+            self.channel = channel
+            self.watchLiveliness()
+            return channel.localAddress?.port ?? port
+        }
+    }
+
+    /// Binds a Unix domain socket, with mode 0600 if `isPrivate`, and begins to accept.
+    package func bind(unixPath: String, isPrivate: Bool = true) -> EventLoopFuture<Void> {
+        UnixSocket.bind(makeBootstrap(), path: unixPath, isPrivate: isPrivate, loop: loop)
+            .map { channel in
+                self.channel = channel
+                self.socketPath = unixPath
+                self.watchLiveliness()
+            }
+    }
+
+    private func makeBootstrap() -> ServerBootstrap {
+        ServerBootstrap(group: loop)
+            .serverChannelOption(.backlog, value: 1_024)
             .childChannelOption(.writeBufferWaterMark, value: Self.waterMark)
             .childChannelOption(.maxMessagesPerRead, value: 4)
             .childChannelOption(
@@ -75,11 +95,6 @@ package final class Listener: @unchecked Sendable {
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try self.set(up: channel) }
             }
-        return bootstrap.bind(host: host, port: port).map { channel in
-            self.channel = channel
-            self.watchLiveliness()
-            return channel.localAddress?.port ?? port
-        }
     }
 
     /// Looks at all connections often enough for what the limits say.
@@ -99,6 +114,8 @@ package final class Listener: @unchecked Sendable {
     package func close(graceSeconds: Int64) -> EventLoopFuture<Void> {
         channel?.close(promise: nil)
         channel = nil
+        socketPath.map(UnixSocket.remove)
+        socketPath = nil
         for connection in http2.values { connection.shutDown() }
         for connection in http1.values { connection.shutDown() }
         let done = loop.makePromise(of: Void.self)

@@ -13,6 +13,14 @@ package struct TLSFiles: Sendable, Equatable {
     package var requiresClientCertificate: Bool
     /// Whether a client may show one (and is then held to it).
     package var acceptsClientCertificate: Bool
+    /// Versions, cipher suites, revocation and allowed names.
+    package var policy: TLSPolicy = TLSPolicy()
+    /// The certificate for outgoing connections, where it is not the listener's.
+    package var clientCertificate: String?
+    /// Its key.
+    package var clientKey: String?
+    /// Outgoing connections accept any server, as self-signed certificates need.
+    package var skipsVerification: Bool = false
 
     /// Names the files.
     package init(
@@ -74,15 +82,23 @@ final class TLSContexts {
     }
 
     private static func make(_ files: TLSFiles, _ role: Role) throws(TLSFileError) -> TLSContext {
-        let identity = TLSContext.Identity(certificate: files.certificate, key: files.key)
-        guard role != .peerClient else {
-            return try TLSContext(client: identity, authorities: files.trustedAuthorities)
+        let context: TLSContext
+        if role == .peerClient {
+            context = try TLSContext(
+                client: TLSContext.Identity(
+                    certificate: files.clientCertificate ?? files.certificate,
+                    key: files.clientKey ?? files.key),
+                authorities: files.trustedAuthorities, skipsVerification: files.skipsVerification)
+        } else {
+            context = try TLSContext(
+                server: TLSContext.Identity(certificate: files.certificate, key: files.key),
+                protocols: role == .server ? ["h2", "http/1.1"] : [],
+                clients: files.requiresClientCertificate
+                    ? .required : files.acceptsClientCertificate ? .optional : .ignored,
+                authorities: files.trustedAuthorities)
         }
-        return try TLSContext(
-            server: identity, protocols: role == .server ? ["h2", "http/1.1"] : [],
-            clients: files.requiresClientCertificate
-                ? .required : files.acceptsClientCertificate ? .optional : .ignored,
-            authorities: files.trustedAuthorities)
+        try context.restrict(files.policy)
+        return context
     }
 
     private struct FileStamp: Equatable {
@@ -94,7 +110,11 @@ final class TLSContexts {
 
     // SAFETY: `stat` fills the structure that is passed to it.
     private static func stamps(of files: TLSFiles) -> [FileStamp] {
-        [files.certificate, files.key, files.trustedAuthorities].compactMap { path in
+        let paths: [String?] = [
+            files.certificate, files.key, files.trustedAuthorities, files.clientCertificate,
+            files.clientKey, files.policy.revocationList,
+        ]
+        return paths.compactMap { path in
             guard let path else { return nil }
             var facts = stat()
             guard unsafe stat(path, &facts) == 0 else { return nil }

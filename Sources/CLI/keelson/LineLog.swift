@@ -8,6 +8,9 @@ internal import Logging
 struct LineLog: LogHandler {
     var logLevel = Logger.Level.info
     var metadata: Logger.Metadata = [:]
+    /// Where lines go instead of standard error.
+    var outputs: LogOutputs?
+    var writesJSON: Bool = false
 
     subscript(metadataKey key: String) -> Logger.Metadata.Value? {
         get { metadata[key] }
@@ -21,7 +24,16 @@ struct LineLog: LogHandler {
             text += " \(name)=\(Self.quoted("\(value)"))"
         }
         if let error = event.error { text += " error=\(Self.quoted("\(error)"))" }
-        StandardStream.error.offer(text + "\n")
+        if writesJSON {
+            var fields: [(String, String)] = [
+                ("level", Self.name(event.level)), ("ts", Self.time()), ("msg", "\(event.message)"),
+            ]
+            fields += facts.sorted { $0.key < $1.key }.map { ($0.key, "\($0.value)") }
+            if let error = event.error { fields.append(("error", "\(error)")) }
+            text = LogOutputs.object(fields)
+        }
+        guard let outputs else { return StandardStream.error.offer(text + "\n") }
+        outputs.write(text + "\n")
     }
 
     private static func name(_ level: Logger.Level) -> String {
@@ -78,7 +90,7 @@ extension LineLog {
     }
 
     /// etcd's names of levels.
-    private static func level(_ name: String) -> Logger.Level {
+    static func level(_ name: String) -> Logger.Level {
         switch name {
         case "debug": .debug
         case "warn": .warning

@@ -45,7 +45,7 @@ struct ServerCommand: ParsableCommand {
         _ api: APIServerSettings, _ store: StoreSettings, _ machine: MachineSettings,
         until signals: TerminationSignals
     ) async throws {
-        let log = LineLog.logger(level: store.logLevel)
+        let log = LineLog.logger(for: store)
         let node = StoreNode(settings: store, disk: PosixDisk(), log: log) { [log] ending in
             switch ending {
             case .removed:
@@ -132,7 +132,7 @@ struct ServerCommand: ParsableCommand {
             api.tokenFile = values["token-auth-file"] ?? ""
             if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
             api.dataDirectory = store.dataDirectory
-            let names = OwnFlags.names(rest, environment)
+            let names = OwnFlags.names(rest, environment).union(store.givenFlags)
             if !names.contains("listen-client-urls") { store.listenClientURLs = [] }
             if !names.contains("listen-peer-urls") { store.listenPeerURLs = [] }
             let machine = MachineSettings(

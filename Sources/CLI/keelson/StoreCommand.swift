@@ -23,7 +23,10 @@ struct StoreCommand: ParsableCommand {
             print("keelson Version: \(ServerVersion.keelson)")
             print("etcd Version: \(ServerVersion.etcd)")
             print("Git SHA: \(BuildInfo.commit)")
-        case .run(let settings): try serve(settings)
+        case .run(var settings):
+            // As in etcd, whose tools and tests expect it.
+            settings.settleSeconds = 5
+            try serve(settings)
         }
     }
 
@@ -40,12 +43,7 @@ struct StoreCommand: ParsableCommand {
 
     private func serve(_ settings: StoreSettings) throws {
         OpenFiles.allowMany()
-        let log = LineLog.logger(level: settings.logLevel)
-        if !settings.ignoredFlags.isEmpty {
-            log.warning(
-                "flags without effect here",
-                metadata: ["flags": "\(settings.ignoredFlags.joined(separator: ","))"])
-        }
+        let log = LineLog.logger(for: settings)
         // Only `wait` below sees these, on whichever thread they arrive.
         let signals = TerminationSignals()
         let node = StoreNode(settings: settings, disk: PosixDisk(), log: log) { [log] ending in

@@ -1,5 +1,5 @@
 /// Where a member of a store serves clients: `http://host:port`, `https://host:port`, or
-/// `host:port`, which leaves TLS to the other settings.
+/// `host:port`, which leaves TLS to the other settings, or `unix://PATH` or `unixs://PATH`.
 package struct EtcdEndpoint: Sendable, Hashable, CustomStringConvertible {
     /// A name or an address; an IPv6 address without its brackets.
     package let host: String
@@ -7,6 +7,8 @@ package struct EtcdEndpoint: Sendable, Hashable, CustomStringConvertible {
     package let port: Int
     /// Nil where the scheme was left out.
     package let isSecure: Bool?
+    /// The Unix domain socket, if it is one; `host` is `localhost` then, and `port` 0.
+    package let socketPath: String?
     /// As it was given.
     package let description: String
 
@@ -14,6 +16,15 @@ package struct EtcdEndpoint: Sendable, Hashable, CustomStringConvertible {
     /// - Throws: what is wrong with it.
     package init(_ text: String) throws(EtcdEndpointError) {
         description = text
+        if let scheme = ["unix://", "unixs://", "unix:", "unixs:"].first(where: text.hasPrefix) {
+            guard text.count > scheme.count else { throw EtcdEndpointError(text, "it has no path") }
+            socketPath = String(text.dropFirst(scheme.count))
+            isSecure = scheme.hasPrefix("unixs")
+            host = "localhost"
+            port = 0
+            return
+        }
+        socketPath = nil
         var rest = text[...]
         if let mark = text.firstRange(of: "://") {
             switch text[..<mark.lowerBound] {

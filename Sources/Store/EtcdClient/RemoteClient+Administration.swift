@@ -84,7 +84,7 @@ extension RemoteClient {
             return try await HTTPPage.get(
                 path, host: endpoint.host, port: endpoint.port,
                 tls: link.settings.tls(for: endpoint), timeout: link.settings.callTimeout,
-                loop: link.loop)
+                loop: link.loop, unixPath: endpoint.socketPath)
         } catch {
             throw GRPCStatus(.unavailable, "\(endpoint)\(path): \(error)")
         }

@@ -65,10 +65,7 @@ final class RemoteLink: @unchecked Sendable {
         let endpoints = settings.endpoints
         let place = (position + attempt) % endpoints.count
         let endpoint = endpoints[place]
-        GRPCConnector.connect(
-            host: endpoint.host, port: endpoint.port, tls: settings.tls(for: endpoint),
-            timeout: settings.dialTimeout, loop: loop
-        ) { [self] result in
+        let done: (Result<GRPCClientConnection, GRPCConnectFailure>) -> Void = { [self] result in
             switch result {
             case .success(let connection):
                 position = place
@@ -79,6 +76,15 @@ final class RemoteLink: @unchecked Sendable {
             case .failure(let failure):
                 answer(.failure(Self.unreached("\(endpoint): \(failure.problem)")))
             }
+        }
+        let tls: ClientTLSFiles? = settings.tls(for: endpoint)
+        if let path = endpoint.socketPath {
+            GRPCConnector.connect(
+                unixPath: path, tls: tls, timeout: settings.dialTimeout, loop: loop, done)
+        } else {
+            GRPCConnector.connect(
+                host: endpoint.host, port: endpoint.port, tls: tls, timeout: settings.dialTimeout,
+                loop: loop, done)
         }
     }
 

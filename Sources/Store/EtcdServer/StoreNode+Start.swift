@@ -20,7 +20,9 @@ extension StoreNode {
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
             record = try folder.readRecord()
+            peerFiles = try peerTLSFiles()
             if record == nil { record = try makeRecord() }
+            try claimDirectory()
             try prepareBackups()
             try loop.submit { try self.open() }.wait()
             try bind()
@@ -39,8 +41,31 @@ extension StoreNode {
         }
     }
 
+    /// Shuts etcd out, places the log, and warns of what the operator may not expect.
+    private func claimDirectory() throws {
+        if let aside = try folder.lockOutEtcd() {
+            log.warning(
+                "moved aside the files of an etcd that ran here; what it stored is not served",
+                metadata: ["to": "\(aside)"])
+        }
+        try folder.placeLog(walDirectory: settings.walDirectory)
+        if folder.isWorldWritable {
+            log.warning(
+                "the data directory is world-writable; mode 0700 is recommended",
+                metadata: ["data-dir": "\(folder.root)"])
+        }
+        let ignored: [String] = settings.ignoredFlags + [settings.discoveryFlag].compactMap(\.self)
+        guard !ignored.isEmpty else { return }
+        log.warning(
+            "flags without effect here", metadata: ["flags": "\(ignored.joined(separator: ","))"])
+    }
+
     /// Who this member is, at its first start.
     private func makeRecord() throws -> MemberRecord {
+        if let flag = settings.discoveryFlag {
+            throw SettingsError.unsupported(
+                flag: flag, reason: "list the members in --initial-cluster")
+        }
         let settings = settings
         let mine = settings.advertisePeerURLs.sortedTexts
         let record: MemberRecord
@@ -74,7 +99,7 @@ extension StoreNode {
 
     /// What members are asked through before this one listens.
     private func questionPort() throws -> LoopBound<FramePort> {
-        let files = settings.peerTLS.files
+        let files = peerFiles
         return try loop.submit { [loop] in
             LoopBound(try FramePort(loop: loop, tls: files) { $0.close("not serving yet") })
         }.wait()
@@ -144,11 +169,12 @@ extension StoreNode {
             configuration: configuration, disk: disk, backends: backends, now: Clock.now())
         member = MemberService(member: opened, delegate: self)
         links = try PeerLinks(
-            loop: loop, tls: settings.peerTLS, owner: self, log: log, now: Clock.now())
+            loop: loop, tls: peerFiles, checksAddresses: !settings.peerTLS.skipsAddressCheck,
+            owner: self, log: log, now: Clock.now())
         pages = HTTPPages(node: self)
         router = GRPCRouter(
             http: pages, messageBytesMax: settings.requestBytesMax + (512 << 10))
-        router.ended = { [unowned self] path, code in self.metrics.count(path, code) }
+        router.measuresLatency = settings.measuresLatency
         router.dropped = { [unowned self] ticket in
             self.member.forget(RequestID(ticket))
         }
@@ -170,6 +196,7 @@ extension StoreNode {
         var configuration = MemberConfiguration(
             id: record.memberID, clusterID: record.clusterID, directory: folder.memberPath,
             seed: random.next())
+        configuration.logDirectory = folder.logDirectory(walDirectory: settings.walDirectory)
         configuration.initialMembers = record.hasJoined ? [] : record.members
         configuration.tickNanoseconds = Int64(settings.heartbeatMilliseconds) * 1_000_000
         configuration.commitTicks = max(1, 5_000 / settings.heartbeatMilliseconds)
@@ -192,26 +219,55 @@ extension StoreNode {
     private func bind() throws {
         for url in settings.listenPeerURLs {
             peerPorts.append(try bound(url, "peers") { [links] in
-                links!.port.bind(host: url.bindHost, port: url.port, usesTLS: url.isSecure)
+                if let path = url.socketPath {
+                    return links!.port.bind(unixPath: path, usesTLS: url.isSecure).map { 0 }
+                }
+                return links!.port.bind(host: url.bindHost, port: url.port, usesTLS: url.isSecure)
             })
         }
+        let tls: TLSFiles? = try clientTLSFiles()
         for url in settings.listenClientURLs {
-            clientPorts.append(try bind(url, "clients", router))
+            let served: any StreamRouter = clientRouter(url) {
+                $0.servesHTTP = settings.listenClientHTTPURLs.isEmpty
+            }
+            clientPorts.append(try bind(url, "clients", served, tls))
+        }
+        for url in settings.listenClientHTTPURLs {
+            _ = try bind(url, "http", clientRouter(url) { $0.servesGRPC = false }, tls)
         }
         for url in settings.listenMetricsURLs {
-            metricsPorts.append(try bind(url, "metrics", MetricsOnly(pages: pages)))
+            metricsPorts.append(try bind(url, "metrics", MetricsOnly(pages: pages), tls))
         }
+        guard !settings.localSocketPath.isEmpty else { return }
+        let local: ServerURL = ServerURL(socketPath: settings.localSocketPath)
+        _ = try bind(local, "local", clientRouter(local) { $0.isPrivileged = true }, nil)
     }
 
-    private func bind(_ url: ServerURL, _ kind: String, _ router: any StreamRouter) throws -> Int {
+    private func clientRouter(_ url: ServerURL, _ adjust: (ClientRouter) -> Void) -> any StreamRouter {
+        let limited: ClientRouter = ClientRouter(router, pages)
+        if !url.isSecure, url.socketPath == nil, !settings.allowedHosts.contains("*") {
+            limited.allowedHosts = settings.allowedHosts
+        }
+        adjust(limited)
+        return limited.isTransparent ? router : limited
+    }
+
+    private func bind(
+        _ url: ServerURL, _ kind: String, _ router: any StreamRouter, _ tls: TLSFiles?
+    ) throws -> Int {
         var limits = HTTP2Limits()
         limits.streamsMax = settings.concurrentStreamsMax
         settings.keepAlive.apply(to: &limits)
         let listener = try Listener(
-            loop: loop, router: router, turn: turn,
-            tls: url.isSecure ? settings.clientTLS.files : nil, limits: limits)
+            loop: loop, router: router, turn: turn, tls: url.isSecure ? tls : nil, limits: limits)
         try loop.submit { self.listeners.append(listener) }.wait()
-        return try bound(url, kind) { listener.bind(host: url.bindHost, port: url.port) }
+        return try bound(url, kind) {
+            guard let path = url.socketPath else {
+                return listener.bind(host: url.bindHost, port: url.port)
+            }
+            return listener.bind(unixPath: path, isPrivate: path == settings.localSocketPath)
+                .map { 0 }
+        }
     }
 
     private func bound(

@@ -116,7 +116,7 @@ extension StoreNode {
             log.info(
                 "ready to serve client requests",
                 metadata: [
-                    "address": "\(url.bindHost):\(port)",
+                    "address": "\(url.socketPath ?? "\(url.bindHost):\(port)")",
                     "traffic": url.isSecure ? "https" : "http",
                 ])
         }

@@ -49,6 +49,7 @@ package final class StoreNode: @unchecked Sendable {
     // The rest belongs to the event loop.
     var member: MemberService!
     var record: MemberRecord!
+    var peerFiles: TLSFiles?
     var links: PeerLinks!
     var router: GRPCRouter!
     var pages: HTTPPages!
@@ -104,7 +105,8 @@ package final class StoreNode: @unchecked Sendable {
         self.onEnd = onEnd
         let folder = DataDirectory(disk: disk, root: settings.effectiveDataDirectory)
         self.folder = folder
-        self.disk = MeasuredDisk(disk, measuring: folder.memberPath + "/log", syncTimes)
+        self.disk = MeasuredDisk(
+            disk, measuring: folder.logDirectory(walDirectory: settings.walDirectory), syncTimes)
         group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         loop = group.next()
         turn = LoopTurn(loop: loop)

@@ -39,7 +39,7 @@ extension Member {
         let backend = try backends.open()
         var store = try StateMachine(limits: configuration.limits, backend: backend)
         var (log, recovered) = try SegmentedLog.open(
-            disk: disk, directory: MemberFiles.logDirectory(in: directory),
+            disk: disk, directory: configuration.logDirectory,
             options: LogOptions(
                 segmentBytes: configuration.segmentBytes,
                 promptSegmentBytes: configuration.promptSegmentBytes,
@@ -48,7 +48,7 @@ extension Member {
         guard !recovered.isNew || store.appliedEntry == .zero else {
             // With the log its vote is gone, and what the member acknowledged last.
             throw MemberFailure.refused(
-                reason: "there is no log in \(MemberFiles.logDirectory(in: directory)), but the "
+                reason: "there is no log in \(configuration.logDirectory), but the "
                     + "backend includes entry \(store.appliedEntry)")
         }
         if store.appliedEntry == .zero, recovered.lastEntry == .zero {
@@ -56,7 +56,8 @@ extension Member {
         }
         let restored = try join(store, &log, recovered, configuration)
         let files = MemberFiles(
-            disk: disk, directory: directory, backends: backends, backend: backend, lock: lock)
+            disk: disk, directory: directory, logDirectory: configuration.logDirectory,
+            backends: backends, backend: backend, lock: lock)
         return Member(
             configuration: configuration, raft: RaftNode(
                 configuration: raftConfiguration(configuration), restored: restored),
@@ -142,7 +143,7 @@ extension Member {
             : try Membership(decoding: store.membershipRecord)
         guard recovered.baseEntry.index <= applied.index else {
             throw MemberFailure.refused(
-                reason: "the log in \(MemberFiles.logDirectory(in: configuration.directory)) "
+                reason: "the log in \(configuration.logDirectory) "
                     + "starts behind entry \(recovered.baseEntry.index), but the backend "
                     + "includes only entries up to \(applied.index)")
         }

@@ -147,6 +147,7 @@ extension Member {
 
     /// Answers a request that comes to nothing.
     mutating func giveUp(_ request: PendingRequest, _ error: RequestError) {
+        failedProposalCount += 1
         switch request.kind {
         case .command, .membershipChange: respond(request.requestID, .failure(error))
         case .checkpointClear(let renewal): refuse(renewal, error)

@@ -84,7 +84,7 @@ extension Member {
         behind entry: EntryID, _ configuration: MemberConfiguration, _ disk: any Disk
     ) throws {
         var (log, _) = try SegmentedLog.open(
-            disk: disk, directory: MemberFiles.logDirectory(in: configuration.directory),
+            disk: disk, directory: configuration.logDirectory,
             options: LogOptions(
                 segmentBytes: configuration.segmentBytes,
                 promptSegmentBytes: configuration.promptSegmentBytes,

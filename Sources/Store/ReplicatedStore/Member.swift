@@ -72,6 +72,8 @@ package struct Member {
     var timeToLiveKeys: Set<RequestID> = []
     /// Numbers given to requests so far; starts anywhere, so that restarts don't repeat them.
     var lastRequestNumber: UInt64
+    /// Proposals that were given up, for the metrics.
+    var failedProposalCount: UInt64 = 0
     /// Forwarded proposals seen in the present term, so that a duplicated message adds nothing.
     var forwarded = ForwardedProposals()
 

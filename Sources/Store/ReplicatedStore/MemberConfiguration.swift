@@ -10,6 +10,8 @@ public struct MemberConfiguration: Sendable {
     public var clusterID: UInt64
     /// The folder that holds all of its files.
     public var directory: String
+    /// The directory of the write-ahead log; `log` inside `directory` by default.
+    public var logDirectory: String
     /// The first voters of a new cluster, with what is known of them. Empty to join one.
     public var initialMembers: [(PeerID, MemberAttributes)]
     /// Raft's settings.
@@ -69,6 +71,7 @@ public struct MemberConfiguration: Sendable {
         self.id = id
         self.clusterID = clusterID
         self.directory = directory
+        logDirectory = directory + "/log"
         self.seed = seed
         initialMembers = []
         raft = RaftConfiguration(id: id, seed: seed)

@@ -15,18 +15,19 @@ final class MemberFiles {
     let lock: any DiskFile
 
     init(
-        disk: any Disk, directory: String, backends: any BackendProvider, backend: any Backend,
-        lock: any DiskFile
+        disk: any Disk, directory: String, logDirectory: String, backends: any BackendProvider,
+        backend: any Backend, lock: any DiskFile
     ) {
         self.disk = disk
         self.directory = directory
+        self.logDirectory = logDirectory
         self.backends = backends
         self.backend = backend
         self.lock = lock
     }
 
     /// Where the log's segments are.
-    var logDirectory: String { Self.logDirectory(in: directory) }
+    let logDirectory: String
 
     /// Where a received image is put together.
     var incomingPath: String { directory + "/incoming.snapshot" }
@@ -35,7 +36,4 @@ final class MemberFiles {
     func outgoingPath(_ entry: EntryID) -> String {
         "\(directory)/outgoing-\(entry.index)-\(entry.term).snapshot"
     }
-
-    /// Where the log's segments of a member's folder are.
-    static func logDirectory(in directory: String) -> String { directory + "/log" }
 }

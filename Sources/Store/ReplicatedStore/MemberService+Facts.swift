@@ -82,6 +82,9 @@ extension MemberService {
         (member.hub.watchCount, member.hub.unsyncedCount)
     }
 
+    /// How many proposals of clients were given up.
+    package var failedProposalCount: UInt64 { member.failedProposalCount }
+
     /// How many requests wait for an answer.
     package var waitingCount: Int { member.waitingCount }
 

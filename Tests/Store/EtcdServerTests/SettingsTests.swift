@@ -152,8 +152,13 @@ import Transport
         (["--listen-client-urls=https://h:1"], "needs --cert-file and --key-file"),
         (["--peer-cert-file=a"], "--peer-cert-file and --peer-key-file go together"),
         (["--client-cert-auth"], "needs --trusted-ca-file"),
-        (["--config-file=x"], "flag --config-file is not supported"),
-        (["--auto-tls"], "flag --auto-tls is not supported"),
+        (["--config-file=/nonexistent"], "cannot read --config-file /nonexistent"),
+        (["--proxy=on"], "flag --proxy is not supported"),
+        (["--tls-min-version=TLS1.1"], "expected TLS1.2 or TLS1.3"),
+        (["--tls-min-version=TLS1.3", "--tls-max-version=TLS1.2"], "is greater than"),
+        (["--cipher-suites=TLS_NONSENSE"], "invalid value \"TLS_NONSENSE\""),
+        (["--cipher-suites=TLS_RSA_WITH_NULL_SHA"], "for flag --cipher-suites"),
+        (["--peer-cert-allowed-cn=a", "--peer-cert-allowed-hostname=b"], "mutually exclusive"),
         (["--watch-progress-notify-interval=5"], "expected a duration"),
     ]
 
@@ -185,6 +190,8 @@ import Transport
         ("http://name:23790", address("name", 23_790)),
         ("https://10.0.0.1:1/", address("10.0.0.1", 1, isSecure: true)),
         ("http://[fe80::2]:65535", address("fe80::2", 65_535)),
+        ("unix:///run/a.sock", ServerURL(socketPath: "/run/a.sock")),
+        ("unixs://h:1", ServerURL(isSecure: true, socketPath: "h:1")),
         ("http://h:0", address("h", 0)),
     ]
 
@@ -196,7 +203,7 @@ import Transport
     }
 
     @Test(arguments: [
-        "", "host:2379", "ftp://h:1", "unix://h:1", "http://", "http://h", "http://h:",
+        "", "host:2379", "ftp://h:1", "unix://", "http://", "http://h", "http://h:",
         "http://h:x", "http://h:65536", "http://h:-1", "http://:1", "http://h:1/path",
         "http://h:1?q", "http://h:1#f", "http://u@h:1", "http://::1:2379", "http://[::1]",
         "http://h h:1", "http://\u{E9}:1",

@@ -11,10 +11,10 @@ import Testing
         ("/livez", "ok\n"),
         ("/livez?verbose", "[+]serializable_read ok\nok\n"),
         ("/readyz", "ok\n"),
-        ("/readyz?verbose", ready + "[+]linearizable_read ok\nok\n"),
+        ("/readyz?verbose", ready + "[+]linearizable_read ok\n[+]non_learner ok\nok\n"),
         (
             "/readyz?verbose&exclude=data_corruption",
-            "[+]serializable_read ok\n[+]linearizable_read ok\nok\n"
+            "[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n"
         ),
         ("/livez/serializable_read", "ok\n"),
         ("/readyz/linearizable_read?verbose", "[+]linearizable_read ok\nok\n"),

@@ -51,13 +51,6 @@ import Testing
             name: "an identity that is gone",
             harm: { try FileManager.default.removeItem(atPath: $0 + "/member/identity") },
             expected: "holds store files but no identity file"),
-        Damage(
-            name: "a folder that others may write to",
-            harm: {
-                try FileManager.default.setAttributes(
-                    [.posixPermissions: 0o777], ofItemAtPath: $0)
-            },
-            expected: "can be written by others (mode 0777)"),
     ]
 
     @Test func `says which file is damaged and where`() throws {

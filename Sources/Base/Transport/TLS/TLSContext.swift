@@ -35,6 +35,8 @@ package final class TLSContext: @unchecked Sendable {
 
     let pointer: OpaquePointer
     let isServer: Bool
+    /// Set by `restrict`, before there is any connection.
+    private(set) var check: CertificateCheck?
     /// As ALPN has them, with a zero behind.
     private let protocols: UnsafeMutableBufferPointer<UInt8>
 
@@ -119,6 +121,13 @@ package final class TLSContext: @unchecked Sendable {
     deinit {
         unsafe SSL_CTX_free(pointer)
         unsafe protocols.deallocate()
+    }
+
+    /// Applies a policy; only before the context is used.
+    func restrict(_ policy: TLSPolicy) throws(TLSFileError) {
+        guard policy != TLSPolicy() else { return }
+        try unsafe policy.restrict(pointer)
+        check = try CertificateCheck(policy)
     }
 
     private func use(_ identity: Identity) throws(TLSFileError) {

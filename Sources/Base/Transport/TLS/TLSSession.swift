@@ -100,7 +100,10 @@ final class TLSSession {
     func shakeHands() throws(TLSError) -> Bool {
         ERR_clear_error()
         let code = unsafe SSL_do_handshake(ssl)
-        if code == 1 { return true }
+        if code == 1 {
+            try unsafe context.check?.admit(ssl, isServer: isServer)
+            return true
+        }
         guard try isWaiting(code) else { throw .noHandshake }
         return false
     }

@@ -20,19 +20,51 @@ struct DataDirectory {
 
     /// Makes the folder where it is missing and refuses one that is not ours.
     func prepare() throws {
-        for path in [root + "/member/snap/db", root + "/member/wal"] where disk.exists(path) {
-            throw FolderError.foreign(path: root)
-        }
+        if hasEtcdFiles, !disk.exists(identityPath) { throw FolderError.foreign(path: root) }
         // An empty store in the place of the one that was to come would end all that runs.
         if disk.exists(root + "/" + Self.restoringName), !disk.exists(memberPath) {
             throw FolderError.unfinishedRestore(path: root)
         }
         try disk.createDirectory(memberPath)
-        for path in [root, memberPath] {
-            if let mode = mode(of: path), mode & 0o022 != 0 {
-                throw FolderError.writableByOthers(path: path, mode: mode)
-            }
+    }
+
+    private var hasEtcdFiles: Bool {
+        disk.exists(memberPath + "/snap/.") || disk.exists(memberPath + "/wal")
+    }
+
+    /// Whether any user of the machine may write into the directory.
+    var isWorldWritable: Bool {
+        [root, memberPath].contains { (mode(of: $0) ?? 0) & 0o002 != 0 }
+    }
+
+    /// Puts a plain file where etcd needs its `snap` directory, so that etcd stops instead of
+    /// serving an empty store. What an etcd has left here before is moved aside, not deleted.
+    /// - Returns: where that is now; nil if there was nothing.
+    @discardableResult
+    func lockOutEtcd() throws -> String? {
+        var aside: String?
+        if hasEtcdFiles { aside = try moveEtcdFilesAside() }
+        guard !disk.exists(memberPath + "/snap") else { return aside }
+        try disk.open(memberPath + "/snap", .createIfMissing).close()
+        try disk.syncDirectory(memberPath)
+        return aside
+    }
+
+    private func moveEtcdFilesAside() throws -> String {
+        // A running etcd holds this lock.
+        let database: String = memberPath + "/snap/db"
+        let file: (any DiskFile)? = disk.exists(database) ? try disk.open(database, .existing) : nil
+        defer { file?.close() }
+        try file?.lock()
+        var number: Int = 1
+        while disk.exists("\(root)/etcd-leftover-\(number)") { number += 1 }
+        let aside: String = "\(root)/etcd-leftover-\(number)"
+        try disk.createDirectory(aside + "/member")
+        for name in ["/wal", "/snap"] where disk.exists(memberPath + name + "/.") {
+            try disk.rename(memberPath + name, to: aside + "/member" + name)
         }
+        try disk.syncDirectory(aside + "/member")
+        return aside
     }
 
     // SAFETY: `stat` fills the structure that is passed to it.
@@ -74,15 +106,21 @@ struct DataDirectory {
 
     /// Remembers who the member is, in one durable step.
     func write(_ record: MemberRecord) throws {
-        let partPath = identityPath + ".part"
+        try lockOutEtcd()
+        try replace(identityPath, with: record.encoded)
+    }
+
+    /// Writes a file of the member's directory in one durable step.
+    func replace(_ path: String, with text: String) throws {
+        let partPath = path + ".part"
         if disk.exists(partPath) { try disk.remove(partPath) }
         let file = try disk.open(partPath, .new)
         do {
             defer { file.close() }
-            try file.write(Bytes(record.encoded.utf8), at: 0)
+            try file.write(Bytes(text.utf8), at: 0)
             try file.sync()
         }
-        try disk.rename(partPath, to: identityPath)
+        try disk.rename(partPath, to: path)
         try disk.syncDirectory(memberPath)
         try disk.syncDirectory(root)
     }

@@ -8,8 +8,6 @@ package enum FolderError: Error, Equatable, Sendable, CustomStringConvertible {
     case foreign(path: String)
     /// A restore into it has begun and not ended.
     case unfinishedRestore(path: String)
-    /// Others could write into it.
-    case writableByOthers(path: String, mode: UInt32)
     /// Files are there without an identity file.
     case incomplete(path: String)
 
@@ -18,17 +16,14 @@ package enum FolderError: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .damaged(let problem): problem
         case .newer(let version):
-            "the folder has layout version \(version), made by a later version of keelson; this "
+            "the data directory has layout version \(version), made by a later version of keelson; this "
                 + "one reads up to \(MemberRecord.layoutVersion)"
         case .unfinishedRestore(let path):
             "a restore into \(path) has not finished: run `keelson snapshot restore` again, or"
                 + " remove \(path)/\(DataDirectory.restoringName) to begin with an empty store"
         case .foreign(let path):
-            "\(path) was made by etcd, which keeps its data in another format: restore an etcd "
-                + "snapshot instead, or name another --data-dir"
-        case .writableByOthers(let path, let mode):
-            "\(path) can be written by others (mode 0\(String(mode & 0o777, radix: 8))): "
-                + "take that right away, the folder should have mode 0700"
+            "\(path) was made by etcd, which keeps its data in another format: convert it with "
+                + "`keelson snapshot restore \(path) --data-dir NEW`, and start with --data-dir NEW"
         case .incomplete(let path):
             "\(path) holds store files but no identity file; it is not clear whose they are"
         }

@@ -10,6 +10,12 @@ struct Reconfiguration {
     var members: [MemberDescription]
     /// Those that this member has a connection with, and itself.
     var connected: Set<PeerID>
+    /// Those of them whose connection is too young to rely on.
+    var recent: Set<PeerID> = []
+
+    private func isSettled(_ member: MemberDescription) -> Bool {
+        connected.contains(member.id) && !recent.contains(member.id)
+    }
 
     private var voters: [MemberDescription] { members.filter { !$0.isLearner } }
 
@@ -23,7 +29,7 @@ struct Reconfiguration {
         let all = voters.count + 1
         if all == 2, started == 1 { return nil }
         guard started >= all / 2 + 1 else { return EtcdError.notEnoughStartedMembers }
-        guard voters.allSatisfy({ connected.contains($0.id) }) else { return EtcdError.unhealthy }
+        guard voters.allSatisfy(isSettled) else { return EtcdError.unhealthy }
         return nil
     }
 
@@ -39,8 +45,9 @@ struct Reconfiguration {
         }
         // Taking one away that is down makes the cluster healthier.
         guard connected.contains(id) else { return nil }
-        let active = voters.count { connected.contains($0.id) }
-        guard active - 1 >= 1 + (voters.count - 1) / 2 || rest.count == 1 else {
+        let active = voters.count(where: isSettled)
+        guard active - 1 >= 1 + (voters.count - 1) / 2 || (rest.count == 1 && recent.isEmpty)
+        else {
             return EtcdError.unhealthy
         }
         return nil

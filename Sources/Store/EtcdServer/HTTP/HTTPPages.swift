@@ -11,7 +11,7 @@ final class HTTPPages: HTTPResponder {
     /// What is looked at for a page. Each check has a page of its own behind that one (etcd).
     private static let checkNames: [String: [String]] = [
         "/livez": ["serializable_read"],
-        "/readyz": ["data_corruption", "serializable_read", "linearizable_read"],
+        "/readyz": ["data_corruption", "serializable_read", "linearizable_read", "non_learner"],
     ]
 
     init(node: StoreNode) {
@@ -46,7 +46,7 @@ final class HTTPPages: HTTPResponder {
     }
 
     /// Sends a whole answer.
-    private func answer(
+    func answer(
         _ stream: HTTPStream, _ status: Int, _ type: String, _ text: String,
         _ more: [(name: String, value: String)] = []
     ) {
@@ -55,14 +55,12 @@ final class HTTPPages: HTTPResponder {
             [
                 (name: "content-type", value: type),
                 (name: "content-length", value: String(body.count)),
-            ] + more
+            ] + more + node.settings.corsHeaders(for: stream.head)
         guard stream.head.method != "HEAD" else {
             stream.finishWithoutBody(status: status, headers: headers)
             return
         }
-        stream.start(status: status, headers: headers)
-        stream.send(body)
-        stream.finish()
+        stream.respond(status: status, headers: headers, body: body)
     }
 
     /// etcd's health page: alarms first, then the leader, then a read.
@@ -146,6 +144,7 @@ final class HTTPPages: HTTPResponder {
         case "data_corruption":
             let isCorrupt = node.member.alarms.contains { $0.kind == .corrupt }
             next(isCorrupt ? "alarm activated: CORRUPT" : nil)
+        case "non_learner": next(node.isLearner ? "not supported for learner" : nil)
         default:
             read(stream, name == "serializable_read") { next($0?.status.message) }
         }

@@ -12,7 +12,8 @@ extension StoreNode {
         writeServer(&page, status)
         writeStore(&page, status)
         writeTimes(&page)
-        writeHandled(&page)
+        writePeers(&page)
+        writeCalls(&page)
         writeProcess(&page)
         return page.text
     }
@@ -38,6 +39,12 @@ extension StoreNode {
         page.gauge(
             "etcd_server_proposals_pending", "The current number of pending proposals to commit.",
             member.waitingCount)
+        page.counter(
+            "etcd_server_proposals_failed_total", "Proposals that timed out or found no leader.",
+            member.failedProposalCount)
+        page.line(
+            "etcd_server_id", "gauge", "This member's ID, in hexadecimal.",
+            "{server_id=\"\(MemberRecord.hex(member.id.rawValue))\"}", "1")
         page.gauge(
             "etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.",
             settings.effectiveQuotaBytes)
@@ -116,24 +123,60 @@ extension StoreNode {
             "Total user and system CPU time spent in seconds.", "", "\(facts.cpuSeconds)")
     }
 
-    private func writeHandled(_ page: inout MetricsPage) {
-        page.head(
-            "grpc_server_handled_total", "counter",
-            "Total number of RPCs completed on the server, regardless of success or failure.")
-        let sorted = metrics.handled.sorted {
-            ($0.key.path, $0.key.code.rawValue) < ($1.key.path, $1.key.code.rawValue)
+    private func writePeers(_ page: inout MetricsPage) {
+        let peers: [(labels: String, link: PeerLink)] = links.links.map {
+            ("To=\"\(links.hex($0.peer))\"", $0)
         }
-        for (key, count) in sorted {
-            let parts = key.path.split(separator: "/")
-            guard parts.count == 2 else { continue }
-            let streaming = ["Watch", "LeaseKeepAlive", "Snapshot", "Observe"]
-            let type = streaming.contains(String(parts[1])) ? "bidi_stream" : "unary"
-            page.value(
-                "grpc_server_handled_total",
-                "{grpc_code=\"\(key.code.metricName)\",grpc_method=\"\(parts[1])\","
-                    + "grpc_service=\"\(parts[0])\",grpc_type=\"\(type)\"}",
-                "\(count)")
+        let failures: String = "etcd_network_peer_sent_failures_total"
+        page.head(failures, "counter", "Messages that could not be sent to a peer.")
+        for (labels, link) in peers { page.value(failures, "{\(labels)}", "\(link.sendFailures)") }
+        let times: String = "etcd_network_peer_round_trip_time_seconds"
+        page.head(times, "histogram", "TCP round-trip time to a peer.")
+        for (labels, link) in peers { page.buckets(times, labels, link.roundTrips) }
+    }
+
+    private func writeCalls(_ page: inout MetricsPage) {
+        page.counter(
+            "etcd_network_client_grpc_received_bytes_total", "Bytes of gRPC request messages.",
+            router.receivedBytes)
+        page.counter(
+            "etcd_network_client_grpc_sent_bytes_total", "Bytes of gRPC response messages.",
+            router.sentBytes)
+        let routes: [GRPCRoute] = router.routes
+        page.head("grpc_server_started_total", "counter", "RPCs started on the server.")
+        for route in routes {
+            page.value("grpc_server_started_total", "{\(route.labels)}", "\(route.started)")
         }
+        page.head("grpc_server_handled_total", "counter", "RPCs completed, by status code.")
+        for route in routes {
+            for code in GRPCStatus.Code.allCases where route.handled(code) > 0 {
+                page.value(
+                    "grpc_server_handled_total",
+                    "{grpc_code=\"\(code.metricName)\",\(route.labels)}", "\(route.handled(code))")
+            }
+        }
+        guard router.measuresLatency else { return }
+        page.head("grpc_server_handling_seconds", "histogram", "Latency of RPCs.")
+        for route in routes where route.started > 0 {
+            page.buckets(
+                "grpc_server_handling_seconds", route.labels,
+                Histogram(
+                    bounds: GRPCRoute.bucketBounds, counts: route.buckets,
+                    sumSeconds: route.sumSeconds))
+        }
+    }
+}
+
+extension GRPCRoute {
+    fileprivate var labels: String {
+        let type: String =
+            switch name {
+            case "LeaseKeepAlive": "bidi_stream"
+            case "Watch": service == "etcdserverpb.Watch" ? "bidi_stream" : "server_stream"
+            case "Snapshot", "Observe", "RangeStream": "server_stream"
+            default: "unary"
+            }
+        return "grpc_method=\"\(name)\",grpc_service=\"\(service)\",grpc_type=\"\(type)\""
     }
 }
 
@@ -166,14 +209,21 @@ struct MetricsPage {
 
     mutating func histogram(_ name: String, _ help: String, _ histogram: Histogram) {
         head(name, "histogram", help)
+        buckets(name, "", histogram)
+    }
+
+    /// One series of a histogram; `labels` without braces.
+    mutating func buckets(_ name: String, _ labels: String, _ histogram: Histogram) {
+        let (before, alone): (String, String) =
+            labels.isEmpty ? ("", "") : (labels + ",", "{\(labels)}")
         var total: UInt64 = 0
-        for (bound, count) in zip(Histogram.bounds, histogram.counts) {
+        for (bound, count) in zip(histogram.bounds, histogram.counts) {
             total += count
-            value("\(name)_bucket", "{le=\"\(bound)\"}", "\(total)")
+            value("\(name)_bucket", "{\(before)le=\"\(bound)\"}", "\(total)")
         }
-        value("\(name)_bucket", "{le=\"+Inf\"}", "\(histogram.count)")
-        value("\(name)_sum", "", "\(histogram.sumSeconds)")
-        value("\(name)_count", "", "\(histogram.count)")
+        value("\(name)_bucket", "{\(before)le=\"+Inf\"}", "\(histogram.count)")
+        value("\(name)_sum", alone, "\(histogram.sumSeconds)")
+        value("\(name)_count", alone, "\(histogram.count)")
     }
 }
 

@@ -37,6 +37,11 @@ final class PeerLink {
     /// Messages were dropped since the loss was last reported.
     private var hasLost = false
     private var lastProblem = ""
+    /// Messages that could not be sent.
+    private(set) var sendFailures: UInt64 = 0
+    /// Round-trip times, sampled every few seconds.
+    private(set) var roundTrips: Histogram = Histogram(firstBound: 0.0001, count: 16)
+    private var nextSample: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
 
     init(to peer: PeerID, urls: [ServerURL], owner: PeerLinks, now: MonotonicInstant) {
         self.peer = peer
@@ -55,6 +60,7 @@ final class PeerLink {
     func send(_ message: PeerMessage) {
         guard case .open(let connection, _) = state, connection.isWritable else {
             hasLost = true
+            sendFailures += 1
             return
         }
         var writer = ByteWriter(capacity: message.estimatedBytes)
@@ -84,6 +90,9 @@ final class PeerLink {
         case .waiting(let until) where until <= now: connect()
         case .greeting(let connection, let until) where until <= now:
             connection.close("no answer to the greeting")
+        case .open(let connection, _) where nextSample <= now:
+            nextSample = now.adding(seconds: 5)
+            connection.measureRoundTrip { [weak self] in self?.roundTrips.observe(nanoseconds: $0) }
         default: break
         }
     }
@@ -105,7 +114,7 @@ final class PeerLink {
         state = .connecting
         let attempt = owner.port.connect(
             host: url.host, port: url.port, usesTLS: url.isSecure,
-            timeoutSeconds: Self.connectSeconds
+            timeoutSeconds: Self.connectSeconds, unixPath: url.socketPath
         ) { [weak self] connection in
             connection.closed = { [weak self] reason in self?.closed(reason, url) }
             connection.received = { [weak self, weak connection] body in

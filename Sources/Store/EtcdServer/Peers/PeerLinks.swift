@@ -1,3 +1,4 @@
+internal import Dispatch
 internal import Environment
 internal import Logging
 internal import NIOCore
@@ -45,7 +46,10 @@ final class PeerLinks {
     private(set) var port: FramePort!
     private let loop: any EventLoop
     private unowned let owner: any PeerLinksOwner
-    private var links: [PeerLink] = []
+    private let checksAddresses: Bool
+    /// Where DNS lookups come back.
+    private let gate: LoopGate
+    private(set) var links: [PeerLink] = []
     private var incoming: [ObjectIdentifier: FrameConnection] = [:]
     /// The connection on which each member speaks.
     private var speaking: [PeerID: FrameConnection] = [:]
@@ -58,14 +62,17 @@ final class PeerLinks {
     private(set) var receivedBytes: UInt64 = 0
 
     init(
-        loop: any EventLoop, tls: TLSSettings, owner: any PeerLinksOwner, log: Logger,
-        now: MonotonicInstant
+        loop: any EventLoop, tls: TLSFiles?, checksAddresses: Bool, owner: any PeerLinksOwner,
+        log: Logger, now: MonotonicInstant
     ) throws {
         self.loop = loop
         self.owner = owner
         self.log = log
         self.now = now
-        port = try FramePort(loop: loop, tls: tls.files) { [unowned self] connection in
+        self.checksAddresses = checksAddresses
+        gate = LoopGate(loop)
+        gate.open()
+        port = try FramePort(loop: loop, tls: tls) { [unowned self] connection in
             self.accept(connection)
         }
     }
@@ -129,6 +136,7 @@ final class PeerLinks {
     func close() {
         for link in links { link.end() }
         links = []
+        gate.close()
         port.close()
     }
 
@@ -182,7 +190,33 @@ extension PeerLinks {
         connection.received = { [weak self, weak connection] body in
             guard let self, let connection else { return }
             patience.cancel()
-            self.greeted(body, connection)
+            self.checkAddress(of: connection) { [weak self] in self?.greeted(body, connection) }
+        }
+    }
+
+    /// Calls `admit` if the certificate of a connection matches its address, and closes it if not.
+    private func checkAddress(of connection: FrameConnection, admit: @escaping () -> Void) {
+        guard checksAddresses, let certificate = connection.peerCertificate,
+            let ip = connection.remoteIP
+        else { return admit() }
+        let decide: LoopBound<(Bool) -> Void> = LoopBound { [log] matches in
+            if matches { return connection.isWritable ? admit() : () }
+            log.error(
+                "rejected peer: its certificate does not match its address",
+                metadata: ["address": "\(ip)", "override": "--peer-skip-client-san-verification"])
+            connection.close("the certificate does not match the address")
+        }
+        do {
+            guard let check = try PeerAddressCheck(certificate: certificate, ip: ip) else {
+                return admit()
+            }
+            connection.received = { [weak connection] _ in connection?.close("not admitted yet") }
+            DispatchQueue.global().async { [gate] in
+                let matches: Bool = check.resolves()
+                _ = gate.enter { decide.value(matches) }
+            }
+        } catch {
+            decide.value(false)
         }
     }
 

@@ -19,7 +19,8 @@ enum PeerQuestion {
     ) -> EventLoopFuture<Answer> {
         let promise = loop.makePromise(of: Answer.self)
         let attempt = port.connect(
-            host: url.host, port: url.port, usesTLS: url.isSecure, timeoutSeconds: patienceSeconds
+            host: url.host, port: url.port, usesTLS: url.isSecure, timeoutSeconds: patienceSeconds,
+            unixPath: url.socketPath
         ) { connection in
             connection.acceptsBytesMax = 16 << 20
             connection.closed = { reason in

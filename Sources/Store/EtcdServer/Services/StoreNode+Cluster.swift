@@ -1,3 +1,4 @@
+internal import Environment
 internal import EtcdAPI
 internal import Logging
 internal import Primitives
@@ -62,16 +63,16 @@ extension StoreNode {
 
     private func checkAddition(_ request: WireMemberAddRequest, _ urls: [String]) throws {
         let members = member.latestMembers
+        let objection: GRPCStatus? =
+            request.isLearner || !settings.checksReconfiguration
+            ? nil : reconfiguration(members).objectionToAddingVoter()
+        // etcd reports an unhealthy cluster before it looks at the URLs.
+        if objection == EtcdError.unhealthy { throw EtcdError.unhealthy }
         let taken = Set(members.flatMap(\.attributes.peerURLs))
         guard taken.isDisjoint(with: urls) else { throw EtcdError.peerURLsExist }
-        if request.isLearner {
-            guard members.count(where: \.isLearner) < settings.learnersMax else {
-                throw EtcdError.tooManyLearners
-            }
-        } else if settings.checksReconfiguration,
-            let objection = reconfiguration(members).objectionToAddingVoter()
-        {
-            throw objection
+        if let objection { throw objection }
+        if request.isLearner, members.count(where: \.isLearner) >= settings.learnersMax {
+            throw EtcdError.tooManyLearners
         }
     }
 
@@ -181,7 +182,12 @@ extension StoreNode {
 
     /// The members and who can be reached of them.
     private func reconfiguration(_ members: [MemberDescription]) -> Reconfiguration {
-        Reconfiguration(members: members, connected: links.connected.union([member.id]))
+        let settled: Set<PeerID> = links.connected(
+            since: Clock.now().adding(seconds: -settings.settleSeconds))
+        var check: Reconfiguration = Reconfiguration(
+            members: members, connected: links.connected.union([member.id]))
+        check.recent = links.connected.subtracting(settled)
+        return check
     }
 
     private static func checkedURLs(_ texts: [String]) throws -> [String] {

@@ -9,6 +9,13 @@ enum GoValues {
         }
     }
 
+    /// The items of a comma-separated list, without the spaces around them.
+    static func list(_ text: String) -> [String] {
+        text.split(separator: ",").map { item in
+            String(item.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
+        }.filter { !$0.isEmpty }
+    }
+
     /// Nanoseconds of a duration such as `1h30m`, `1.5s` or `100ms`; nil for other texts and for
     /// what is negative or longer than 292 years.
     static func nanoseconds(_ text: String) -> Int64? {

@@ -1,4 +1,5 @@
-/// An address as etcd's flags give it: `http://host:port` or `https://host:port`.
+/// An address as etcd's flags give it: `http://host:port`, `https://host:port`, `unix://PATH` or
+/// `unixs://PATH`.
 package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
     /// Whether connections use TLS.
     package var isSecure: Bool
@@ -6,6 +7,15 @@ package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
     package var host: String
     /// 0 only for listening on any free port.
     package var port: Int
+
+    /// The Unix domain socket, if it is one; `host` is `localhost` then, and `port` 0.
+    package var socketPath: String?
+
+    /// Names a Unix domain socket.
+    package init(isSecure: Bool = false, socketPath: String) {
+        self.init(isSecure: isSecure, host: "localhost", port: 0)
+        self.socketPath = socketPath
+    }
 
     /// Names an address.
     package init(isSecure: Bool = false, host: String, port: Int) {
@@ -17,13 +27,23 @@ package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
     /// Reads an address.
     /// - Throws: what is wrong with it.
     package init(_ text: String) throws(SettingsError) {
+        if let scheme = ["unix://", "unixs://"].first(where: text.hasPrefix) {
+            guard text.count > scheme.count else { throw .url(text, "has no path") }
+            self.init(
+                isSecure: scheme == "unixs://", socketPath: String(text.dropFirst(scheme.count)))
+        } else {
+            try self.init(network: text)
+        }
+    }
+
+    private init(network text: String) throws(SettingsError) {
         guard let mark = text.firstRange(of: "://") else {
             throw .url(text, "has no scheme: write http:// or https:// before it")
         }
         switch text[..<mark.lowerBound] {
         case "http": isSecure = false
         case "https": isSecure = true
-        default: throw .url(text, "has a scheme other than http and https")
+        default: throw .url(text, "has a scheme other than http, https, unix and unixs")
         }
         var rest = text[mark.upperBound...]
         if rest.hasSuffix("/") { rest = rest.dropLast() }
@@ -70,6 +90,7 @@ package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
 
     /// As it was written.
     package var description: String {
+        if let socketPath { return "\(isSecure ? "unixs" : "unix")://\(socketPath)" }
         let name = host.contains(":") ? "[\(host)]" : host
         return "\(isSecure ? "https" : "http")://\(name):\(port)"
     }

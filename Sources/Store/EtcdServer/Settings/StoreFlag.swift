@@ -13,7 +13,7 @@ package struct StoreFlag: Sendable {
         "ETCD_" + name.uppercased().map { $0 == "-" ? "_" : String($0) }.joined()
     }
 
-    private static func text(
+    static func text(
         _ name: String, _ help: String,
         _ set: @escaping @Sendable (inout StoreSettings, String) -> Void
     ) -> StoreFlag {
@@ -22,7 +22,7 @@ package struct StoreFlag: Sendable {
         }
     }
 
-    private static func urls(
+    static func urls(
         _ name: String, _ help: String,
         _ set: @escaping @Sendable (inout StoreSettings, [ServerURL]) -> Void
     ) -> StoreFlag {
@@ -32,7 +32,7 @@ package struct StoreFlag: Sendable {
         }
     }
 
-    private static func number(
+    static func number(
         _ name: String, _ help: String, atLeast least: Int = 1,
         _ set: @escaping @Sendable (inout StoreSettings, Int) -> Void
     ) -> StoreFlag {
@@ -47,7 +47,7 @@ package struct StoreFlag: Sendable {
         }
     }
 
-    private static func switches(
+    static func switches(
         _ name: String, _ help: String,
         _ set: @escaping @Sendable (inout StoreSettings, Bool) -> Void
     ) -> StoreFlag {
@@ -60,7 +60,7 @@ package struct StoreFlag: Sendable {
         }
     }
 
-    private static func duration(
+    static func duration(
         _ name: String, _ help: String, atLeast least: Int64 = 1,
         _ set: @escaping @Sendable (inout StoreSettings, Int64) -> Void
     ) -> StoreFlag {
@@ -85,12 +85,12 @@ package struct StoreFlag: Sendable {
             text("\(prefix)key-file", "PEM file with the key of that certificate") { all, value in
                 change(&all) { $0.key = value }
             },
-            text("\(prefix)trusted-ca-file", "PEM file with the authorities of the other ends") {
+            text("\(prefix)trusted-ca-file", "PEM file with the trusted CAs") {
                 all, value in
                 change(&all) { $0.trustedAuthorities = value }
             },
             switches(
-                "\(prefix)client-cert-auth", "demand a certificate from those who connect"
+                "\(prefix)client-cert-auth", "require a client certificate"
             ) { all, value in change(&all) { $0.requiresClientCertificate = value } },
         ]
     }
@@ -98,6 +98,7 @@ package struct StoreFlag: Sendable {
     /// All flags that have an effect, in the order of the help text.
     package static let all: [StoreFlag] =
         places + cluster + limits + keepAlive + clientTLS + peerTLS + backups
+        + security + operation
 
     /// Not of etcd.
     private static let backups: [StoreFlag] = [
@@ -114,16 +115,16 @@ package struct StoreFlag: Sendable {
 
     private static let places: [StoreFlag] = [
         text("name", "this member's name") { $0.name = $1 },
-        text("data-dir", "folder of all files (default NAME.etcd)") { $0.dataDirectory = $1 },
+        text("data-dir", "data directory (default NAME.etcd)") { $0.dataDirectory = $1 },
         urls("listen-client-urls", "where clients are served") { $0.listenClientURLs = $1 },
         urls("advertise-client-urls", "client addresses to tell the cluster") {
             $0.advertiseClientURLs = $1
         },
         urls("listen-peer-urls", "where other members are accepted") { $0.listenPeerURLs = $1 },
         urls("initial-advertise-peer-urls", "peer addresses to tell the cluster") {
-            $0.advertisePeerURLs = $1
+            if !$1.isEmpty { $0.advertisePeerURLs = $1 }
         },
-        urls("listen-metrics-urls", "more places for /metrics and /health") {
+        urls("listen-metrics-urls", "extra URLs for /metrics and /health") {
             $0.listenMetricsURLs = $1
         },
         text("log-level", "debug, info, warn or error") { $0.logLevel = $1 },
@@ -131,7 +132,7 @@ package struct StoreFlag: Sendable {
 
     private static let cluster: [StoreFlag] = [
         initialCluster, initialState,
-        text("initial-cluster-token", "tells clusters apart") { $0.clusterToken = $1 },
+        text("initial-cluster-token", "token that distinguishes clusters") { $0.clusterToken = $1 },
         number("heartbeat-interval", "milliseconds between heartbeats") {
             $0.heartbeatMilliseconds = $1
         },
@@ -144,7 +145,7 @@ package struct StoreFlag: Sendable {
         switches("strict-reconfig-check", "refuse changes that would lose the quorum") {
             $0.checksReconfiguration = $1
         },
-        number("max-learners", "members without a vote") { $0.learnersMax = $1 },
+        number("max-learners", "maximum number of learners", atLeast: 0) { $0.learnersMax = $1 },
         catchUpEntries,
     ]
 
@@ -154,19 +155,19 @@ package struct StoreFlag: Sendable {
             atLeast: Int.min
         ) { $0.quotaBytes = $1 },
         number(
-            "wal-segment-bytes", "bytes of a file of the log; the first is smaller",
+            "wal-segment-bytes", "size of a WAL segment; the first is smaller",
             atLeast: 64 << 10
         ) { $0.segmentBytes = $1 },
         number("max-txn-ops", "operations in one transaction") {
             $0.transactionOperationsMax = $1
         },
         number("max-request-bytes", "bytes of one request") { $0.requestBytesMax = $1 },
-        number("max-concurrent-streams", "streams of one connection") {
-            $0.concurrentStreamsMax = $1
+        number("max-concurrent-streams", "streams of one connection (1024)", atLeast: 0) {
+            if $1 > 0 { $0.concurrentStreamsMax = min($1, Int(Int32.max)) }
         },
-        duration("watch-progress-notify-interval", "silence before a progress notification") {
-            $0.watchProgressNanoseconds = $1
-        },
+        duration(
+            "watch-progress-notify-interval", "silence before a progress notification", atLeast: 0
+        ) { if $1 > 0 { $0.watchProgressNanoseconds = $1 } },
     ]
 
     private static let keepAlive: [StoreFlag] = [
@@ -198,7 +199,7 @@ package struct StoreFlag: Sendable {
         name: "initial-cluster-state", isBoolean: false, help: "new, or existing to join one"
     ) { (value, settings) throws(SettingsError) in
         switch value {
-        case "new": settings.joinsExisting = false
+        case "new", "": settings.joinsExisting = false
         case "existing": settings.joinsExisting = true
         default:
             throw .badValue(
@@ -210,10 +211,10 @@ package struct StoreFlag: Sendable {
         name: "snapshot-catchup-entries", isBoolean: false,
         help: "entries kept in the log for members that lag"
     ) { (value, settings) throws(SettingsError) in
-        guard let count = UInt64(value), count > 0 else {
+        guard let count = UInt64(value) else {
             throw .badValue(
                 flag: "snapshot-catchup-entries", value: value, expected: "a positive number")
         }
-        settings.catchUpEntries = count
+        if count > 0 { settings.catchUpEntries = count }
     }
 }

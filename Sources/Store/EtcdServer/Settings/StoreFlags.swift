@@ -9,41 +9,39 @@ package enum StoreFlags {
 
     /// Flags that etcd has and that change nothing here, with those that take no value apart.
     private static let ignored: Set<String> = [
-        "snapshot-count", "max-snapshots", "max-wals", "wal-dir", "logger", "log-outputs",
-        "log-format", "enable-log-rotation", "log-rotation-config-json", "metrics",
+        "snapshot-count", "max-snapshots", "max-wals", "logger", "log-rotation-config-json",
         "backend-batch-limit", "backend-batch-interval", "backend-bbolt-freelist-type",
-        "cors",
-        "host-whitelist", "cipher-suites", "tls-min-version", "tls-max-version", "auth-token",
-        "auth-token-ttl", "bcrypt-cost", "compact-hash-check-time", "corrupt-check-time",
-        "compaction-batch-limit", "compaction-sleep-interval", "downgrade-check-time",
-        "warning-apply-duration", "warning-unary-request-duration", "feature-gates",
-        "distributed-tracing-address", "distributed-tracing-service-name",
-        "discovery-srv-name", "v2-deprecation", "bootstrap-defrag-threshold-megabytes",
-        "distributed-tracing-sampling-rate", "distributed-tracing-instance-id",
+        "auth-token", "auth-token-ttl", "bcrypt-cost",
+        "compact-hash-check-time", "corrupt-check-time", "compaction-batch-limit",
+        "compaction-sleep-interval", "downgrade-check-time", "warning-apply-duration",
+        "warning-unary-request-duration", "feature-gates", "distributed-tracing-address",
+        "distributed-tracing-service-name", "distributed-tracing-sampling-rate",
+        "distributed-tracing-instance-id", "v2-deprecation", "enable-v2v3",
+        "bootstrap-defrag-threshold-megabytes", "raft-read-timeout", "raft-write-timeout",
+        "client-cert-file", "client-key-file", "discovery-srv-name", "discovery-fallback",
+        "discovery-proxy", "discovery-dial-timeout", "discovery-request-timeout",
+        "discovery-keepalive-time", "discovery-keepalive-timeout", "discovery-cert",
+        "discovery-key", "discovery-cacert", "discovery-user", "discovery-password",
+        "proxy-failure-wait", "proxy-refresh-interval", "proxy-dial-timeout",
+        "proxy-write-timeout", "proxy-read-timeout", "log-package-levels",
+        "wait-cluster-ready-timeout",
     ]
     private static let ignoredSwitches: Set<String> = [
         "pre-vote", "enable-pprof", "enable-v2", "initial-election-tick-advance",
         "initial-corrupt-check", "compact-hash-check-enabled", "enable-lease-checkpoint",
         "enable-lease-checkpoint-persist", "stop-grpc-service-on-defrag", "socket-reuse-port",
         "socket-reuse-address", "memory-mlock", "enable-distributed-tracing",
-        "enable-grpc-gateway", "txn-mode-write-with-shared-buffer",
+        "txn-mode-write-with-shared-buffer", "enable-log-rotation", "unsafe-no-fsync", "debug",
+        "discovery-insecure-transport", "discovery-insecure-skip-tls-verify",
     ]
-    /// Flags whose effect somebody would miss.
-    private static let refused: [String: String] = [
-        "config-file": "give the flags themselves",
-        "discovery": "list the members in --initial-cluster",
-        "discovery-srv": "list the members in --initial-cluster",
-        "discovery-endpoints": "list the members in --initial-cluster",
-        "discovery-token": "list the members in --initial-cluster",
-        "proxy": "there is no proxy mode",
-        "auto-tls": "give --cert-file and --key-file",
-        "peer-auto-tls": "give --peer-cert-file and --peer-key-file",
-        "client-crl-file": "revocation lists are not read",
-        "peer-crl-file": "revocation lists are not read",
-        "client-cert-allowed-hostname": "names in clients' certificates are not checked",
-        "peer-cert-allowed-cn": "names in peers' certificates are not checked",
-        "peer-cert-allowed-hostname": "names in peers' certificates are not checked",
-        "unsafe-no-fsync": "every write is synced",
+    /// Refused at a member's first start; later they mean nothing, in etcd too.
+    private static let discovery: Set<String> = [
+        "discovery", "discovery-srv", "discovery-endpoints", "discovery-token",
+    ]
+    /// Durations, which a configuration file gives in nanoseconds.
+    private static let durations: Set<String> = [
+        "grpc-keepalive-min-time", "grpc-keepalive-interval", "grpc-keepalive-timeout",
+        "watch-progress-notify-interval",
     ]
 
     /// What was given for auto compaction: its parts depend on each other.
@@ -57,17 +55,12 @@ package enum StoreFlags {
     package static func parse(
         _ arguments: [String], environment: [String: String] = [:]
     ) throws(SettingsError) -> Outcome {
-        var settings = StoreSettings()
-        var compaction = Compaction()
+        var given: [(name: String, value: String, variable: String?)] = []
         for (variable, value) in environment.sorted(by: { $0.key < $1.key })
         where variable.hasPrefix("ETCD_") && !value.isEmpty {
             let name = variable.dropFirst(5).lowercased().map { $0 == "_" ? "-" : String($0) }
                 .joined()
-            do {
-                try set(name, value, &settings, &compaction)
-            } catch .unknownFlag {
-                settings.ignoredFlags.append(variable)
-            }
+            given.append((name, value, variable))
         }
         var rest = arguments[...]
         while let argument = rest.popFirst() {
@@ -77,18 +70,59 @@ package enum StoreFlags {
             let text = argument.drop { $0 == "-" }
             if let mark = text.firstIndex(of: "=") {
                 let value = String(text[text.index(after: mark)...])
-                try set(String(text[..<mark]), value, &settings, &compaction)
+                guard isKnown(String(text[..<mark])) else {
+                    throw .unknownFlag(String(text[..<mark]))
+                }
+                given.append((String(text[..<mark]), value, nil))
             } else if isSwitch(String(text)) {
-                try set(String(text), "true", &settings, &compaction)
+                given.append((String(text), "true", nil))
             } else {
                 guard isKnown(String(text)) else { throw .unknownFlag(String(text)) }
                 guard let value = rest.popFirst() else { throw .missingValue(flag: String(text)) }
-                try set(String(text), value, &settings, &compaction)
+                given.append((String(text), value, nil))
+            }
+        }
+        return .run(try settings(from: given))
+    }
+
+    private static func settings(
+        from given: [(name: String, value: String, variable: String?)]
+    ) throws(SettingsError) -> StoreSettings {
+        var settings: StoreSettings = StoreSettings()
+        var compaction: Compaction = Compaction()
+        let file: String = given.last { $0.name == "config-file" }?.value ?? ""
+        if !file.isEmpty { try read(file, &settings, &compaction) }
+        for (name, value, variable) in given where name != "config-file" {
+            // Beside a file etcd reads no flag of its own; those that it lacks still count here.
+            let isOwn: Bool = name.hasPrefix("backup-") || name == "wal-segment-bytes"
+            if isKnown(name), file.isEmpty || isOwn {
+                try set(name, value, &settings, &compaction)
+            } else {
+                settings.ignoredFlags.append(variable ?? name)
             }
         }
         settings.autoCompaction = try resolve(compaction)
         try settings.check()
-        return .run(settings)
+        return settings
+    }
+
+    private static func read(
+        _ file: String, _ settings: inout StoreSettings, _ compaction: inout Compaction
+    ) throws(SettingsError) {
+        for (name, text) in try ConfigFile.read(file) {
+            var value: String = text
+            if durations.contains(plain(name)), Int64(text) != nil { value += "ns" }
+            if isSwitch(name), ["yes", "on", "y"].contains(text.lowercased()) { value = "true" }
+            if isSwitch(name), ["no", "off", "n"].contains(text.lowercased()) { value = "false" }
+            if name == "allowed-cn" {
+                // Only the file can limit the common names of clients.
+                settings.clientTLS.policy.allowedCommonNames = GoValues.list(value)
+            } else if isKnown(name), name != "config-file" {
+                try set(name, value, &settings, &compaction)
+            } else {
+                settings.ignoredFlags.append(name)
+            }
+        }
     }
 
     private static func plain(_ name: String) -> String {
@@ -97,15 +131,17 @@ package enum StoreFlags {
 
     private static func isSwitch(_ name: String) -> Bool {
         let name = plain(name)
-        let isRefused = ["auto-tls", "peer-auto-tls", "unsafe-no-fsync"].contains(name)
-        return isRefused || ignoredSwitches.contains(name)
+        return ignoredSwitches.contains(name)
             || StoreFlag.all.contains { $0.name == name && $0.isBoolean }
     }
 
     private static func isKnown(_ given: String) -> Bool {
         let name = plain(given)
-        let isCompaction = name.hasPrefix("auto-compaction-")
-        return isCompaction || refused[name] != nil || ignored.contains(name)
+        let others: [String] = [
+            "auto-compaction-mode", "auto-compaction-retention", "config-file", "proxy",
+        ]
+        return others.contains(name) || discovery.contains(name) || ignored.contains(name)
+            || ignoredSwitches.contains(name)
             || StoreFlag.all.contains { $0.name == name }
     }
 
@@ -114,17 +150,21 @@ package enum StoreFlags {
         _ compaction: inout Compaction
     ) throws(SettingsError) {
         let name = plain(given)
+        settings.givenFlags.insert(name)
         if let flag = StoreFlag.all.first(where: { $0.name == name }) {
             try flag.apply(value, &settings)
         } else if name == "auto-compaction-mode" {
-            compaction.mode = value
+            compaction.mode = value.isEmpty ? "periodic" : value
         } else if name == "auto-compaction-retention" {
-            compaction.retention = value
-        } else if let reason = refused[name] {
-            // Explicitly off asks for nothing.
-            if GoValues.bool(value) != false { throw .unsupported(flag: name, reason: reason) }
+            compaction.retention = value.isEmpty ? "0" : value
+        } else if name == "proxy" {
+            guard ["", "off", "false"].contains(value) else {
+                throw .unsupported(flag: name, reason: "there is no v2 proxy mode")
+            }
+        } else if discovery.contains(name) {
+            if !value.isEmpty { settings.discoveryFlag = name }
         } else if ignored.contains(name) || ignoredSwitches.contains(name) {
-            settings.ignoredFlags.append(given)
+            if !value.isEmpty { settings.ignoredFlags.append(given) }
         } else {
             throw .unknownFlag(given)
         }
@@ -162,6 +202,7 @@ package enum StoreFlags {
             row("  --\(flag.name)" + (flag.isBoolean ? "" : " VALUE"), flag.help)
         }
         let compaction = [
+            row("  --config-file VALUE", "YAML file with the settings, in etcd's format"),
             row("  --auto-compaction-mode VALUE", "periodic or revision"),
             row("  --auto-compaction-retention VALUE", "how much history to keep (0: all)"),
         ]

@@ -67,6 +67,32 @@ package struct StoreSettings: Sendable, Equatable {
     package var watchProgressNanoseconds: Int64 = 600_000_000_000
     /// Backups made by the clock; not of etcd.
     package var backups = BackupSettings()
+    /// Where the pages and the JSON gateway are served instead of `listenClientURLs`.
+    package var listenClientHTTPURLs: [ServerURL] = []
+    /// A client socket of mode 0600 that is not advertised and whose clients act as root.
+    package var localSocketPath: String = ""
+    /// Where the write-ahead log is kept; empty for the data directory.
+    package var walDirectory: String = ""
+    /// `stderr`, `stdout` or files.
+    package var logOutputs: [String] = ["stderr"]
+    /// Log lines are JSON objects.
+    package var logsJSON: Bool = false
+    /// `/metrics` has latency histograms of gRPC calls.
+    package var measuresLatency: Bool = false
+    /// The JSON gateway is served under `/v3/`.
+    package var servesGateway: Bool = true
+    /// Origins that browsers may call from.
+    package var corsOrigins: [String] = ["*"]
+    /// Host headers that HTTP requests without TLS may have.
+    package var allowedHosts: [String] = ["*"]
+    /// Years for which generated certificates are valid.
+    package var selfSignedYears: Int = 1
+    /// Seconds for which a peer must have been connected to count in a membership check.
+    package var settleSeconds: Int64 = 0
+    /// The flag that asks for discovery, which only a member's first start would use.
+    package var discoveryFlag: String?
+    /// Names given by argument, environment or configuration file.
+    package var givenFlags: Set<String> = []
     /// Flags that were given and change nothing here, for a warning.
     package var ignoredFlags: [String] = []
 
@@ -110,7 +136,7 @@ package struct StoreSettings: Sendable, Equatable {
                 "--election-timeout[\(electionMilliseconds)ms] is too long, and should be set "
                     + "less than 50000ms")
         }
-        try checkTLS(clientTLS, listenClientURLs + listenMetricsURLs, "")
+        try checkTLS(clientTLS, listenClientURLs + listenClientHTTPURLs + listenMetricsURLs, "")
         try checkTLS(peerTLS, listenPeerURLs, "peer-")
     }
 
@@ -120,7 +146,8 @@ package struct StoreSettings: Sendable, Equatable {
         guard tls.certificate.isEmpty == tls.key.isEmpty else {
             throw .contradiction("--\(prefix)cert-file and --\(prefix)key-file go together")
         }
-        if tls.certificate.isEmpty, let url = urls.first(where: \.isSecure) {
+        try tls.check(prefix: prefix)
+        if tls.certificate.isEmpty, !tls.isAutomatic, let url = urls.first(where: \.isSecure) {
             throw .contradiction("\(url) needs --\(prefix)cert-file and --\(prefix)key-file")
         }
         if tls.requiresClientCertificate, tls.trustedAuthorities.isEmpty {
@@ -196,6 +223,17 @@ package struct TLSSettings: Sendable, Equatable {
     /// Whether who connects must show a certificate.
     package var requiresClientCertificate = false
 
+    /// Versions, cipher suites, revocation and allowed names.
+    package var policy: TLSPolicy = TLSPolicy()
+    /// The certificate for outgoing connections, where it is not the listener's.
+    package var clientCertificate: String = ""
+    /// Its key.
+    package var clientKey: String = ""
+    /// Without a certificate, a self-signed one is generated.
+    package var isAutomatic: Bool = false
+    /// A connecting peer's certificate need not match its address.
+    package var skipsAddressCheck: Bool = false
+
     /// No TLS.
     package init() {}
 
@@ -203,9 +241,32 @@ package struct TLSSettings: Sendable, Equatable {
     /// certificates, whatever the switch says: etcd does so, and who comes from there relies on it.
     package var files: TLSFiles? {
         guard !certificate.isEmpty else { return nil }
-        return TLSFiles(
+        var files: TLSFiles = TLSFiles(
             certificate: certificate, key: key,
             trustedAuthorities: trustedAuthorities.isEmpty ? nil : trustedAuthorities,
             requiresClientCertificate: requiresClientCertificate || !trustedAuthorities.isEmpty)
+        files.policy = policy
+        if !clientCertificate.isEmpty {
+            files.clientCertificate = clientCertificate
+            files.clientKey = clientKey
+        }
+        return files
+    }
+
+    fileprivate func check(prefix: String) throws(SettingsError) {
+        guard clientCertificate.isEmpty == clientKey.isEmpty else {
+            throw .contradiction(
+                "--\(prefix)client-cert-file and --\(prefix)client-key-file go together")
+        }
+        if policy.versionMin == .v13, policy.versionMax == .v12 {
+            throw .contradiction("--tls-min-version is greater than --tls-max-version")
+        }
+        if policy.versionMin == .v13, !policy.cipherSuites.isEmpty {
+            throw .contradiction("cipher suites cannot be configured when only TLS1.3 is enabled")
+        }
+        if !policy.allowedCommonNames.isEmpty, !policy.allowedHostnames.isEmpty {
+            throw .contradiction(
+                "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive")
+        }
     }
 }

@@ -1,0 +1,67 @@
+internal import Console
+internal import EtcdServer
+internal import Glibc
+internal import Logging
+
+/// The destinations of `--log-outputs`. Files are appended to, so they can be truncated in place.
+///
+/// SAFETY: the C functions read a path or a buffer that outlives the call.
+struct LogOutputs: Sendable {
+    private var streams: [Int32] = []
+    private var files: [Int32] = []
+
+    /// - Throws: which file cannot be opened.
+    init(_ names: [String]) throws(SettingsError) {
+        for name in names {
+            if name == "stderr" || name == "stdout" {
+                streams.append(name == "stderr" ? STDERR_FILENO : STDOUT_FILENO)
+                continue
+            }
+            let file: Int32 = unsafe open(name, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o640)
+            guard file >= 0 else {
+                let reason: String = unsafe String(cString: strerror(errno))
+                throw .contradiction("cannot open \(name) for --log-outputs: \(reason)")
+            }
+            files.append(file)
+        }
+    }
+
+    /// A line that cannot be written is lost: there is nowhere to report it.
+    func write(_ line: String) {
+        for stream in streams { StandardStream(rawValue: stream)?.offer(line) }
+        for file in files { _ = unsafe Glibc.write(file, line, line.utf8.count) }
+    }
+
+    /// A JSON object of strings.
+    static func object(_ fields: [(String, String)]) -> String {
+        "{" + fields.map { "\(quoted($0.0)):\(quoted($0.1))" }.joined(separator: ",") + "}"
+    }
+
+    private static func quoted(_ text: String) -> String {
+        var quoted: String = "\""
+        for scalar in text.unicodeScalars {
+            switch scalar.value {
+            case 0x22, 0x5C: quoted += "\\\(scalar)"
+            case ..<0x20: quoted += "\\u" + String(0x10000 + scalar.value, radix: 16).dropFirst()
+            default: quoted.unicodeScalars.append(scalar)
+            }
+        }
+        return quoted + "\""
+    }
+}
+
+extension LineLog {
+    /// The logger that etcd's flags ask for. Ends the process if a log file cannot be opened.
+    static func logger(for settings: StoreSettings) -> Logger {
+        do {
+            let handler: LineLog = LineLog(
+                outputs: try LogOutputs(settings.logOutputs), writesJSON: settings.logsJSON)
+            var log: Logger = Logger(label: "keelson") { _ in handler }
+            log.logLevel = level(settings.logLevel)
+            return log
+        } catch {
+            StandardStream.error.offer("keelson: \(error)\n")
+            exit(2)
+        }
+    }
+}

@@ -1,0 +1,43 @@
+/// Flags for places, logs and metrics.
+extension StoreFlag {
+    static let operation: [StoreFlag] = [
+        text("wal-dir", "directory of the write-ahead log") { $0.walDirectory = $1 },
+        urls("listen-client-http-urls", "serve HTTP here, and only gRPC on the client URLs") {
+            $0.listenClientHTTPURLs = $1
+        },
+        switches("enable-grpc-gateway", "serve JSON under /v3/ (true)") { $0.servesGateway = $1 },
+        list("log-outputs", "stderr, stdout or files") { settings, names in
+            let known: [String] = names.map {
+                ["default", "systemd/journal"].contains($0) ? "stderr" : $0
+            }
+            settings.logOutputs = known.isEmpty ? ["stderr"] : Set(known).sorted()
+        },
+        choice("log-format", "console or json", ["console", "json"]) { $0.logsJSON = $1 == "json" },
+        choice("metrics", "basic, or extensive for gRPC latencies", ["basic", "extensive"]) {
+            $0.measuresLatency = $1 == "extensive"
+        },
+    ]
+
+    /// A flag with a comma-separated list.
+    static func list(
+        _ name: String, _ help: String,
+        _ set: @escaping @Sendable (inout StoreSettings, [String]) -> Void
+    ) -> StoreFlag {
+        text(name, help) { set(&$0, GoValues.list($1)) }
+    }
+
+    /// A flag with one of a few values, or an empty one for its default.
+    static func choice(
+        _ name: String, _ help: String, _ values: [String],
+        _ set: @escaping @Sendable (inout StoreSettings, String) -> Void
+    ) -> StoreFlag {
+        StoreFlag(name: name, isBoolean: false, help: help) {
+            (value, settings) throws(SettingsError) in
+            guard value.isEmpty || values.contains(value) else {
+                throw .badValue(
+                    flag: name, value: value, expected: values.joined(separator: " or "))
+            }
+            set(&settings, value)
+        }
+    }
+}
