@@ -216,7 +216,11 @@ let node: [Module] = [
     module(.node, "PodModel", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(
         .node, "Runtimes", .library,
-        "CProcess PodModel Primitives ResourceModel",
+        "CProcess HTTPClient NIOCore NIOPosix PodModel Primitives ResourceModel Transport Wire",
+        release: "-Osize"),
+    module(
+        .node, "Containerd", .library,
+        "CZLIB Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
         release: "-Osize"),
     module(
         .node, "NodeAgent", .library,
@@ -234,6 +238,7 @@ let node: [Module] = [
         ResourceModel ServiceModel
         """,
         exclude: ["Support/server.py"]),
+    module(.node, "ContainerTests", .liveTests, "Containerd ResourceModel"),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
     module(.node, "OpenFilesTests", .tests, "NIOCore NIOPosix Runtimes Transport"),
 ]
@@ -269,7 +274,7 @@ let cli: [Module] = [
     module(
         .cli, "keelson", .executable,
         """
-        CBuildInfo
+        CBuildInfo Containerd
         APIServer ArgumentParser Commands Console Controllers Environment EtcdServer HTTPClient
         Logging NameService NodeAgent Planning PodModel Reconciliation ResourceModel Runtimes
         Storage StoreCommands

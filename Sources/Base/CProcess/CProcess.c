@@ -58,7 +58,7 @@ void keelson_allow_open_files(unsigned long count) {
 }
 
 static void mount_folders(const struct keelson_process *process, struct progress *progress) {
-    if (process->mount_count == 0) return;
+    if (process->mount_count == 0 && !process->has_read_only_root) return;
     NEED(unshare(CLONE_NEWNS));
     NEED(mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL));
     for (int index = 0; index < process->mount_count; index += 1) {
@@ -68,6 +68,10 @@ static void mount_folders(const struct keelson_process *process, struct progress
         if (one->is_read_only) {
             NEED(mount(NULL, one->target, NULL, MS_BIND | MS_REMOUNT | MS_RDONLY, NULL));
         }
+    }
+    if (process->has_read_only_root) {
+        AT(READ_ONLY_ROOT);
+        NEED(keelson_make_root_read_only(process->mounts, process->mount_count));
     }
 }
 
@@ -90,17 +94,30 @@ static void become(
         progress->index = index;
         NEED(write(process->cgroups[index], "0", 1));
     }
+    AT(NAMESPACE);
+    for (int index = 0; index < process->namespace_count; index += 1) {
+        NEED(setns(process->namespaces[index], 0));
+    }
     AT(MOUNT);
     if (process->mount_namespace >= 0) NEED(setns(process->mount_namespace, CLONE_NEWNS));
     mount_folders(process, progress);
     close_others();
     /* Some programs take long, or fail, where they may have many. */
     if (has_more_files) setrlimit(RLIMIT_NOFILE, &first_files);
+    /* Before the change of user, which takes the privileges that these need. */
+    AT(SECURITY);
+    if (process->has_no_new_privileges) NEED(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0));
+    if (process->has_seccomp_filter) NEED(keelson_filter_system_calls());
+    NEED(keelson_drop_capabilities(process->dropped_capabilities));
     AT(USER);
+    /* The library's calls would signal all threads of the parent to follow. */
+    if (process->supplemental_group_count > 0) {
+        NEED(syscall(
+            SYS_setgroups, process->supplemental_group_count, process->supplemental_groups));
+    }
     if (process->group >= 0) {
         gid_t group = (gid_t)process->group;
-        /* The library's calls would signal all threads of the parent to follow. */
-        NEED(syscall(SYS_setgroups, 1, &group));
+        if (process->supplemental_group_count == 0) NEED(syscall(SYS_setgroups, 1, &group));
         NEED(syscall(SYS_setresgid, group, group, group));
     }
     if (process->user >= 0) {

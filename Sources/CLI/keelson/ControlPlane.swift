@@ -1,4 +1,5 @@
 internal import APIServer
+internal import Containerd
 internal import Controllers
 internal import Dispatch
 internal import Environment
@@ -47,15 +48,22 @@ struct ControlPlane: Sendable {
 
     private func runNode(on transport: LocalTransport, _ services: ServiceAgent) async {
         let program = ProcessInfo.processInfo.executable
-        let runtime = ProcessRuntime(dataFolder: nodeFolder, shimProgram: program) {
+        let processes = ProcessRuntime(dataFolder: nodeFolder, shimProgram: program) {
             UUID().uuidString.lowercased()
         }
+        var engine: (runtime: CRIRuntime, daemon: ContainerdDaemon?)?
         do {
-            try await runtime.recover()
+            try await processes.recover()
+            if machine.runtime.usesContainerd {
+                engine = try ContainerdHost.open(
+                    nodeDirectory: nodeFolder, endpoint: machine.runtime.endpoint,
+                    registries: machine.runtime.registries, hosts: processes, log: log)
+            }
         } catch {
             log.error("this machine cannot run pods", metadata: ["reason": "\(error)"])
             return
         }
+        let runtime: any ContainerRuntime = engine?.runtime ?? processes
         let node = NodeService(
             settings, transport, runtime: runtime,
             models: ModelCache(
@@ -63,8 +71,11 @@ struct ControlPlane: Sendable {
                 bounds: ModelShelf.Bounds(bytesMax: machine.modelBytesMax),
                 web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log),
             services: services, clockwork: Self.clockwork, log: log)
-        pods.serve(node, runtime)
-        await node.run()
+        pods.serve(node, runtime, engine?.daemon)
+        await withDiscardingTaskGroup { [engine] group in
+            group.addTask { await engine?.runtime.run() }
+            await node.run()
+        }
     }
 
     /// Where the node agent keeps its things. Containers have folders of their own to work in: what
@@ -114,6 +125,8 @@ struct MachineSettings: Sendable {
     var podsMax: Int
     /// What it may keep of models.
     var modelBytesMax: Int64
+    /// What runs its containers.
+    var runtime = RuntimeSettings()
 
     /// The name of this process among those that run controllers; the same when it comes back.
     var instance: String { "\(nodeName)_\(memberName)" }

@@ -15,6 +15,7 @@ struct Keelson: ParsableCommand {
         subcommands: [
             ServerCommand.self, StoreCommand.self, MemberCommand.self, EndpointCommand.self,
             CheckCommand.self, SnapshotCommand.self, CompletionCommand.self,
+            ImageCommand.self,
         ] + ClusterCommands.all)
 
     /// Parses the arguments and runs what they ask for.

@@ -1,4 +1,5 @@
 internal import APIServer
+internal import Containerd
 internal import Logging
 internal import NodeAgent
 internal import ResourceModel
@@ -9,27 +10,34 @@ internal import Synchronization
 final class LocalPods: PodStreams {
     private struct Way: Sendable {
         var node: NodeService
-        var runtime: ProcessRuntime
+        var runtime: any ContainerRuntime
+        var daemon: ContainerdDaemon?
     }
 
     private let way: Mutex<Way?> = Mutex(nil)
     private let ports = ConnectionMaker()
 
     /// The node agent is there.
-    func serve(_ node: NodeService, _ runtime: ProcessRuntime) {
-        way.withLock { $0 = Way(node: node, runtime: runtime) }
+    func serve(_ node: NodeService, _ runtime: any ContainerRuntime, _ daemon: ContainerdDaemon?) {
+        way.withLock { $0 = Way(node: node, runtime: runtime, daemon: daemon) }
     }
 
     /// Ends all that runs in pods of this machine, at once; for a server that has stopped. How
     /// they ended stays known: the next server must not run again what is over.
     func endAll(_ log: Logger) async {
-        guard let runtime = way.withLock({ $0?.runtime }) else { return }
-        for container in await runtime.containers() where container.state.exit == nil {
-            do {
-                try await runtime.stopContainer(container.id, grace: .zero)
-            } catch {
-                log.warning("a pod goes on", metadata: ["reason": "\(error)"])
+        guard let way = way.withLock({ $0 }) else { return }
+        do throws(RuntimeFailure) {
+            for container in try await way.runtime.containers() where container.state.exit == nil {
+                try await way.runtime.stopContainer(container.id, grace: .zero)
             }
+            if way.runtime.images != nil {
+                for sandbox in try await way.runtime.sandboxes() {
+                    try await way.runtime.stopSandbox(sandbox.id)
+                }
+            }
+            await way.daemon?.stop()
+        } catch {
+            log.warning("failed to stop pods", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -58,11 +66,15 @@ final class LocalPods: PodStreams {
         let spec = ExecSpec(
             command.words, hasInput: command.streams.hasInput,
             hasTerminal: command.streams.hasTerminal)
-        return LocalProcess(session: try await present().runtime.exec(spec, in: id))
+        return LocalProcess(session: try await present().runtime.execute(spec, in: id))
     }
 
-    func attach(toContainer id: String) async throws -> any PodProcess {
-        LocalContainer(id: id, runtime: try present().runtime)
+    func attach(toContainer id: String, withInput: Bool) async throws -> any PodProcess {
+        let runtime = try present().runtime
+        guard let session = try await runtime.attach(to: id, withInput: withInput) else {
+            return LocalContainer(id: id, runtime: runtime)
+        }
+        return LocalProcess(session: session)
     }
 
     func checkReach(of pod: JSON) async throws(APIFailure) {
@@ -70,12 +82,20 @@ final class LocalPods: PodStreams {
     }
 
     func connect(to pod: JSON, port: Int) async throws -> any PodConnection {
-        let address = pod.value(at: "status.podIP").stringValue ?? ""
-        do {
-            return LocalPort(connection: try await ports.connect(to: address, port: port))
-        } catch let failure as HostFailure {
-            throw UnreachablePort(description: "dial tcp \(address):\(port): \(failure)")
+        let namespace = try await present().node.networkNamespace(of: pod)
+        let own = pod.value(at: "status.podIP").stringValue ?? ""
+        // In a namespace of its own a server may listen on any of these alone.
+        let addresses = namespace == nil ? [own] : ["127.0.0.1", "::1", own]
+        var problem: String?
+        for address in addresses {
+            do {
+                return LocalPort(
+                    connection: try await ports.connect(to: address, port: port, namespace: namespace))
+            } catch let failure as HostFailure {
+                problem = problem ?? "dial tcp \(address):\(port): \(failure)"
+            }
         }
+        throw UnreachablePort(description: problem ?? "")
     }
 
     private func present() throws(APIFailure) -> Way {
@@ -88,7 +108,7 @@ final class LocalPods: PodStreams {
 
 /// A process in a pod of this machine.
 private struct LocalProcess: PodProcess {
-    let session: ExecSession
+    let session: any ExecStream
 
     func pass(
         _ output: PodOutput, to give: @Sendable ([UInt8]) async throws -> Void
@@ -98,7 +118,9 @@ private struct LocalProcess: PodProcess {
 
     func write(_ bytes: [UInt8]) async throws { try await session.write(bytes) }
     func closeInput() async throws { try await session.closeInput() }
-    func resize(columns: UInt16, rows: UInt16) { session.resize(columns: columns, rows: rows) }
+    func resize(columns: UInt16, rows: UInt16) async {
+        await session.resize(columns: columns, rows: rows)
+    }
     func exitCode() async throws -> Int32 { try await session.exitCode() }
     func end() { session.end() }
 }
@@ -107,7 +129,7 @@ private struct LocalProcess: PodProcess {
 /// no input.
 private struct LocalContainer: PodProcess {
     let id: String
-    let runtime: ProcessRuntime
+    let runtime: any ContainerRuntime
 
     func pass(
         _ output: PodOutput, to give: @Sendable ([UInt8]) async throws -> Void

@@ -22,6 +22,10 @@ struct ServerCommand: ParsableCommand {
             --node-name NAME           this machine among others (its host name)
             --pods-on-exit keep|stop   what becomes of pods when the server stops (keep)
             --roles store,api,...      what runs (store,api,controllers,node: everything)
+            --runtime NAME             container runtime: process (default) or containerd
+            --container-runtime-endpoint unix:///PATH   use an existing containerd
+            --registry-mirror REGISTRY=URL   pull from URL instead (repeatable)
+            --registry-ca HOST=FILE    CA certificate of a registry (repeatable)
             --token-auth-file FILE     bearer tokens: token,user,uid,"group,group" a line
             --data-dir FOLDER          what is kept (default.keelson), and the kubeconfig
 
@@ -121,7 +125,8 @@ struct ServerCommand: ParsableCommand {
                 "api-listen", "token-auth-file", "node-name", "roles", "pods-on-exit", "max-pods",
                 "model-cache",
             ]
-            let (values, rest) = try OwnFlags.take(own, from: arguments)
+            let (runtime, others) = try RuntimeFlags.take(from: arguments)
+            let (values, rest) = try OwnFlags.take(own, from: others)
             let environment = ProcessInfo.processInfo.environment
             guard case .run(var store) = try StoreFlags.parse(rest, environment: environment)
             else {
@@ -141,7 +146,8 @@ struct ServerCommand: ParsableCommand {
                 roles: try ServerRoles(values["roles"]),
                 endsPods: try MachineSettings.endsPods(values["pods-on-exit"]),
                 podsMax: try MachineSettings.podsMax(values["max-pods"]),
-                modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]))
+                modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]),
+                runtime: runtime)
             api.nodeName = machine.roles.contains(.node) ? machine.nodeName : nil
             if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
             return (api, store, machine)

@@ -25,13 +25,16 @@ struct NodeHeart {
     func run() async {
         while !Task.isCancelled {
             do throws(APIFailure) {
-                try await register()
+                let runtime = await runtime.status()
+                try await register(runtime)
                 try await renew()
-                await clockwork.pause(milliseconds: Self.beatMilliseconds)
+                await clockwork.pause(
+                    milliseconds: runtime.problem == nil
+                        ? Self.beatMilliseconds : Self.retryMilliseconds / 2)
             } catch {
                 if !Task.isCancelled {
                     log.warning(
-                        "the node could not report", metadata: ["reason": "\(error.message)"])
+                        "failed to update node status", metadata: ["reason": "\(error.message)"])
                 }
                 await clockwork.pause(milliseconds: Self.retryMilliseconds)
             }
@@ -43,7 +46,7 @@ struct NodeHeart {
     }
 
     /// Makes the Node where there is none, and sets its status where it is not what it should be.
-    private func register() async throws(APIFailure) {
+    private func register(_ runtime: RuntimeStatus) async throws(APIFailure) {
         var node: JSON
         do throws(APIFailure) {
             node = try await client.get(address)
@@ -61,7 +64,7 @@ struct NodeHeart {
                     ],
                 ], at: ObjectClient.Address(.node))
         }
-        let status = await status(of: node)
+        let status = status(of: node, runtime)
         guard status != node["status"] else { return }
         node["status"] = status
         var statusAddress = address
@@ -69,7 +72,7 @@ struct NodeHeart {
         _ = try await client.update(node, at: statusAddress)
     }
 
-    private func status(of node: JSON) async -> JSON {
+    private func status(of node: JSON, _ runtime: RuntimeStatus) -> JSON {
         var status = node["status"] ?? .emptyObject
         let amounts: JSON = [
             "cpu": .string(String(settings.processors)),
@@ -84,7 +87,7 @@ struct NodeHeart {
         ]
         let info: [(String, String)] = [
             ("architecture", settings.architecture), ("bootID", settings.bootID),
-            ("containerRuntimeVersion", "process://\(settings.version)"),
+            ("containerRuntimeVersion", "\(runtime.name)://\(runtime.version ?? settings.version)"),
             ("kernelVersion", settings.kernelVersion),
             ("kubeProxyVersion", "v\(settings.version)-keelson"),
             ("kubeletVersion", "v\(settings.version)-keelson"), ("machineID", settings.machineID),
@@ -92,8 +95,9 @@ struct NodeHeart {
         ]
         status["nodeInfo"] = info.reduce(into: .emptyObject) { $0[$1.0] = .string($1.1) }
         var conditions = status["conditions"].arrayValue ?? []
-        set("Ready", true, "KeelsonReady", "the node agent runs", in: &conditions)
-        let runtime = await runtime.status()
+        set(
+            "Ready", runtime.problem == nil, runtime.problem == nil ? "KeelsonReady" : "RuntimeNotReady",
+            runtime.problem ?? "the node agent runs", in: &conditions)
         for feature in runtime.features {
             set(
                 feature.name, feature.isAvailable, feature.isAvailable ? "Available" : "Missing",

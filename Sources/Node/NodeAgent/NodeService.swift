@@ -26,6 +26,9 @@ package actor NodeService {
     private var addresses = PodAddresses()
     private let starts: AsyncStream<PodWorker>
     private let start: AsyncStream<PodWorker>.Continuation
+    /// One for each list of the pods.
+    private let sweeps: AsyncStream<Void>
+    private let sweep: AsyncStream<Void>.Continuation
 
     /// - Parameters:
     ///   - pace: how fast containers that keep ending are started again.
@@ -48,6 +51,7 @@ package actor NodeService {
             client: client, instance: settings.name, clockwork: clockwork, log: log)
         // As many as there are pods on the node, which is bounded.
         (starts, start) = AsyncStream.makeStream()
+        (sweeps, sweep) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
     /// Runs until the task is cancelled; containers go on after that.
@@ -66,6 +70,7 @@ package actor NodeService {
             group.addTask { await self.models.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }
+            group.addTask { await self.sweepStrangers() }
             for await worker in starts {
                 group.addTask {
                     await worker.run()
@@ -87,7 +92,7 @@ package actor NodeService {
             for (uid, worker) in workers where !uids.contains(uid) {
                 if await isGone(worker.address, uid) { await worker.vanish() }
             }
-            await removeStrangers(uids.union(workers.keys))
+            sweep.yield()
         case .event(.added(let pod)), .event(.modified(let pod)): await take(pod)
         case .event(.deleted(let pod)): await workers[Resource(pod).uid]?.vanish()
         case .event(.bookmark): break
@@ -101,7 +106,8 @@ package actor NodeService {
             return
         }
         let isOnHost = pod.value(at: "spec.hostNetwork") == true
-        let address = isOnHost ? settings.address : addresses.address(of: pod, uid: uid)
+        let address =
+            isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""
         let worker = PodWorker(
             pod, address: address, settings: settings, client: client, runtime: runtime,
             services: services, models: models, clockwork: clockwork, pace: pace,
@@ -130,7 +136,7 @@ package actor NodeService {
                 // A server that is busy or away is asked again: nobody else would do it.
                 guard error.code == 429 || error.code > 500 else {
                     log.warning(
-                        "a pod that cannot be read goes on",
+                        "failed to read pod; its containers keep running",
                         metadata: [
                             "pod": "\(address.namespace)/\(address.name)",
                             "reason": "\(error.message)",
@@ -143,28 +149,37 @@ package actor NodeService {
         return false
     }
 
+    /// Waits for an engine that is away: without its list nothing is known to be a stranger.
+    private func sweepStrangers() async {
+        for await _ in sweeps {
+            while !Task.isCancelled, (try? await removeStrangers()) == nil {
+                await clockwork.pause(milliseconds: PodWorker.retryMilliseconds)
+            }
+        }
+    }
+
     /// Ends what runs for pods that are gone, and removes their files: they were deleted while the
     /// agent was away, or could not be read when it came back.
-    private func removeStrangers(_ uids: Set<String>) async {
-        for sandbox in await runtime.sandboxes() where !uids.contains(sandbox.spec.uid) {
+    private func removeStrangers() async throws(RuntimeFailure) {
+        for sandbox in try await runtime.sandboxes() where workers[sandbox.spec.uid] == nil {
             let address = ObjectClient.Address(
                 .pod, namespace: sandbox.spec.namespace, name: sandbox.spec.name)
             guard await isGone(address, sandbox.spec.uid) else { continue }
             do {
                 try await runtime.removeSandbox(sandbox.id)
             } catch {
-                log.warning("a sandbox stays", metadata: ["reason": "\(error)"])
+                log.warning("failed to remove pod sandbox", metadata: ["reason": "\(error)"])
             }
         }
         // What was not ended keeps its files.
-        let known = await uids.union(runtime.sandboxes().map(\.spec.uid))
+        let known = Set(try await runtime.sandboxes().map(\.spec.uid)).union(workers.keys)
         for folder in ["pods", "logs"] {
             let path = "\(settings.dataFolder)/\(folder)"
             for stranger in PodFolders.strangers(in: path, besides: known) {
                 do {
                     try PodFolders.remove(stranger)
                 } catch {
-                    log.warning("files of a pod stay", metadata: ["reason": "\(error)"])
+                    log.warning("failed to remove pod directory", metadata: ["reason": "\(error)"])
                 }
             }
         }
@@ -210,10 +225,26 @@ package actor NodeService {
         of pod: Resource, _ container: String
     ) async throws(APIFailure) -> [ContainerRecord] {
         try checkReach(of: pod.json)
-        let sandboxes = await runtime.sandboxes().filter { $0.spec.uid == pod.uid }.map(\.id)
-        return await runtime.containers()
-            .filter { sandboxes.contains($0.spec.sandboxID) && $0.spec.name == container }
+        var records: [ContainerRecord] = []
+        do throws(RuntimeFailure) {
+            for sandbox in try await runtime.sandboxes(ofPod: pod.uid) {
+                records += try await runtime.containers(in: sandbox.id)
+            }
+        } catch {
+            throw .serviceUnavailable(error.description)
+        }
+        return records.filter { $0.spec.name == container }
             .sorted { $0.spec.attempt < $1.spec.attempt }
+    }
+
+    /// The file of a pod's network namespace; nil if it has the machine's.
+    package func networkNamespace(of pod: JSON) async throws(RuntimeFailure) -> String? {
+        guard runtime.images != nil else { return nil }
+        let sandboxes = try await runtime.sandboxes(ofPod: Resource(pod).uid)
+        guard let sandbox = sandboxes.last(where: \.isReady) else {
+            throw .invalid("the pod has no running sandbox")
+        }
+        return try await runtime.networkNamespace(of: sandbox.id)
     }
 
     /// - Throws: if a pod is not of this node.
@@ -228,6 +259,10 @@ package actor NodeService {
 
     private func passOnChanges() async {
         for await id in runtime.changes {
+            if let worker = workers[id] {
+                worker.wake()
+                continue
+            }
             do {
                 let labels = try await runtime.container(id).spec.labels
                 labels[PodWorker.uidLabel].flatMap { workers[$0] }?.wake()

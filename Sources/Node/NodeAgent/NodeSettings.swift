@@ -6,6 +6,12 @@ package struct NodeSettings: Sendable {
     package var dataFolder: String
     /// The machine's address, as pods and people see it.
     package var address = "127.0.0.1"
+    /// The name server in pods' resolv.conf; nil leaves them the machine's.
+    package var clusterDNS: String? = nil
+    /// What `KUBERNETES_SERVICE_HOST` and `KUBERNETES_SERVICE_PORT` say.
+    package var kubernetesService: (host: String, port: Int)? = nil
+    /// The resolv.conf that pods take the machine's part from; nil for /etc/resolv.conf.
+    package var resolverFile: String? = nil
     /// Processors, in whole ones.
     package var processors: Int
     /// Memory, in bytes.

@@ -11,11 +11,16 @@ extension PodWorker {
         _ action: PodAction, _ records: [ContainerRecord], _ group: inout DiscardingTaskGroup
     ) async {
         switch action {
-        case .start(let name, let attempt): await start(name, attempt, records)
+        case .start(let name, let attempt): await start(name, attempt, records, &group)
         case .stop(let name, let reason):
             let running = records.last { $0.spec.name == name && $0.state.isRunning }
             guard let running else { return }
-            let deadline = now + .seconds(graceSeconds)
+            var deadline = now + .seconds(graceSeconds)
+            if reason == .podEnds {
+                // Sidecars, which end later, share the pod's one grace period.
+                deadline = min(deadline, podEndsAt ?? deadline)
+                podEndsAt = deadline
+            }
             let promised = ending[name]
             // Who deletes a pod once more may give it less time than it was promised.
             if let promised, promised <= deadline { return }
@@ -31,6 +36,7 @@ extension PodWorker {
         case .wait(let name, let remaining, let wait):
             // Why it could not be made says more than that it waits for the next attempt.
             if let until = refusedUntil[name], until > now { return }
+            guard records.contains(where: { $0.spec.name == name }) else { return wake() }
             let pod = Resource(pod)
             let message = RestartBackOff.message(
                 wait: wait, container: name, pod: pod.name, namespace: pod.namespace, uid: uid)
@@ -42,23 +48,46 @@ extension PodWorker {
         }
     }
 
-    private func start(_ name: String, _ attempt: Int, _ records: [ContainerRecord]) async {
+    private func start(
+        _ name: String, _ attempt: Int, _ records: [ContainerRecord],
+        _ group: inout DiscardingTaskGroup
+    ) async {
         let all = PodContainers.all(of: pod)
         guard let container = all.first(where: { $0["name"] == .string(name) }) else { return }
         do {
             let made = records.first { $0.spec.name == name && $0.spec.attempt == attempt }
             let id: String
-            if let made {
+            if let made, made.spec.sandboxID == sandboxID {
                 id = made.id
             } else {
-                id = try await runtime.makeContainer(try await spec(of: container, attempt))
+                if let made { try await runtime.removeContainer(made.id) }
+                let store = ImageReference.isHost(container["image"].stringValue ?? "")
+                    ? nil : runtime.images
+                try await checkFields(of: container, isProcess: store == nil)
+                var image: ImageRecord?
+                if let store {
+                    image = try await self.image(of: container, in: store, &group)
+                    // The end of a pull wakes the worker; `waits` looks after a refusal.
+                    if image == nil { return lookAgain(inMilliseconds: Self.refreshMilliseconds) }
+                }
+                id = try await runtime.makeContainer(try await spec(of: container, attempt, image))
             }
             if attempt > 0 { backOffs[name, default: RestartBackOff(pace)].restarted(at: now) }
             waiting[name] = nil
             removeOldAttempts(name, attempt, records)
+            if refreshDue == .zero { refreshDue = now + .milliseconds(Self.refreshMilliseconds) }
             try await runtime.startContainer(id)
             await tell(.normal, "Started", "Started container \(name)")
             await runStartHook(of: container, name, id)
+        } catch let delay as Delay {
+            if let reason = delay.reason { await warnOnce(reason, delay.message) }
+            if !delay.message.isEmpty { waiting[name] = ("ContainerCreating", delay.message) }
+            // An image that was just pulled is not pulled again for the next try.
+            pulls[name] = .done
+            refusedUntil[name] = now + .milliseconds(delay.milliseconds)
+            return lookAgain(inMilliseconds: delay.milliseconds)
+        } catch RuntimeFailure.unavailable, RuntimeFailure.cancelled {
+            return lookAgain(inMilliseconds: Self.retryMilliseconds)
         } catch let failure as ConfigurationFailure {
             await refused(name, "CreateContainerConfigError", failure.description)
         } catch let failure as APIFailure {
@@ -74,16 +103,30 @@ extension PodWorker {
         wake()
     }
 
+    /// Warns of the fields that have no effect here.
+    /// - Throws: one without which the container must not run.
+    private func checkFields(
+        of container: JSON, isProcess: Bool
+    ) async throws(ConfigurationFailure) {
+        let findings = PodFieldSupport.findings(
+            container, of: pod, isProcess: isProcess, hasPodNetwork: hasEngine)
+        if let refusal = findings.first(where: { $0.handling == .refused }) {
+            throw ConfigurationFailure(refusal.message)
+        }
+        for finding in findings { await warnOnce("FieldIgnored", finding.message) }
+    }
+
     /// Whether a container was made that has ended: its next start waits as its back-off has it.
     /// One that could not be made has no end to count from.
     private func hasEnded(_ name: String, _ attempt: Int) async -> Bool {
         guard let sandboxID else { return false }
-        return await runtime.containers(in: sandboxID).contains {
+        // While the engine is away the caller's plain retry is right.
+        return ((try? await runtime.containers(in: sandboxID)) ?? []).contains {
             $0.spec.name == name && $0.spec.attempt == attempt && $0.state.exit != nil
         }
     }
 
-    private func refused(_ name: String, _ reason: String, _ message: String) async {
+    func refused(_ name: String, _ reason: String, _ message: String) async {
         if waiting[name]?.message != message {
             await tell(.warning, "Failed", "Error: \(message)")
         }
@@ -111,6 +154,7 @@ extension PodWorker {
             message = "Container \(name) failed \(purpose.rawValue.lowercased()) probe,"
                 + " will be restarted"
         }
+        if reason == .imageChanged { message = "Container \(name) definition changed, will be restarted" }
         if reason == .hookFailed { message = "FailedPostStartHook" }
         await tell(.normal, "Killing", message)
         if reason == .podEnds {
@@ -119,7 +163,7 @@ extension PodWorker {
             await services?.drain(podAddress, atMostMilliseconds: time)
         }
         guard let container, graceSeconds > 0 else { return await stop(record, by: deadline) }
-        _ = await runHook("preStop", of: container, record.id, .seconds(graceSeconds))
+        _ = await runHook("preStop", of: container, record.id, max(.seconds(1), deadline - now))
         await stop(record, by: max(deadline, now + .seconds(Self.secondsBehindHook)))
     }
 
@@ -128,8 +172,11 @@ extension PodWorker {
         do {
             try await runtime.stopContainer(record.id, grace: max(.zero, deadline - now))
         } catch {
+            if Task.isCancelled { return }
             log.warning(
-                "a container does not end", metadata: ["pod": "\(name)", "reason": "\(error)"])
+                "failed to stop container",
+                metadata: ["pod": "\(name)", "container": "\(record.spec.name)", "reason": "\(error)"])
+            await clockwork.pause(milliseconds: Self.retryMilliseconds)
         }
         ending[record.spec.name] = nil
         wake()
@@ -194,7 +241,7 @@ extension PodWorker {
 
     func prober(of id: String) -> ProbeRunner {
         let runtime = runtime
-        return ProbeRunner { try await runtime.exec($0, in: id) }
+        return ProbeRunner { try await runtime.execute($0, in: id) }
     }
 
     /// How long each container that has ended is to wait.
@@ -224,105 +271,6 @@ extension PodWorker {
 
     /// The monotonic clock as probes and back-offs have it.
     var now: Duration { .nanoseconds(clockwork.monotonic().nanoseconds) }
-}
-
-/// What containers are made from.
-extension PodWorker {
-    private func spec(of container: JSON, _ attempt: Int) async throws -> ContainerSpec {
-        let sandbox = try await sandbox()
-        var (surroundings, sources) = try await surroundings()
-        surroundings.nodeVariables["MODEL_PATH"] = modelPath(in: container)
-        let environment = try ContainerEnvironment(of: container, in: pod, surroundings)
-        let volumes = try prepareVolumes(sources, surroundings)
-        var spec = try ContainerSpec(
-            container, of: pod, attempt: attempt, environment,
-            PodGround(sandboxID: sandbox, volumes: volumes, logFolder: logFolder))
-        spec.labels[Self.uidLabel] = uid
-        await lendModels(to: &spec)
-        return spec
-    }
-
-    private func sandbox() async throws(RuntimeFailure) -> String {
-        if let sandboxID { return sandboxID }
-        let pod = Resource(pod)
-        let id = try await runtime.makeSandbox(
-            SandboxSpec(
-                name: pod.name, namespace: pod.namespace, uid: uid, address: podAddress))
-        sandboxID = id
-        return id
-    }
-
-    private func surroundings() async throws(APIFailure) -> (PodSurroundings, VolumeSources) {
-        var sources = VolumeSources()
-        for name in PodReferences.configMaps(of: pod) {
-            if let object = try await object("ConfigMap", name) {
-                sources.configMaps[name] = VolumeSources.entries(ofConfigMap: object)
-            }
-        }
-        for name in PodReferences.secrets(of: pod) {
-            if let object = try await object("Secret", name) {
-                sources.secrets[name] = VolumeSources.entries(ofSecret: object)
-            }
-        }
-        for name in PodReferences.claims(of: pod) {
-            sources.claims[name] = try await storage(ofClaim: name)
-        }
-        var surroundings = PodSurroundings()
-        let text = { (entries: [String: Bytes]) in
-            entries.mapValues { String(decoding: $0, as: UTF8.self) }
-        }
-        surroundings.configMaps = sources.configMaps.mapValues(text)
-        surroundings.secrets = sources.secrets.mapValues(text)
-        surroundings.hostAddress = settings.address
-        surroundings.podAddress = podAddress
-        surroundings.allocatable = [
-            "cpu": .string(String(settings.processors)),
-            "memory": .string(String(settings.memoryBytes)),
-        ]
-        return (surroundings, sources)
-    }
-
-    func object(_ kind: String, _ name: String) async throws(APIFailure) -> JSON? {
-        do throws(APIFailure) {
-            return try await client.get(
-                ObjectClient.Address(
-                    GroupVersionKind(group: "", version: "v1", kind: kind),
-                    namespace: Resource(pod).namespace, name: name))
-        } catch where error.reason == .notFound {
-            return nil
-        }
-    }
-
-    private func prepareVolumes(
-        _ sources: VolumeSources, _ surroundings: PodSurroundings
-    ) throws -> [String: String] {
-        let disk = PodVolumes(podFolder: folder)
-        var paths: [String: String] = [:]
-        for volume in pod.value(at: "spec.volumes").arrayValue ?? [] {
-            let name = volume["name"].stringValue ?? ""
-            if let folder = modelFolders[name] {
-                paths[name] = folder
-                continue
-            }
-            paths[name] = try disk.prepare(
-                name, VolumeContent(volume, of: pod, sources, surroundings))
-        }
-        return paths
-    }
-
-    /// Brings files up to date that come from the API.
-    func refreshVolumes() async throws {
-        let volumes = pod.value(at: "spec.volumes").arrayValue ?? []
-        let isFromAPI = volumes.contains { volume in
-            ["configMap", "secret", "downwardAPI"].contains { volume[$0] != nil }
-        }
-        guard isFromAPI, sandboxID != nil else { return }
-        lookAgain(inMilliseconds: Self.refreshMilliseconds)
-        guard now >= refreshDue else { return }
-        refreshDue = now + .milliseconds(Self.refreshMilliseconds)
-        let (surroundings, sources) = try await surroundings()
-        _ = try prepareVolumes(sources, surroundings)
-    }
 }
 
 extension Duration {

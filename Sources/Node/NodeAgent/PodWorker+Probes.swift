@@ -115,6 +115,10 @@ extension PodWorker {
         _ name: String, _ id: String, _ purpose: ProbePurpose, _ answer: ProbeAnswer
     ) async {
         guard probers[name]?.containerID == id else { return }
+        guard !answer.isUnknown else {
+            probers[name]?.machines[purpose]?.postpone(until: now + .seconds(1))
+            return
+        }
         let hasChanged = probers[name]?.machines[purpose]?.answered(answer.isGood, at: now)
         if !answer.isGood {
             await tell(

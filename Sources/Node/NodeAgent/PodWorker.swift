@@ -63,8 +63,34 @@ actor PodWorker {
     var toldOfModels: [ModelVolume: String] = [:]
     /// Containers whose records and logs nobody needs any more.
     var obsolete: [ContainerRecord] = []
-    /// The pod's address.
-    let podAddress: String
+    /// The pod's address; on a pod network empty until it has a sandbox.
+    var podAddress: String
+    /// The attempt of the present sandbox, or of the next if there is none.
+    var sandboxAttempt = 0
+    /// Failures in a row to make one.
+    var sandboxFailures = 0
+    var stoppedSandboxes: Set<String> = []
+    /// By container name, like the next two.
+    var pulls: [String: ImagePull] = [:]
+    var pullFailures: [String: Int] = [:]
+    var wantedImages: [String: String] = [:]
+    /// Whether the node mounts the ServiceAccount token; nil until that is decided.
+    var automounts: Bool?
+    /// Each with the wall-clock second of its renewal.
+    var tokens: [TokenProjection: (text: String, renewAt: Int64)] = [:]
+    /// Volumes that were given to `fsGroup`.
+    var ownedVolumes: Set<String> = []
+    /// By container ID.
+    var terminationMessages: [String: String] = [:]
+    /// Why the node has failed the pod.
+    var rejection: (reason: String, message: String)?
+    /// When the size of emptyDir volumes is measured again.
+    var usageDue: Duration = .zero
+    /// The end of the grace period, once the pod ends.
+    var podEndsAt: Duration?
+    /// When this worker took the pod.
+    let createdAt: Duration
+    private var warnings: Set<String> = []
     /// When to look again though nothing happens, as the last look has it.
     private var nextLook: MonotonicInstant?
     private var alarms = Alarms()
@@ -79,6 +105,12 @@ actor PodWorker {
     ) {
         self.pod = pod
         podAddress = address
+        createdAt = .nanoseconds(clockwork.monotonic().nanoseconds)
+        if pod.value(at: "status.phase") == "Failed",
+            let reason = pod.value(at: "status.reason").stringValue
+        {
+            rejection = (reason, pod.value(at: "status.message").stringValue ?? "")
+        }
         uid = Resource(pod).uid
         self.settings = settings
         self.client = client
@@ -156,10 +188,13 @@ actor PodWorker {
         } catch let failure as APIFailure where failure.reason == .notFound {
             isGone = true
             wake()
+        } catch RuntimeFailure.unavailable {
+            // The runtime reports the outage once; the pod keeps its last status.
+            lookAgain(inMilliseconds: Self.retryMilliseconds)
         } catch {
             if Task.isCancelled { return }
             let reason = (error as? APIFailure)?.message ?? "\(error)"
-            log.warning("a pod has to wait", metadata: ["pod": "\(name)", "reason": "\(reason)"])
+            log.warning("failed to sync pod", metadata: ["pod": "\(name)", "reason": "\(reason)"])
             lookAgain(inMilliseconds: Self.retryMilliseconds)
         }
     }
@@ -177,24 +212,39 @@ actor PodWorker {
             isDone = true
             return
         }
-        if !isFinal, !isTerminating { await tendModels() }
+        if !isFinal, !isTerminating {
+            await tendModels()
+            await tendPulls()
+            await enforceLimits()
+        }
+        if isFinal, hasEngine, let sandboxID, !observations.contains(where: \.isRunning) {
+            await stop(sandbox: sandboxID)
+        }
         var situation = PodSituation()
         situation.lacksModel = modelReport.map { !$0.isFetched } ?? false
         situation.containers = observations
-        situation.isEnding = isTerminating
+        situation.isEnding = isTerminating || rejection != nil
+        for (name, runs) in Dictionary(grouping: records, by: \.spec.name) {
+            guard let latest = runs.max(by: { $0.spec.attempt < $1.spec.attempt }) else { continue }
+            if latest.spec.sandboxID != sandboxID { situation.inLostSandbox.insert(name) }
+            if hasEngine, let image = latest.spec.labels[Self.imageLabel],
+                image != wantedImages[name] ?? image
+            {
+                situation.withOldImage.insert(name)
+            }
+        }
         situation.failedProbes = probers.compactMapValues(\.failedProbe)
         situation.failedHooks = failedHooks
         situation.waits = waits(records)
-        for action in PodPlan.actions(for: pod, situation) {
-            await perform(action, records, &group)
-        }
-        if !isFinal, !isTerminating { try await refreshVolumes() }
+        let actions = PodPlan.actions(for: pod, situation)
+        for action in actions { await perform(action, records, &group) }
+        if !isFinal, !isTerminating { await refreshVolumes() }
         for record in obsolete {
             try PodFolders.removeLog(record.spec.log)
             try await runtime.removeContainer(record.id)
         }
         obsolete = []
-        try await report(self.observations(try await self.records()))
+        try await report(self.observations(actions.isEmpty ? records : try await self.records()))
     }
 
     var isTerminating: Bool { Resource(pod).isTerminating }
@@ -221,12 +271,11 @@ actor PodWorker {
                 component: "kubelet"))
     }
 
-    private func records() async throws(RuntimeFailure) -> [ContainerRecord] {
-        if sandboxID == nil {
-            sandboxID = await runtime.sandboxes().first { $0.spec.uid == uid && $0.isReady }?.id
-        }
-        guard let sandboxID else { return [] }
-        return await runtime.containers(in: sandboxID)
+    /// Records a Warning event, unless it was recorded before.
+    func warnOnce(_ reason: String, _ message: String) async {
+        // Messages of an engine may differ each time.
+        if warnings.count > 256 { warnings = [] }
+        if warnings.insert(message).inserted { await tell(.warning, reason, message) }
     }
 
     private func observations(_ records: [ContainerRecord]) -> [ContainerObservation] {
@@ -242,7 +291,8 @@ actor PodWorker {
             now: Timestamp.text(seconds: now.seconds),
             startTime: pod.value(at: "status.startTime").stringValue
                 ?? Timestamp.text(seconds: now.seconds),
-            hostAddress: settings.address, podAddress: podAddress, model: modelReport)
+            hostAddress: settings.address, podAddress: podAddress, rejection: rejection,
+            model: modelReport)
         let status = PodStatusReport.status(of: pod, observations, facts)
         guard status != pod["status"] else { return }
         var reported = pod
@@ -254,7 +304,7 @@ actor PodWorker {
     }
 
     private func cleanUp() async throws {
-        for sandbox in await runtime.sandboxes() where sandbox.spec.uid == uid {
+        for sandbox in try await runtime.sandboxes(ofPod: uid) {
             try await runtime.removeSandbox(sandbox.id)
         }
         try PodFolders.remove(folder)

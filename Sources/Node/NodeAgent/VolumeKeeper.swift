@@ -79,7 +79,7 @@ struct VolumeKeeper {
         } catch {
             let reason = (error as? APIFailure)?.message ?? "\(error)"
             log.warning(
-                "a volume has to wait", metadata: ["volume": "\(name)", "reason": "\(reason)"])
+                "failed to remove volume", metadata: ["volume": "\(name)", "reason": "\(reason)"])
             return false
         }
     }

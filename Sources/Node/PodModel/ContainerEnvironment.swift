@@ -183,7 +183,17 @@ package enum PodReferences {
         for source in pod.value(at: "spec.volumes").arrayValue ?? [] {
             if let name = source[volume][nameField].stringValue { names.insert(name) }
         }
+        for source in projections(of: pod) {
+            if let name = source[volume]["name"].stringValue { names.insert(name) }
+        }
         return names.sorted()
+    }
+
+    /// The sources of all its projected volumes.
+    static func projections(of pod: JSON) -> [JSON] {
+        (pod.value(at: "spec.volumes").arrayValue ?? []).flatMap {
+            $0["projected"]["sources"].arrayValue ?? []
+        }
     }
 }
 
@@ -193,6 +203,11 @@ package enum PodContainers {
     /// them that go on.
     package static func initial(of pod: JSON) -> [JSON] {
         pod.value(at: "spec.initContainers").arrayValue ?? []
+    }
+
+    /// The initial ones that go on beside the main ones.
+    package static func sidecars(of pod: JSON) -> [JSON] {
+        initial(of: pod).filter { $0["restartPolicy"].stringValue == "Always" }
     }
 
     /// Those that run together.

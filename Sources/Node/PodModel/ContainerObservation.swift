@@ -69,6 +69,8 @@ package struct ContainerObservation: Sendable, Equatable {
     package var isStarted: Bool
     /// Whether its readiness probe says so, or it has none and is started.
     package var isReady: Bool
+    /// The digest of its image; empty for a host process.
+    package var imageID = ""
 
     /// A container.
     package init(
@@ -106,7 +108,7 @@ package struct ContainerObservation: Sendable, Equatable {
         json["ready"] = .bool(isReady)
         json["restartCount"] = .integer(Int64(restartCount))
         json["image"] = .string(image)
-        json["imageID"] = ""
+        json["imageID"] = .string(imageID)
         if !containerID.isEmpty { json["containerID"] = .string(containerID) }
         json["started"] = .bool(isStarted)
         return json

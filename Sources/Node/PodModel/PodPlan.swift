@@ -17,6 +17,8 @@ package enum PodAction: Sendable, Equatable {
         case probeFailed(ProbePurpose)
         /// The hook that belongs to its start has.
         case hookFailed
+        /// The pod names another image for it.
+        case imageChanged
     }
 }
 
@@ -34,6 +36,10 @@ package struct PodSituation: Sendable {
     package var waits: [String: (remaining: Duration, whole: Duration)] = [:]
     /// Whether a model is not there yet: nothing is started before it is.
     package var lacksModel = false
+    /// The containers whose latest run was in a sandbox that has ended, as after a reboot.
+    package var inLostSandbox: Set<String> = []
+    /// The containers whose latest run is of an image that the pod does not name any more.
+    package var withOldImage: Set<String> = []
 
     /// Nothing known.
     package init() {}
@@ -53,14 +59,23 @@ package enum PodPlan {
     private static func steps(for pod: JSON, _ situation: PodSituation) -> [PodAction] {
         let found = Dictionary(situation.containers.map { ($0.name, $0) }) { first, _ in first }
         if situation.isEnding || PodPhase.isOver(pod, situation.containers) {
-            return situation.containers.filter(\.isRunning)
-                .map { .stop(container: $0.name, reason: .podEnds) }
+            // Sidecars end after the others, the last one first.
+            let running = situation.containers.filter(\.isRunning).map(\.name)
+            let sidecars = PodContainers.sidecars(of: pod).compactMap { $0["name"].stringValue }
+                .filter(running.contains)
+            let others = running.filter { !sidecars.contains($0) }
+            return (others.isEmpty ? Array(sidecars.suffix(1)) : others)
+                .map { .stop(container: $0, reason: .podEnds) }
         }
         var actions: [PodAction] = []
         for spec in PodContainers.initial(of: pod) {
             let name = spec["name"].stringValue ?? ""
             let goesOn = spec["restartPolicy"].stringValue == "Always"
             let container = found[name]
+            if !goesOn, let container, situation.inLostSandbox.contains(name) {
+                // What it set up in the sandbox is gone.
+                return actions + restart(name, attempt: container.restartCount + 1, situation)
+            }
             if !goesOn, container?.termination?.exitCode == 0 { continue }
             // An initial container that failed is tried again unless the pod never restarts.
             let policy: RestartPolicy = goesOn ? .always : .onFailure
@@ -84,6 +99,9 @@ package enum PodPlan {
         if container.isRunning {
             if situation.failedHooks.contains(name) {
                 return [.stop(container: name, reason: .hookFailed)]
+            }
+            if situation.withOldImage.contains(name), policy != .never {
+                return [.stop(container: name, reason: .imageChanged)]
             }
             guard let purpose = situation.failedProbes[name] else { return [] }
             return [.stop(container: name, reason: .probeFailed(purpose))]

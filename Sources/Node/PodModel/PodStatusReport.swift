@@ -117,8 +117,8 @@ package enum PodStatusReport {
     ) -> [(String, Note?)] {
         let incomplete = PodPhase.unfinishedInitialContainers(of: pod, containers)
         let ready = Set(containers.filter(\.isReady).map(\.name))
-        let unready = PodContainers.main(of: pod).compactMap { $0["name"].stringValue }
-            .filter { !ready.contains($0) }
+        let unready = (PodContainers.sidecars(of: pod) + PodContainers.main(of: pod))
+            .compactMap { $0["name"].stringValue }.filter { !ready.contains($0) }
         var initialized: Note?
         var containersReady: Note?
         if phase == .succeeded {
@@ -142,9 +142,25 @@ package enum PodStatusReport {
         let sandbox = hasStarted && !phase.isFinal ? nil : Note(reason: "", message: "")
         return [
             ("PodReadyToStartContainers", sandbox), ("Initialized", initialized),
-            ("Ready", containersReady), ("ContainersReady", containersReady),
+            ("Ready", containersReady ?? closedGate(of: pod)), ("ContainersReady", containersReady),
             ("PodScheduled", nil),
         ]
+    }
+
+    /// The first of `readinessGates` whose condition is not true.
+    private static func closedGate(of pod: JSON) -> Note? {
+        let conditions = pod.value(at: "status.conditions").arrayValue ?? []
+        for gate in pod.value(at: "spec.readinessGates").arrayValue ?? [] {
+            let found = conditions.first { $0["type"] == gate["conditionType"] }
+            if found["status"].stringValue == "True" { continue }
+            let type = GoText.quoted(gate["conditionType"].stringValue ?? "")
+            return Note(
+                reason: "ReadinessGatesNotReady",
+                message: found == nil
+                    ? "corresponding condition of pod readiness gate \(type) does not exist."
+                    : "the status of pod readiness gate \(type) is not \"True\"")
+        }
+        return nil
     }
 
     private static func list(_ names: [String]) -> String { names.joined(separator: " ") }

@@ -8,6 +8,8 @@ package enum ProbeAction: Sendable, Equatable {
     case http(HTTPProbe)
     /// Connects; being let in is good.
     case tcp(host: String, port: Int)
+    /// Calls the gRPC health service; SERVING is good.
+    case grpc(host: String, port: Int, service: String)
     /// Waits so long; always good.
     case pause(seconds: Int64)
 
@@ -35,6 +37,10 @@ package enum ProbeAction: Sendable, Equatable {
             self = .tcp(
                 host: Self.host(tcp, podAddress),
                 port: try Self.port(tcp["port"], of: container))
+        } else if let grpc = handler["grpc"] {
+            self = .grpc(
+                host: podAddress, port: try Self.port(grpc["port"], of: container),
+                service: grpc["service"].stringValue ?? "")
         } else if let seconds = handler["sleep"]["seconds"].integerValue {
             self = .pause(seconds: seconds)
         } else {
@@ -72,7 +78,7 @@ package struct HTTPProbe: Sendable, Equatable {
         package var value: String
     }
 
-    /// A numeric address.
+    /// An address or a name.
     package var host: String
     /// The port.
     package var port: Int
@@ -92,21 +98,34 @@ package struct HTTPProbe: Sendable, Equatable {
     /// `host:port`.
     package var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
-    /// The request as it is sent.
-    package var request: String {
-        var lines = ["GET \(path.hasPrefix("/") ? path : "/" + path) HTTP/1.1"]
+    /// The headers as they are sent, apart from `Host`.
+    package var allHeaders: [Header] {
         let given = Set(headers.map { $0.name.lowercased() })
-        let standard = [
-            ("Host", authority), ("User-Agent", "kube-probe/1.32"), ("Accept", "*/*"),
-        ]
-        for (name, value) in standard where !given.contains(name.lowercased()) {
-            lines.append("\(name): \(value)")
-        }
+        let standard = [("User-Agent", "kube-probe/1.32"), ("Accept", "*/*"), ("Connection", "close")]
         // A header's end within it would begin another one.
-        let isBreak: (Character) -> Bool = { $0 == "\r" || $0 == "\n" || $0 == "\r\n" }
-        for header in headers where !(header.name + header.value).contains(where: isBreak) {
-            lines.append("\(header.name): \(header.value)")
+        return standard.filter { !given.contains($0.0.lowercased()) }
+            .map { Header(name: $0.0, value: $0.1) }
+            + headers.filter { !($0.name + $0.value).utf8.contains { $0 == 0x0D || $0 == 0x0A } }
+    }
+
+    /// Where a `Location` leads from a URL; nil if that is another host.
+    package func redirect(from url: String, to location: String) -> String? {
+        func split(_ url: String) -> (origin: Substring, authority: Substring)? {
+            guard let scheme = ["http://", "https://"].first(where: url.lowercased().hasPrefix)
+            else { return nil }
+            let authority = url.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
+            return (url[..<authority.endIndex], authority)
         }
-        return (lines + ["Connection: close", "", ""]).joined(separator: "\r\n")
+        guard let origin = split(url)?.origin else { return nil }
+        let target = location.hasPrefix("//") ? origin.prefix { $0 != "/" } + location : location
+        if let other = split(target)?.authority {
+            let own = authority.dropLast(":\(port)".count)
+            let isLocal = other == own || other.hasPrefix(own + ":") && !other.contains("@")
+            return isLocal ? target : nil
+        }
+        if location.hasPrefix("/") { return origin + location }
+        let path = url.prefix { $0 != "?" }
+        if location.hasPrefix("?") { return path + location }
+        return path[...(path.lastIndex(of: "/") ?? path.startIndex)] + location
     }
 }

@@ -27,6 +27,7 @@ package struct VolumeSources: Sendable {
     package var secrets: [String: [String: Bytes]] = [:]
     /// The storage that claims have on this node.
     package var claims: [String: VolumeContent] = [:]
+    package var tokens: [TokenProjection: String] = [:]
 
     /// No objects.
     package init() {}
@@ -59,6 +60,8 @@ package struct VolumeSources: Sendable {
 package enum VolumeContent: Sendable, Equatable {
     /// A folder that is empty at first and goes with the pod.
     case empty
+    /// The same in a tmpfs, of the kernel's default size if none is given.
+    case memory(sizeBytes: Int64?)
     /// A path of the machine that must be, or become, what `type` says.
     case host(path: String, type: String)
     /// A folder that is empty at first and outlives the pod.
@@ -72,8 +75,15 @@ package enum VolumeContent: Sendable, Equatable {
         _ volume: JSON, of pod: JSON, _ sources: VolumeSources, _ surroundings: PodSurroundings
     ) throws(ConfigurationFailure) {
         let name = volume["name"].stringValue ?? ""
-        if volume["emptyDir"] != nil {
-            self = .empty
+        if let empty = volume["emptyDir"] {
+            switch empty["medium"].stringValue ?? "" {
+            case "": self = .empty
+            case "Memory": self = .memory(sizeBytes: Self.sizeLimit(of: volume))
+            case let medium:
+                throw ConfigurationFailure("emptyDir medium \(GoText.quoted(medium)) is not supported")
+            }
+        } else if let projected = volume["projected"] {
+            self = .files(try Self.files(projected, of: pod, sources, surroundings))
         } else if let host = volume["hostPath"] {
             self = .host(
                 path: host["path"].stringValue ?? "", type: host["type"].stringValue ?? "")
@@ -98,6 +108,45 @@ package enum VolumeContent: Sendable, Equatable {
             throw ConfigurationFailure(
                 "volume \(GoText.quoted(name)) is of a kind that this node does not offer")
         }
+    }
+
+    /// The `sizeLimit` of an emptyDir volume.
+    package static func sizeLimit(of volume: JSON) -> Int64? {
+        // What was admitted is a quantity.
+        let limit = volume["emptyDir"]["sizeLimit"].flatMap { try? Quantity($0) }?.roundedUp
+        return limit == 0 ? nil : limit
+    }
+
+    /// The files of a projected volume; of two with one path the later counts.
+    private static func files(
+        _ projected: JSON, of pod: JSON, _ sources: VolumeSources, _ surroundings: PodSurroundings
+    ) throws(ConfigurationFailure) -> [VolumeFile] {
+        var all: [VolumeFile] = []
+        for source in projected["sources"].arrayValue ?? [] {
+            guard let member = source.objectValue?.members.first(where: { !$0.value.isNull })
+            else { continue }
+            var part = member.value
+            part["defaultMode"] = projected["defaultMode"]
+            let name = part["name"].stringValue ?? ""
+            switch member.name {
+            case "configMap":
+                all += try files(part, sources.configMaps[name], "configmap", name, "config")
+            case "secret": all += try files(part, sources.secrets[name], "secret", name, "secret")
+            case "downwardAPI": all += try files(part, of: pod, surroundings)
+            case "serviceAccountToken":
+                guard let token = sources.tokens[TokenProjection(part)] else {
+                    throw ConfigurationFailure("no ServiceAccount token was issued")
+                }
+                all.append(
+                    VolumeFile(
+                        path: try path(part), bytes: Bytes(token.utf8),
+                        mode: mode(part["defaultMode"]) ?? 0o644))
+            default:
+                throw ConfigurationFailure("projected volume source \(member.name) is not supported")
+            }
+        }
+        var seen: Set<String> = []
+        return all.reversed().filter { seen.insert($0.path).inserted }.reversed()
     }
 
     private static func files(

@@ -3,11 +3,15 @@
 ///
 /// Contract: identifiers are the runtime's own. What was made stays known, over restarts of the
 /// agent too, until it is removed. Every call may be repeated: stopping what has ended and
-/// removing what is gone succeed. When a container ends no process of it is left.
+/// removing what is gone succeed. When a container ends no process of it is left. While an
+/// engine is away every call throws `.unavailable`: an empty list always means that nothing is there.
 package protocol ContainerRuntime: Sendable {
     /// What the runtime is and what it can do here.
     func status() async -> RuntimeStatus
-    /// Identifiers of containers that have changed: hints, the oldest of which are dropped when
+    /// Nil for a runtime without images. One with images also has a pod network.
+    var images: (any ImageStore)? { get }
+    /// Uids of pods whose sandboxes, and identifiers of containers, that have changed:
+    /// hints, the oldest of which are dropped when
     /// nobody reads, so that a reader lists everything now and then as well. For one reader.
     var changes: AsyncStream<String> { get }
 
@@ -17,8 +21,12 @@ package protocol ContainerRuntime: Sendable {
     func stopSandbox(_ id: String) async throws(RuntimeFailure)
     /// Stops a sandbox and removes it with its containers.
     func removeSandbox(_ id: String) async throws(RuntimeFailure)
+    /// The sandboxes of one pod, the oldest first.
+    func sandboxes(ofPod uid: String) async throws(RuntimeFailure) -> [SandboxRecord]
+    /// The file of a sandbox's network namespace; nil if it has the host's.
+    func networkNamespace(of sandbox: String) async throws(RuntimeFailure) -> String?
     /// All sandboxes.
-    func sandboxes() async -> [SandboxRecord]
+    func sandboxes() async throws(RuntimeFailure) -> [SandboxRecord]
 
     /// Makes a container in a sandbox and answers its identifier.
     func makeContainer(_ spec: ContainerSpec) async throws(RuntimeFailure) -> String
@@ -31,13 +39,15 @@ package protocol ContainerRuntime: Sendable {
     /// Removes one that does not run. Its log stays.
     func removeContainer(_ id: String) async throws(RuntimeFailure)
     /// All containers.
-    func containers() async -> [ContainerRecord]
+    func containers() async throws(RuntimeFailure) -> [ContainerRecord]
     /// All containers of a sandbox.
-    func containers(in sandbox: String) async -> [ContainerRecord]
+    func containers(in sandbox: String) async throws(RuntimeFailure) -> [ContainerRecord]
     /// One container.
     func container(_ id: String) async throws(RuntimeFailure) -> ContainerRecord
     /// Starts a process in a running container, with its environment and folder.
-    func exec(_ spec: ExecSpec, in id: String) async throws(RuntimeFailure) -> ExecSession
+    func execute(_ spec: ExecSpec, in id: String) async throws(RuntimeFailure) -> any ExecStream
+    /// The streams of a container's main process; nil if only its log can be followed.
+    func attach(to id: String, withInput: Bool) async throws(RuntimeFailure) -> (any ExecStream)?
     /// Reads a container's log, giving it away in pieces; one that follows ends with the
     /// container.
     func readLog(
@@ -56,10 +66,25 @@ package struct RuntimeStatus: Sendable, Equatable {
         package var isAvailable: Bool
         /// How it is done, or why it is not there.
         package var message: String
+
+        package init(name: String, isAvailable: Bool, message: String) {
+            self.name = name
+            self.isAvailable = isAvailable
+            self.message = message
+        }
     }
 
     /// As in `process`.
     package var name: String
     /// Everything that may be missing, in a fixed order.
     package var features: [Feature]
+    /// The engine's version; nil for Keelson's own runtime.
+    package var version: String?
+    /// Why no pod can be started now.
+    package var problem: String?
+
+    package init(name: String, features: [Feature]) {
+        self.name = name
+        self.features = features
+    }
 }

@@ -93,8 +93,9 @@ import Testing
         }
         #expect(probe.url == "http://[::1]:\(81)/x?y")
         #expect(
-            probe.request == "GET /x?y HTTP/1.1\r\nUser-Agent: kube-probe/1.32\r\nAccept: */*\r\n"
-                + "host: h\r\nConnection: close\r\n\r\n")
+            probe.allHeaders.map { "\($0.name): \($0.value)" } == [
+                "User-Agent: kube-probe/1.32", "Accept: */*", "Connection: close", "host: h",
+            ])
         for (text, message) in [
             (#"{"tcpSocket": {"port": "none"}}"#, "couldn't find port: \"none\""),
             (#"{"httpGet": {"port": 0}}"#, "invalid port number"),

@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (#"{"name": "a"}"#, "no command specified: images are not looked into"),
+        (#"{"name": "a"}"#, "no command specified"),
         (
             #"{"command": ["a"], "volumeMounts": [{"name": "x", "mountPath": "/a"}]}"#,
             "no volume \"x\" for a mount"

@@ -39,7 +39,9 @@ import Testing
         ("HTTP/1.1 200 OK\r\n\r\n", true, ""), ("HTTP/1.0 399 X\r\n\r\nbody", true, ""),
         ("HTTP/1.1 503 No\r\n\r\n", false, "HTTP probe failed with statuscode: 503"),
         ("HTTP/1.1 400 No\r\n\r\n", false, "HTTP probe failed with statuscode: 400"),
-        ("hello", false, "malformed HTTP response"), ("", false, "malformed HTTP response"),
+        ("hello", false, "Received HTTP/0.9 when not allowed"), ("", false, "Empty reply from server"),
+        ("HTTP/1.1 302 Found\r\nLocation: /again\r\n\r\n", false, "stopped after 10 redirects"),
+        ("HTTP/1.1 302 Found\r\nLocation: http://other.invalid/\r\n\r\n", true, ""),
     ])
     func `HTTP answers by its status`(
         _ said: String, _ isGood: Bool, _ message: String
@@ -53,7 +55,7 @@ import Testing
     }
 
     /// Kubernetes takes any answer to a hook for a good one.
-    @Test func `a hook by HTTP is excused if it was answered or cannot be asked from here`()
+    @Test func `a hook by HTTP is excused if it was answered`()
         async throws
     {
         try await Workshop.open { shop in
@@ -65,14 +67,8 @@ import Testing
                     ["httpGet": get], of: .emptyObject, podAddress: Server.address)
                 return await probes.run(action, timeout: patience)
             }
-            let excused: [JSON] = [
-                ["port": port], ["port": port, "scheme": "HTTPS"],
-                ["port": port, "host": "web.example"],
-            ]
-            for get in excused {
-                let answer = try await ask(get)
-                #expect(!answer.isGood && answer.isExcused, "\(answer)")
-            }
+            let answer = try await ask(["port": port])
+            #expect(!answer.isGood && answer.isExcused, "\(answer)")
             server.stop()
             let refused = try await ask(["port": port])
             #expect(!refused.isGood && !refused.isExcused, "\(refused)")

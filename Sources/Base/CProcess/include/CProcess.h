@@ -37,6 +37,18 @@ struct keelson_process {
     /* -1 keeps the caller's. */
     int64_t user;
     int64_t group;
+    /* Further namespaces to enter: network, host name. */
+    const int *namespaces;
+    int namespace_count;
+    const uint32_t *supplemental_groups;
+    int supplemental_group_count;
+    /* Bit N drops capability N for good. */
+    uint64_t dropped_capabilities;
+    int has_no_new_privileges;
+    /* Everything but /dev, /proc and the writable `mounts` becomes read-only. */
+    int has_read_only_root;
+    /* Whether keelson_filter_system_calls applies. */
+    int has_seccomp_filter;
 };
 
 /* The step of a start that failed. */
@@ -49,6 +61,9 @@ enum keelson_step {
     KEELSON_STEP_USER,
     KEELSON_STEP_DIRECTORY,
     KEELSON_STEP_EXEC,
+    KEELSON_STEP_NAMESPACE,
+    KEELSON_STEP_READ_ONLY_ROOT,
+    KEELSON_STEP_SECURITY,
 };
 
 struct keelson_start {
@@ -85,5 +100,21 @@ int keelson_make_pipe(int ends[2]);
 int keelson_make_set(void);
 /* Adds a descriptor that is waited for until it can be read, or else be written. */
 int keelson_add_to_set(int set, int descriptor, int is_to_be_written);
+
+/* The calls below return -1 with errno set on failure. */
+
+/* The steps of a start that enforce a securityContext; safe between vfork and exec. */
+int keelson_make_root_read_only(const struct keelson_mount *mounts, int count);
+int keelson_drop_capabilities(uint64_t dropped);
+int keelson_filter_system_calls(void);
+
+/* Creates a socket in the network namespace behind a descriptor. */
+int keelson_socket_in_namespace(int network_namespace, int family, int type);
+/* Opens a path with O_PATH; fails with EXDEV if it leaves the directory, by symlinks too. */
+int keelson_open_beneath(int directory, const char *path);
+int keelson_bind_mount(const char *source, const char *target);
+/* A size of 0 is the kernel's default. */
+int keelson_mount_tmpfs(const char *target, int64_t size_bytes);
+int keelson_detach_mount(const char *target);
 
 #endif

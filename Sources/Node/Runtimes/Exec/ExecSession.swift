@@ -9,7 +9,7 @@ internal import Synchronization
 /// holds them open. The process is ended with this object.
 ///
 /// SAFETY: buffers passed to the kernel are locals that outlive the call.
-package final class ExecSession: Sendable {
+package final class ExecSession: ExecStream {
     private let process: ExecProcess
     private let queue: DispatchQueue
     private let isTerminal: Bool

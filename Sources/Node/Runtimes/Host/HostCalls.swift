@@ -25,16 +25,18 @@ enum HostCalls {
 }
 
 /// Calls the operating system; what it refuses is the runtime's failure.
-func host<Result>(_ body: () throws(HostFailure) -> Result) throws(RuntimeFailure) -> Result {
+package func host<Result>(
+    _ body: () throws(HostFailure) -> Result
+) throws(RuntimeFailure) -> Result {
     do { return try body() } catch { throw .host(error) }
 }
 
 /// The times that this module needs.
 ///
 /// SAFETY: the kernel fills a local.
-enum HostClock {
+package enum HostClock {
     /// Nanoseconds since 1970.
-    static func now() -> Int64 {
+    package static func now() -> Int64 {
         var time = timespec()
         unsafe clock_gettime(CLOCK_REALTIME, &time)
         return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
@@ -42,9 +44,9 @@ enum HostClock {
 }
 
 /// A descriptor that is closed with this object.
-final class Descriptor: Sendable {
+package final class Descriptor: Sendable {
     /// Its number.
-    let number: Int32
+    package let number: Int32
 
     init(_ number: Int32) {
         self.number = number

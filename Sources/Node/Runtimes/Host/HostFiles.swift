@@ -1,13 +1,13 @@
-internal import Glibc
-internal import Primitives
+package import Glibc
+package import Primitives
 
 /// Files and folders of the machine.
 ///
 /// SAFETY: paths and buffers passed to the kernel are locals that outlive the call; a folder's
 /// stream is closed where it was opened, and its entries are copied.
-enum HostFiles {
+package enum HostFiles {
     /// The bytes of a file, at most `bytesMax`.
-    static func read(_ path: String, bytesMax: Int = 1 << 20) throws(HostFailure) -> Bytes {
+    package static func read(_ path: String, bytesMax: Int = 1 << 20) throws(HostFailure) -> Bytes {
         let file = try open(path, O_RDONLY)
         var bytes = Bytes()
         var chunk = Bytes(repeating: 0, count: 16 << 10)
@@ -22,7 +22,7 @@ enum HostFiles {
     }
 
     /// The next bytes of an open file, so many at most; none at its end.
-    static func read(
+    package static func read(
         from file: Int32, path: String, bytesMax: Int
     ) throws(HostFailure) -> Bytes {
         var bytes = Bytes(repeating: 0, count: bytesMax)
@@ -34,18 +34,18 @@ enum HostFiles {
     }
 
     /// Gives a file the present time as that of its last change; it matters to nobody if not.
-    static func touch(_ path: String) {
+    package static func touch(_ path: String) {
         _ = unsafe utimensat(AT_FDCWD, path, nil, 0)
     }
 
     /// The text of a file; nil if it cannot be read, as of a process that has gone.
-    static func text(_ path: String, bytesMax: Int = 1 << 20) -> String? {
+    package static func text(_ path: String, bytesMax: Int = 1 << 20) -> String? {
         // Whoever needs the reason calls `read`.
         (try? read(path, bytesMax: bytesMax)).map { String(decoding: $0, as: UTF8.self) }
     }
 
     /// Opens a file; it is not inherited.
-    static func open(
+    package static func open(
         _ path: String, _ flags: Int32, mode: mode_t = 0o600
     ) throws(HostFailure) -> Descriptor {
         Descriptor(
@@ -55,7 +55,7 @@ enum HostFiles {
     }
 
     /// Writes all bytes.
-    static func write(_ bytes: Bytes, to file: Int32, path: String) throws(HostFailure) {
+    package static func write(_ bytes: Bytes, to file: Int32, path: String) throws(HostFailure) {
         var rest = bytes[...]
         while !rest.isEmpty {
             let count = try HostCalls.check("write", path) {
@@ -66,7 +66,7 @@ enum HostFiles {
     }
 
     /// Gives a file its content in one step: readers see the old one or the whole new one.
-    static func replace(
+    package static func replace(
         _ path: String, with bytes: Bytes, mode: mode_t = 0o600
     ) throws(HostFailure) {
         let draft = path + ".new"
@@ -80,24 +80,24 @@ enum HostFiles {
 
     /// Takes room on the disk for what `replace` will give a file, so that it succeeds however
     /// full the disk is then.
-    static func reserve(_ sizeBytes: Int, for path: String) throws(HostFailure) {
+    package static func reserve(_ sizeBytes: Int, for path: String) throws(HostFailure) {
         try write(Bytes(repeating: 0, count: sizeBytes), at: path + ".new", mode: 0o600)
     }
 
     /// Gives a file another name, replacing what had it.
-    static func rename(_ path: String, to newPath: String) throws(HostFailure) {
+    package static func rename(_ path: String, to newPath: String) throws(HostFailure) {
         try HostCalls.check("rename", path) { unsafe Glibc.rename(path, newPath) }
     }
 
     /// Writes a file anew, with exactly this mode.
-    static func write(_ bytes: Bytes, at path: String, mode: mode_t) throws(HostFailure) {
+    package static func write(_ bytes: Bytes, at path: String, mode: mode_t) throws(HostFailure) {
         let file = try open(path, O_WRONLY | O_CREAT | O_TRUNC, mode: mode)
         try HostCalls.check("chmod", path) { fchmod(file.number, mode) }
         try write(bytes, to: file.number, path: path)
     }
 
     /// Makes a folder and its missing parents; no error if it exists.
-    static func makeFolder(_ path: String, mode: mode_t = 0o700) throws(HostFailure) {
+    package static func makeFolder(_ path: String, mode: mode_t = 0o700) throws(HostFailure) {
         if unsafe mkdir(path, mode) == 0 {
             // Whatever the process masks out.
             try HostCalls.check("chmod", path) { unsafe chmod(path, mode) }
@@ -117,22 +117,22 @@ enum HostFiles {
     }
 
     /// Whether the path leads to a folder, links followed.
-    static func isFolder(_ path: String) -> Bool { status(path)?.st_mode.kind == S_IFDIR }
+    package static func isFolder(_ path: String) -> Bool { status(path)?.st_mode.kind == S_IFDIR }
 
     /// What is known of a path, links followed; nil if there is nothing.
-    static func status(_ path: String) -> stat? {
+    package static func status(_ path: String) -> stat? {
         var status = stat()
         return unsafe stat(path, &status) == 0 ? status : nil
     }
 
     /// What is known of an open file.
-    static func status(of file: Int32) -> stat? {
+    package static func status(of file: Int32) -> stat? {
         var status = stat()
         return unsafe fstat(file, &status) == 0 ? status : nil
     }
 
     /// The names in a folder, sorted; empty if there is none.
-    static func names(in path: String) -> [String] {
+    package static func names(in path: String) -> [String] {
         guard let stream = unsafe opendir(path) else { return [] }
         defer { unsafe closedir(stream) }
         return unsafe names(in: stream).sorted()
@@ -152,23 +152,23 @@ enum HostFiles {
     }
 
     /// Writes to a file that exists, as the kernel's own do.
-    static func append(_ text: String, to path: String) throws(HostFailure) {
+    package static func append(_ text: String, to path: String) throws(HostFailure) {
         let file = try open(path, O_WRONLY)
         try write(Bytes(text.utf8), to: file.number, path: path)
     }
 
     /// Removes an empty folder; no error if it is gone.
-    static func removeFolder(_ path: String) throws(HostFailure) {
+    package static func removeFolder(_ path: String) throws(HostFailure) {
         if unsafe rmdir(path) != 0, errno != ENOENT { throw HostFailure("rmdir", path, errno) }
     }
 
     /// Makes a symbolic link.
-    static func makeLink(_ path: String, to target: String) throws(HostFailure) {
+    package static func makeLink(_ path: String, to target: String) throws(HostFailure) {
         try HostCalls.check("symlink", path) { unsafe symlink(target, path) }
     }
 
     /// Where a symbolic link leads; nil if it is none.
-    static func link(_ path: String) -> String? {
+    package static func link(_ path: String) -> String? {
         var target = Bytes(repeating: 0, count: 4096)
         let count = unsafe target.withUnsafeMutableBytes {
             unsafe readlink(path, $0.baseAddress!.assumingMemoryBound(to: CChar.self), $0.count)
@@ -177,7 +177,7 @@ enum HostFiles {
     }
 
     /// Removes a file or an empty folder; no error if it is gone.
-    static func remove(_ path: String) throws(HostFailure) {
+    package static func remove(_ path: String) throws(HostFailure) {
         if unsafe unlink(path) == 0 || errno == ENOENT { return }
         if errno == EISDIR || errno == EPERM {
             if unsafe rmdir(path) == 0 || errno == ENOENT { return }
@@ -187,7 +187,7 @@ enum HostFiles {
 
     /// Removes a folder and all in it, following no links; no error if it is gone.
     /// - Parameter isGivenUp: asked before each entry; a yes leaves the rest, which is an error.
-    static func removeTree(
+    package static func removeTree(
         _ path: String, unless isGivenUp: () -> Bool = { false }
     ) throws(HostFailure) {
         let flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC

@@ -23,6 +23,9 @@ struct ProcessStart {
     var mountNamespace: Descriptor?
     var user: Int64?
     var group: Int64?
+    /// Network and UTS namespaces to enter.
+    var namespaces: [Descriptor] = []
+    var security = ContainerSecurity()
 
     /// Starts it and answers its number; when it cannot, nothing is left of it.
     func start() throws(RuntimeFailure) -> Int32 {
@@ -43,6 +46,9 @@ struct ProcessStart {
             let mount = mounts[Int(start.index)]
             return .start("mount \"\(mount.source)\" at \"\(mount.target)\": \(words)")
         case KEELSON_STEP_MOUNT: return .start("enter mount namespace: \(words)")
+        case KEELSON_STEP_NAMESPACE: return .start("enter the pod's namespaces: \(words)")
+        case KEELSON_STEP_READ_ONLY_ROOT: return .start("enforce readOnlyRootFilesystem: \(words)")
+        case KEELSON_STEP_SECURITY: return .start("enforce securityContext: \(words)")
         case KEELSON_STEP_SESSION: return .start("set up session: \(words)")
         default: return .start("fork: \(words)")
         }
@@ -73,11 +79,30 @@ struct ProcessStart {
                                 cgroups: cgroups.baseAddress, cgroup_count: Int32(cgroups.count),
                                 mounts: places.baseAddress, mount_count: Int32(places.count),
                                 mount_namespace: mountNamespace?.number ?? -1, user: user ?? -1,
-                                group: group ?? -1)
-                            return unsafe keelson_start_process(&process)
+                                group: group ?? -1, namespaces: nil, namespace_count: 0,
+                                supplemental_groups: nil, supplemental_group_count: 0,
+                                dropped_capabilities: security.droppedCapabilityMask,
+                                has_no_new_privileges: security.hasNoNewPrivileges ? 1 : 0,
+                                has_read_only_root: security.hasReadOnlyRoot ? 1 : 0,
+                                has_seccomp_filter: security.seccomp == .runtimeDefault ? 1 : 0)
+                            return unsafe launch(&process)
                         }
                     }
                 }
+            }
+        }
+    }
+
+    private func launch(_ process: inout keelson_process) -> keelson_start {
+        var groups: [UInt32] = security.supplementalGroups.map { UInt32(clamping: $0) }
+        if let group, !groups.isEmpty { groups.append(UInt32(clamping: group)) }
+        return unsafe namespaces.map(\.number).withUnsafeBufferPointer { namespaces in
+            unsafe groups.withUnsafeBufferPointer { groups in
+                unsafe process.namespaces = namespaces.baseAddress
+                unsafe process.namespace_count = Int32(namespaces.count)
+                unsafe process.supplemental_groups = groups.baseAddress
+                unsafe process.supplemental_group_count = Int32(groups.count)
+                return unsafe keelson_start_process(&process)
             }
         }
     }

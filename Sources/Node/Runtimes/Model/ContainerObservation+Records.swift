@@ -22,6 +22,7 @@ extension ContainerObservation {
                 name: name, containerID: latest.containerID, state: latest.observed,
                 lastTermination: attempts.dropLast().last.flatMap(\.termination),
                 restartCount: latest.spec.attempt)
+            observation.imageID = latest.imageReference
             if latest.state.isRunning {
                 observation.isStarted = isStarted(latest)
                 observation.isReady = observation.isStarted && isReady(latest)
@@ -42,7 +43,7 @@ extension ContainerObservation {
 
 extension ContainerRecord {
     /// As in `containerID` of a status.
-    package var containerID: String { "process://\(id)" }
+    package var containerID: String { "\(runtimeName)://\(id)" }
 
     /// How it ended, in the words of a status; nil if it has not.
     package var termination: ContainerObservation.Termination? {

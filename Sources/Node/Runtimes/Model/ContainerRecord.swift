@@ -8,6 +8,10 @@ package struct ContainerRecord: Sendable, Equatable {
     package var createdAt: Int64
     /// What has become of it.
     package var state: ContainerState
+    /// The scheme of its `containerID`.
+    package var runtimeName = "process"
+    /// As in `imageID` of a status.
+    package var imageReference = ""
 
     /// A container that is known.
     package init(id: String, spec: ContainerSpec, createdAt: Int64, state: ContainerState) {
@@ -105,6 +109,13 @@ package struct SandboxRecord: Sendable, Equatable {
     package var createdAt: Int64
     /// Whether it may have containers.
     package var isReady: Bool
+
+    package init(id: String, spec: SandboxSpec, createdAt: Int64, isReady: Bool) {
+        self.id = id
+        self.spec = spec
+        self.createdAt = createdAt
+        self.isReady = isReady
+    }
 }
 
 /// What a container uses now.
@@ -115,4 +126,10 @@ package struct ContainerStats: Sendable, Equatable {
     package var memoryBytes: Int64
     /// Processes.
     package var processes: Int
+
+    package init(cpuNanoseconds: Int64, memoryBytes: Int64, processes: Int) {
+        self.cpuNanoseconds = cpuNanoseconds
+        self.memoryBytes = memoryBytes
+        self.processes = processes
+    }
 }

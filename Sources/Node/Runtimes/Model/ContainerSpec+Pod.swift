@@ -1,3 +1,4 @@
+internal import Glibc
 package import PodModel
 package import ResourceModel
 
@@ -9,6 +10,14 @@ package struct PodGround: Sendable {
     package var volumes: [String: String]
     /// Where its logs go, `CONTAINER/ATTEMPT.log`.
     package var logFolder: String
+    /// The container's image; nil for a host process.
+    package var image: ImageRecord?
+    /// The node's memory, which weighs the container's OOM score.
+    package var memoryBytes: Int64 = 0
+    /// Gives the source of the Nth mount, from the volume's path and a `subPath`.
+    package var resolveSubPath: @Sendable (Int, String, String) throws(HostFailure) -> String = {
+        $1 + "/" + $2
+    }
 
     /// What is ready.
     package init(sandboxID: String, volumes: [String: String], logFolder: String) {
@@ -30,32 +39,71 @@ extension ContainerSpec {
         _ ground: PodGround
     ) throws(ConfigurationFailure) {
         let name = container["name"].stringValue ?? ""
-        let words = ["command", "args"].flatMap { container[$0].arrayValue ?? [] }
-        let command = environment.expand(words.compactMap(\.stringValue))
-        if command.isEmpty {
-            throw ConfigurationFailure("no command specified: images are not looked into")
-        }
+        let command = environment.expand(container["command"].strings ?? [])
+        let arguments = environment.expand(container["args"].strings ?? [])
         self.init(
             sandboxID: ground.sandboxID, name: name, attempt: attempt, command: command,
             log: LogPolicy(path: "\(ground.logFolder)/\(name)/\(attempt).log"))
         self.environment = environment.settings
-        if environment["PATH"] == nil { self.environment.append(Self.defaultPath) }
-        if environment["HOSTNAME"] == nil {
-            let host = pod.value(at: "metadata.name").stringValue ?? ""
-            self.environment.append("HOSTNAME=\(host)")
+        workingDirectory = container["workingDir"].stringValue ?? ""
+        if let image = ground.image {
+            self.image = image.id
+            self.arguments = arguments
+            hasInput = container["stdin"].boolValue == true
+            hasInputOnce = container["stdinOnce"].boolValue == true
+            hasTerminal = container["tty"].boolValue == true
+            weigh(container, of: pod, nodeMemoryBytes: ground.memoryBytes)
+        } else {
+            self.command += arguments
+            let image = container["image"].stringValue ?? ""
+            if !ImageReference.isHost(image), self.command.first?.hasPrefix("-") ?? true {
+                throw ConfigurationFailure(
+                    "cannot run image \(GoText.quoted(image)): this node uses the process runtime. "
+                        + "Start it with --runtime containerd, or give the container a command")
+            }
+            if self.command.isEmpty { throw ConfigurationFailure("no command specified") }
+            if environment["PATH"] == nil { self.environment.append(Self.defaultPath) }
+            if environment["HOSTNAME"] == nil {
+                let host = pod.value(at: "metadata.name").stringValue ?? ""
+                self.environment.append("HOSTNAME=\(host)")
+            }
+            if workingDirectory.isEmpty { workingDirectory = "/" }
         }
-        let folder = container["workingDir"].stringValue ?? ""
-        workingDirectory = folder.isEmpty ? "/" : folder
         let readOnly = (pod.value(at: "spec.volumes").arrayValue ?? [])
             .filter { $0["persistentVolumeClaim"]["readOnly"] == true }
             .compactMap { $0["name"].stringValue }
-        mounts = try Self.mounts(of: container, environment, ground.volumes, readOnly: readOnly)
+        mounts = try Self.mounts(of: container, environment, ground, readOnly: readOnly)
         let given = container.value(at: "resources.limits")
         limits.memoryBytesMax = Self.quantity(given["memory"])?.roundedUp
         limits.cpuThousandthsMax = Self.quantity(given["cpu"])?.thousandthsRoundedUp
         let (own, podwide) = (container["securityContext"], pod.value(at: "spec.securityContext"))
         user = (own["runAsUser"] ?? podwide["runAsUser"]).integerValue
         group = (own["runAsGroup"] ?? podwide["runAsGroup"]).integerValue
+        security = try ContainerSecurity(container, of: pod)
+        if (own["runAsNonRoot"] ?? podwide["runAsNonRoot"]).boolValue == true {
+            try checkNonRoot(ground.image)
+        }
+        if let image = ground.image, user == nil, group != nil {
+            // CRI takes no group without a user.
+            userName = image.userName
+            user = userName.isEmpty ? image.user ?? 0 : nil
+        }
+    }
+
+    /// Sets the CPU weight and the OOM score, as the kubelet does by quality of service.
+    private mutating func weigh(_ container: JSON, of pod: JSON, nodeMemoryBytes: Int64) {
+        func request(_ name: String) -> Quantity? {
+            let resources = container["resources"]
+            return Self.quantity(resources["requests"][name] ?? resources["limits"][name])
+        }
+        cpuRequestThousandths = request("cpu")?.thousandthsRoundedUp ?? 0
+        let share = (request("memory")?.roundedUp ?? 0) / max(1, nodeMemoryBytes / 1_000)
+        oomScoreAdjustment =
+            switch pod.value(at: "status.qosClass").stringValue {
+            case "Guaranteed": -997
+            case "Burstable": min(999, max(3, 1_000 - share))
+            default: 1_000
+            }
     }
 
     private static func quantity(_ value: JSON?) -> Quantity? {
@@ -64,13 +112,13 @@ extension ContainerSpec {
     }
 
     private static func mounts(
-        of container: JSON, _ environment: ContainerEnvironment, _ volumes: [String: String],
+        of container: JSON, _ environment: ContainerEnvironment, _ ground: PodGround,
         readOnly: [String]
     ) throws(ConfigurationFailure) -> [Mount] {
         var mounts: [Mount] = []
         for mount in container["volumeMounts"].arrayValue ?? [] {
             let name = mount["name"].stringValue ?? ""
-            guard var source = volumes[name] else {
+            guard var source = ground.volumes[name] else {
                 throw ConfigurationFailure("no volume \(GoText.quoted(name)) for a mount")
             }
             let path = mount["subPath"].stringValue
@@ -78,11 +126,18 @@ extension ContainerSpec {
             if path.hasPrefix("/") || path.split(separator: "/").contains("..") {
                 throw ConfigurationFailure("invalid subPath \(GoText.quoted(path))")
             }
-            if !path.isEmpty { source += "/" + path }
+            do throws(HostFailure) {
+                if !path.isEmpty { source = try ground.resolveSubPath(mounts.count, source, path) }
+            } catch {
+                let reason = error.code == EXDEV ? "it leads out of the volume" : "\(error)"
+                throw ConfigurationFailure(
+                    "failed to prepare subPath for volumeMount \(GoText.quoted(name)): \(reason)")
+            }
             mounts.append(
                 Mount(
                     source: source, target: mount["mountPath"].stringValue ?? "",
                     isReadOnly: mount["readOnly"] == true || readOnly.contains(name)))
+            mounts[mounts.count - 1].propagation = mount["mountPropagation"].stringValue ?? "None"
         }
         return mounts
     }

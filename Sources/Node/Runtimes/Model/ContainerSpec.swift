@@ -1,3 +1,6 @@
+internal import Glibc
+package import PodModel
+
 /// What a container is to be.
 package struct ContainerSpec: Sendable, Equatable {
     /// The sandbox that it belongs to.
@@ -25,10 +28,35 @@ package struct ContainerSpec: Sendable, Equatable {
     package var group: Int64?
     /// Kept and given back; means nothing to the runtime.
     package var labels: [String: String] = [:]
+    /// The ID of its image; empty for a process of the host. With an image, an empty `command`,
+    /// `arguments` or `workingDirectory` and a nil `user` mean the image's.
+    package var image = ""
+    /// Replace the image's CMD. A host process has them in `command`.
+    package var arguments: [String] = []
+    /// The image's user by name, where a group is given without a user.
+    package var userName = ""
+    package var security = ContainerSecurity()
+    /// Weighs its share of the CPU, in thousandths of a core.
+    package var cpuRequestThousandths: Int64 = 0
+    package var oomScoreAdjustment: Int64 = 0
+    package var hasInput = false
+    /// Whether its input is closed when the first client detaches.
+    package var hasInputOnce = false
+    package var hasTerminal = false
+    /// What its sandbox was made from, which CRI wants to hear again.
+    package var sandbox: SandboxSpec?
+    /// Files of the namespaces that a host process enters.
+    package var namespaces: [String] = []
 
     /// The mounts that make a difference.
     var effectiveMounts: [Mount] {
-        mounts.filter { $0.source != $0.target || $0.isReadOnly }
+        mounts.filter { $0.source != $0.target || $0.isReadOnly || security.hasReadOnlyRoot }
+    }
+
+    func openNamespaces() throws(RuntimeFailure) -> [Descriptor] {
+        try host { () throws(HostFailure) in
+            try namespaces.map { (path) throws(HostFailure) in try HostFiles.open(path, O_RDONLY) }
+        }
     }
 
     /// A container that runs a command.
@@ -51,6 +79,8 @@ package struct Mount: Sendable, Equatable {
     package var target: String
     /// Whether the container must not write to it.
     package var isReadOnly: Bool
+    /// As in `mountPropagation`.
+    package var propagation = "None"
 
     /// A folder or file seen elsewhere.
     package init(source: String, target: String, isReadOnly: Bool = false) {
@@ -103,10 +133,17 @@ package struct SandboxSpec: Sendable, Equatable {
     package var uid: String
     /// How often a sandbox of this pod was made before.
     package var attempt: Int
-    /// The address that its containers are told to listen on; the caller has chosen it.
+    /// The address that its containers are told to listen on; the caller has chosen it,
+    /// unless the runtime has a pod network.
     package var address: String
     /// Kept and given back; means nothing to the runtime.
     package var labels: [String: String]
+    package var hostname = ""
+    /// Holds the logs of its containers.
+    package var logDirectory = ""
+    package var resolver = ResolverConfiguration()
+    package var hostPorts: [HostPort] = []
+    package var isolation = PodIsolation()
 
     /// A sandbox for a pod.
     package init(

@@ -12,6 +12,10 @@ package enum RuntimeFailure: Error, Equatable, Sendable, CustomStringConvertible
     case invalid(String)
     /// The machine does not offer what the call needs.
     case unsupported(String)
+    /// The engine does not answer: nothing is known of its containers.
+    case unavailable(String)
+    /// The engine refused, in its own words.
+    case engine(String)
     /// The task was cancelled; what it began goes on by itself.
     case cancelled
     /// The operating system refused.
@@ -26,7 +30,8 @@ package enum RuntimeFailure: Error, Equatable, Sendable, CustomStringConvertible
         case .wrongState(let id, let isRunning):
             "container \"\(id)\" is \(isRunning ? "running" : "not running")"
         case .start(let message), .invalid(let message), .unsupported(let message): message
-        case .cancelled: "the call was given up"
+        case .unavailable(let message), .engine(let message): message
+        case .cancelled: "the call was cancelled"
         case .host(let failure): failure.description
         }
     }

@@ -1,3 +1,4 @@
+internal import CProcess
 internal import Dispatch
 internal import Glibc
 internal import Primitives
@@ -10,8 +11,11 @@ package struct ConnectionMaker: Sendable {
     package init() {}
 
     /// Connects to a numeric address, or to `localhost`.
-    package func connect(to host: String, port: Int) async throws -> Connection {
-        try await Connection(to: host, port: port, on: queue)
+    /// - Parameter namespace: the file of the network namespace to connect from.
+    package func connect(
+        to host: String, port: Int, namespace: String? = nil
+    ) async throws -> Connection {
+        try await Connection(to: host, port: port, namespace: namespace, on: queue)
     }
 }
 
@@ -24,9 +28,12 @@ package final class Connection: Sendable {
     private let queue: DispatchQueue
 
     /// Connects to a numeric address, or to `localhost`.
-    init(to host: String, port: Int, on queue: DispatchQueue) async throws {
+    init(
+        to host: String, port: Int, namespace: String? = nil, on queue: DispatchQueue
+    ) async throws {
         self.queue = queue
-        let (socket, code) = try Self.connect(host == "localhost" ? "127.0.0.1" : host, port)
+        let (socket, code) = try Self.connect(
+            host == "localhost" ? "127.0.0.1" : host, port, namespace)
         self.socket = socket
         if code == 0 { return }
         if code != EINPROGRESS { throw HostFailure("connect", "", code) }
@@ -40,7 +47,9 @@ package final class Connection: Sendable {
 
     /// A socket that is on its way to a numeric address, with the errno of the attempt; 0 if it
     /// has arrived.
-    private static func connect(_ host: String, _ port: Int) throws -> (Descriptor, Int32) {
+    private static func connect(
+        _ host: String, _ port: Int, _ namespace: String?
+    ) throws -> (Descriptor, Int32) {
         var hints = unsafe addrinfo()
         unsafe hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV
         unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
@@ -50,9 +59,13 @@ package final class Connection: Sendable {
         defer { unsafe freeaddrinfo(found) }
         let kind = unsafe place.pointee.ai_socktype | Int32(SOCK_NONBLOCK.rawValue)
             | Int32(SOCK_CLOEXEC.rawValue)
+        let family = unsafe place.pointee.ai_family
+        let entered = try namespace.map { try HostFiles.open($0, O_RDONLY) }
+        defer { withExtendedLifetime(entered) {} }
         let socket = Descriptor(
             try HostCalls.check("socket", "") {
-                unsafe Glibc.socket(place.pointee.ai_family, kind, 0)
+                entered.map { keelson_socket_in_namespace($0.number, family, kind) }
+                    ?? Glibc.socket(family, kind, 0)
             })
         let result = unsafe Glibc.connect(
             socket.number, place.pointee.ai_addr, place.pointee.ai_addrlen)
@@ -91,6 +104,11 @@ package final class Connection: Sendable {
                 throw HostFailure("read", "", errno)
             }
         }
+    }
+
+    /// Sends a few bytes if there is room for them now.
+    package func offer(_ bytes: [UInt8]) {
+        _ = unsafe send(socket.number, bytes, bytes.count, Int32(MSG_NOSIGNAL))
     }
 
     /// Says that nothing more will be sent.

@@ -10,6 +10,8 @@ package struct ProbeAnswer: Sendable, Equatable {
     /// Whether a container may go on though its hook got this answer: Kubernetes takes any answer
     /// to a hook by HTTP for a good one, and no container is to blame for what a node cannot ask.
     package var isExcused = false
+    /// The engine was away, so the answer says nothing of the container.
+    package var isUnknown = false
 }
 
 /// Asks containers how they are.
@@ -18,11 +20,11 @@ package struct ProbeRunner: Sendable {
     static let messageBytesMax = 10 << 10
 
     private let queue = DispatchQueue(label: "keelson.probes")
-    private let exec: @Sendable (ExecSpec) async throws -> ExecSession
+    private let exec: @Sendable (ExecSpec) async throws -> any ExecStream
 
     /// Asks one container.
     /// - Parameter exec: starts a process in it.
-    package init(exec: @escaping @Sendable (ExecSpec) async throws -> ExecSession) {
+    package init(exec: @escaping @Sendable (ExecSpec) async throws -> any ExecStream) {
         self.exec = exec
     }
 
@@ -30,7 +32,7 @@ package struct ProbeRunner: Sendable {
     package func run(_ action: ProbeAction, timeout: Duration) async -> ProbeAnswer {
         let late = ProbeAnswer(isGood: false, message: lateMessage(action, timeout))
         return await withTaskGroup(of: ProbeAnswer?.self) { group in
-            group.addTask { await ask(action) }
+            group.addTask { await ask(action, timeout) }
             group.addTask {
                 // Cancelled when the answer is there.
                 try? await Task.sleep(for: timeout)
@@ -42,11 +44,13 @@ package struct ProbeRunner: Sendable {
         }
     }
 
-    private func ask(_ action: ProbeAction) async -> ProbeAnswer {
+    private func ask(_ action: ProbeAction, _ timeout: Duration) async -> ProbeAnswer {
         do {
             switch action {
-            case .exec(let command): return try await ask(command)
-            case .http(let probe): return try await ask(probe)
+            case .exec(let command): return try await ask(command, timeout)
+            case .http(let probe): return await ask(probe)
+            case .grpc(let host, let port, let service):
+                return try await askHealth(host: host, port: port, service: service)
             case .tcp(let host, let port):
                 _ = try await Connection(to: host, port: port, on: queue)
                 return ProbeAnswer(isGood: true, message: "")
@@ -54,6 +58,8 @@ package struct ProbeRunner: Sendable {
                 try await Task.sleep(for: .seconds(seconds))
                 return ProbeAnswer(isGood: true, message: "")
             }
+        } catch RuntimeFailure.unavailable(let message) {
+            return ProbeAnswer(isGood: false, message: message, isExcused: true, isUnknown: true)
         } catch let failure as HostFailure {
             return ProbeAnswer(isGood: false, message: words(action, failure))
         } catch {
@@ -61,8 +67,10 @@ package struct ProbeRunner: Sendable {
         }
     }
 
-    private func ask(_ command: [String]) async throws -> ProbeAnswer {
-        let session = try await exec(ExecSpec(command))
+    private func ask(_ command: [String], _ timeout: Duration) async throws -> ProbeAnswer {
+        var spec = ExecSpec(command)
+        spec.timeout = timeout
+        let session = try await exec(spec)
         // Whatever ends this task ends the process.
         defer { session.end() }
         async let errors = Self.all(session, .stderr)
@@ -71,7 +79,9 @@ package struct ProbeRunner: Sendable {
         return ProbeAnswer(isGood: code == 0, message: String(decoding: said, as: UTF8.self))
     }
 
-    private static func all(_ session: ExecSession, _ stream: ExecOutput) async throws -> [UInt8] {
+    private static func all(
+        _ session: any ExecStream, _ stream: ExecOutput
+    ) async throws -> [UInt8] {
         var bytes: [UInt8] = []
         while let more = try await session.read(stream) {
             if bytes.count < messageBytesMax { bytes += more }
@@ -79,41 +89,8 @@ package struct ProbeRunner: Sendable {
         return Array(bytes.prefix(messageBytesMax))
     }
 
-    private func ask(_ probe: HTTPProbe) async throws -> ProbeAnswer {
-        if probe.isSecure {
-            return ProbeAnswer(
-                isGood: false, message: "HTTPS probes are not offered by this node",
-                isExcused: true)
-        }
-        let connection: Connection
-        do {
-            connection = try await Connection(to: probe.host, port: probe.port, on: queue)
-        } catch RuntimeFailure.invalid(let message) {
-            // The host has a name, which is not looked up.
-            return ProbeAnswer(isGood: false, message: message, isExcused: true)
-        }
-        try await connection.write(Array(probe.request.utf8))
-        var said: [UInt8] = []
-        while said.count < Self.messageBytesMax, let more = try await connection.read() {
-            said += more
-        }
-        let text = String(decoding: said, as: UTF8.self)
-        guard let match = text.prefixMatch(of: #/HTTP\/1\.\d (\d{3})/#), let code = Int(match.1)
-        else {
-            return ProbeAnswer(
-                isGood: false, message: "Get \"\(probe.url)\": malformed HTTP response")
-        }
-        if (200..<400).contains(code) {
-            return ProbeAnswer(isGood: true, message: "")
-        }
-        return ProbeAnswer(
-            isGood: false, message: "HTTP probe failed with statuscode: \(code)", isExcused: true)
-    }
-
     private func words(_ action: ProbeAction, _ failure: HostFailure) -> String {
         switch action {
-        case .http(let probe):
-            "Get \"\(probe.url)\": dial tcp \(probe.authority): \(failure)"
         case .tcp(let host, let port): "dial tcp \(host):\(port): \(failure)"
         default: failure.description
         }
@@ -128,6 +105,9 @@ package struct ProbeRunner: Sendable {
             "Get \"\(probe.url)\": context deadline exceeded "
                 + "(Client.Timeout exceeded while awaiting headers)"
         case .tcp(let host, let port): "dial tcp \(host):\(port): i/o timeout"
+        case .grpc(let host, let port, _):
+            "timeout: health rpc to \"\(host):\(port)\" did not complete within "
+                + "\(timeout.components.seconds)s"
         case .pause: "timed out"
         }
     }

@@ -28,6 +28,15 @@ extension ContainerSpec {
         ]
         json["user"] = user.map { .integer($0) }
         json["group"] = group.map { .integer($0) }
+        json["namespaces"] = .strings(namespaces)
+        json["security"] = [
+            "supplementalGroups": .array(security.supplementalGroups.map { .integer($0) }),
+            "addedCapabilities": .strings(security.addedCapabilities),
+            "droppedCapabilities": .strings(security.droppedCapabilities),
+            "noNewPrivileges": .bool(security.hasNoNewPrivileges),
+            "readOnlyRoot": .bool(security.hasReadOnlyRoot),
+            "seccomp": .bool(security.seccomp == .runtimeDefault),
+        ]
         return json
     }
 
@@ -58,6 +67,15 @@ extension ContainerSpec {
         limits.processesMax = json["limits"]["processes"].integerValue
         user = json["user"].integerValue
         group = json["group"].integerValue
+        namespaces = json["namespaces"].strings ?? []
+        let given = json["security"]
+        security.supplementalGroups =
+            (given["supplementalGroups"].arrayValue ?? []).compactMap(\.integerValue)
+        security.addedCapabilities = given["addedCapabilities"].strings ?? []
+        security.droppedCapabilities = given["droppedCapabilities"].strings ?? []
+        security.hasNoNewPrivileges = given["noNewPrivileges"].boolValue ?? false
+        security.hasReadOnlyRoot = given["readOnlyRoot"].boolValue ?? false
+        security.seccomp = given["seccomp"].boolValue == true ? .runtimeDefault : nil
         labels = json["labels"].stringMap
     }
 }

@@ -33,6 +33,10 @@ extension ProcessRuntime {
         start.hasTerminal = spec.hasTerminal
         start.user = container.user
         start.group = container.group
+        start.security = container.security
+        // The mount namespace that it enters is read-only already.
+        start.security.hasReadOnlyRoot = false
+        start.namespaces = try container.openNamespaces()
         start.cgroups = try host { () throws(HostFailure) in try entry.folder.groups().doors() }
         start.mountNamespace = try mountNamespace(of: live.state.main.process, container)
         let number = try start.start()
@@ -52,7 +56,7 @@ extension ProcessRuntime {
     private func mountNamespace(
         of process: Int32, _ spec: ContainerSpec
     ) throws(RuntimeFailure) -> Descriptor? {
-        if spec.effectiveMounts.isEmpty { return nil }
+        if spec.effectiveMounts.isEmpty, !spec.security.hasReadOnlyRoot { return nil }
         return try host { () throws(HostFailure) in
             try HostFiles.open("/proc/\(process)/ns/mnt", O_RDONLY)
         }

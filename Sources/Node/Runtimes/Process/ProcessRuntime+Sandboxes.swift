@@ -5,7 +5,12 @@ internal import ResourceModel
 extension ProcessRuntime {
     /// Makes a sandbox and answers its identifier.
     package func makeSandbox(_ spec: SandboxSpec) throws(RuntimeFailure) -> String {
-        let id = makeID()
+        try makeSandbox(spec, id: makeID())
+    }
+
+    /// Makes the counterpart of another runtime's sandbox, for its `image: host` containers.
+    package func makeSandbox(_ spec: SandboxSpec, id: String) throws(RuntimeFailure) -> String {
+        if knownSandboxes[id] != nil { return id }
         let record = SandboxRecord(id: id, spec: spec, createdAt: HostClock.now(), isReady: true)
         try write(record)
         knownSandboxes[id] = record

@@ -31,10 +31,15 @@ extension ProcessRuntime {
     }
 
     /// Whether we have CAP_SYS_ADMIN, number 21.
-    private static var mayMount: Bool {
+    package static var mayMount: Bool {
+        hasCapability(21)
+    }
+
+    /// Whether the capability of this number is in our effective set.
+    package static func hasCapability(_ number: UInt64) -> Bool {
         let status = HostFiles.text("/proc/self/status") ?? ""
         let line = status.split(separator: "\n").first { $0.hasPrefix("CapEff:") }
         let mask = line.flatMap { UInt64($0.dropFirst(7).filter { !$0.isWhitespace }, radix: 16) }
-        return (mask ?? 0) & (1 << 21) != 0
+        return (mask ?? 0) & (1 << number) != 0
     }
 }

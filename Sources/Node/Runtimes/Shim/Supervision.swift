@@ -52,6 +52,8 @@ struct Supervision {
         start.cgroups = try host { () throws(HostFailure) in try folder.groups().doors() }
         start.user = spec.user
         start.group = spec.group
+        start.security = spec.security
+        start.namespaces = try spec.openNamespaces()
         return try start.start()
     }
 

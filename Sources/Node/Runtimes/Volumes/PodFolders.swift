@@ -21,6 +21,10 @@ package enum PodFolders {
 
     /// Removes a folder with all that is in it, following no link; one that is not there is fine.
     package static func remove(_ path: String) throws(RuntimeFailure) {
-        try host { () throws(HostFailure) in try HostFiles.removeTree(path) }
+        try host { () throws(HostFailure) in
+            // What is mounted in it is not the pod's to remove.
+            try HostMounts.detachAll(below: path)
+            try HostFiles.removeTree(path)
+        }
     }
 }

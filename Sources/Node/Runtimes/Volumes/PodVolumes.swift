@@ -25,6 +25,14 @@ package struct PodVolumes: Sendable {
         case .empty:
             try makeFolder(path)
             return path
+        case .memory(let sizeBytes):
+            try makeFolder(path)
+            // Without the privilege it is on disk, which the pod is warned of.
+            guard ProcessRuntime.mayMount else { return path }
+            try host { () throws(HostFailure) in
+                try HostMounts.mountMemory(at: path, sizeBytes: sizeBytes)
+            }
+            return path
         case .kept(let path):
             try makeKeptFolder(path)
             return path

@@ -34,7 +34,7 @@ final class TestPods: PodStreams {
         return Echo { [kill] in kill.yield() }
     }
 
-    func attach(toContainer id: String) async throws -> any PodProcess { Echo {} }
+    func attach(toContainer id: String, withInput: Bool) -> any PodProcess { Echo {} }
     func checkReach(of pod: JSON) async throws(APIFailure) {}
 
     func connect(to pod: JSON, port: Int) async throws -> any PodConnection {

@@ -1,0 +1,104 @@
+internal import PodModel
+internal import ResourceModel
+internal import Runtimes
+
+/// Why pods and containers end: termination messages, deadlines and evictions.
+extension PodWorker {
+    private func terminationPath(_ container: String, _ attempt: Int) -> String {
+        "\(folder)/termination/\(container).\(attempt)"
+    }
+
+    /// The file behind `terminationMessagePath`, which any user of the container may write.
+    func terminationFile(of container: JSON, _ attempt: Int) throws(HostFailure) -> Mount? {
+        guard let target = container["terminationMessagePath"].stringValue, target.hasPrefix("/")
+        else { return nil }
+        let name: String = container["name"].stringValue ?? ""
+        try HostFiles.makeFolder(folder + "/termination")
+        try HostFiles.remove(terminationPath(name, attempt - 2))
+        try HostFiles.write([], at: terminationPath(name, attempt), mode: 0o666)
+        return Mount(source: terminationPath(name, attempt), target: target)
+    }
+
+    func withTerminationMessages(_ records: [ContainerRecord]) async -> [ContainerRecord] {
+        var records: [ContainerRecord] = records
+        var messages: [String: String] = [:]
+        for (index, record) in records.enumerated() {
+            guard var exit = record.state.exit, exit.message.isEmpty else { continue }
+            if let known = terminationMessages[record.id] {
+                exit.message = known
+            } else {
+                exit.message = await terminationMessage(of: record, hasFailed: exit.code != 0)
+            }
+            messages[record.id] = exit.message
+            records[index].state = .exited(exit)
+        }
+        terminationMessages = messages
+        return records
+    }
+
+    /// The kubelet's limits: 4096 bytes of the file, or 80 lines and 2048 bytes of the log.
+    private func terminationMessage(of record: ContainerRecord, hasFailed: Bool) async -> String {
+        let path: String = terminationPath(record.spec.name, record.spec.attempt)
+        // No file, no message.
+        var bytes: [UInt8] = ((try? HostFiles.read(path)) ?? []).suffix(4_096)
+        let container: JSON? = PodContainers.all(of: pod).first {
+            $0["name"].stringValue == record.spec.name
+        }
+        if bytes.isEmpty, hasFailed,
+            container["terminationMessagePolicy"] == "FallbackToLogsOnError"
+        {
+            bytes = await Self.logTail(of: record.id, runtime)
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static func logTail(of id: String, _ runtime: any ContainerRuntime) async -> [UInt8] {
+        var query: LogQuery = LogQuery()
+        query.tailLines = 80
+        var bytes: [UInt8] = []
+        // No log, no message.
+        try? await runtime.readLog(of: id, query) { bytes = (bytes + $0).suffix(2_048) }
+        return bytes
+    }
+
+    /// Fails a pod that is past `activeDeadlineSeconds`, or over the `sizeLimit` of an emptyDir.
+    func enforceLimits() async {
+        guard rejection == nil else { return }
+        if let seconds = pod.value(at: "spec.activeDeadlineSeconds").integerValue {
+            let wall: Int64 = clockwork.wall().seconds
+            let start: Int64? = pod.value(at: "status.startTime").stringValue.flatMap(
+                Timestamp.seconds)
+            let left: Int64 = seconds - (wall - min(wall, start ?? wall))
+            if left <= 0 {
+                return await reject(
+                    "DeadlineExceeded",
+                    "Pod was active on the node longer than the specified deadline")
+            }
+            lookAgain(inMilliseconds: min(left, 3_600) * 1_000)
+        }
+        let limited: [JSON] = (pod.value(at: "spec.volumes").arrayValue ?? []).filter {
+            VolumeContent.sizeLimit(of: $0) != nil
+                && ($0["emptyDir"]["medium"] != "Memory" || !ProcessRuntime.mayMount)
+        }
+        guard !limited.isEmpty else { return }
+        defer { lookAgain(inMilliseconds: (usageDue - now).milliseconds) }
+        guard now >= usageDue else { return }
+        usageDue = now + .milliseconds(Self.refreshMilliseconds)
+        for volume in limited {
+            let name: String = volume["name"].stringValue ?? ""
+            let path: String = "\(folder)/volumes/\(name)"
+            // Measuring does not throw.
+            let used: Int64 = (try? await offPool { VolumeTree.usedBytes(path) }) ?? 0
+            guard used > VolumeContent.sizeLimit(of: volume) ?? .max else { continue }
+            let limit: String = GoText.quoted(volume["emptyDir"]["sizeLimit"].stringValue ?? "")
+            return await reject(
+                "Evicted",
+                "Usage of EmptyDir volume \(GoText.quoted(name)) exceeds the limit \(limit).")
+        }
+    }
+
+    private func reject(_ reason: String, _ message: String) async {
+        rejection = (reason, message)
+        await tell(.warning, reason, message)
+    }
+}

@@ -1,0 +1,199 @@
+internal import APIClient
+internal import Planning
+internal import PodModel
+internal import Primitives
+internal import ResourceModel
+internal import Runtimes
+
+/// What containers are made from: their specification, volumes and the node's own files.
+extension PodWorker {
+    /// The label of a container that has the image as the pod named it.
+    static let imageLabel: String = "dev.keelson.image"
+    /// A pod whose only files from the API are its token's looks at them so often.
+    private static let tokenRefreshMilliseconds: Int64 = 60_000
+
+    func spec(of container: JSON, _ attempt: Int, _ image: ImageRecord?) async throws
+        -> ContainerSpec
+    {
+        try await decideAutomount()
+        let sandbox: (id: String, spec: SandboxSpec) = try await sandbox()
+        var (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
+        surroundings.nodeVariables = try await serviceVariables()
+        surroundings.nodeVariables["MODEL_PATH"] = modelPath(in: container)
+        let environment: ContainerEnvironment = try ContainerEnvironment(
+            of: container, in: pod, surroundings)
+        let volumes: [String: String] = try await prepareVolumes(sources, surroundings)
+        var ground: PodGround = PodGround(
+            sandboxID: sandbox.id, volumes: volumes, logFolder: logFolder)
+        ground.image = image
+        ground.memoryBytes = settings.memoryBytes
+        let name: String = container["name"].stringValue ?? ""
+        if image != nil {
+            let pins: String = "\(folder)/subpaths/\(name)"
+            let models: Set<String> = Set(modelFolders.values)
+            ground.resolveSubPath = { (index, volume, subPath) throws(HostFailure) in
+                // No container writes to a model.
+                if models.contains(volume) { return volume + "/" + subPath }
+                try HostMounts.pin(subPath, of: volume, at: "\(pins)/\(index)")
+                return "\(pins)/\(index)"
+            }
+        }
+        var spec: ContainerSpec = try ContainerSpec(
+            container, of: pod, attempt: attempt, environment, ground)
+        spec.labels[Self.uidLabel] = uid
+        spec.labels[Self.imageLabel] = container["image"].stringValue
+        spec.sandbox = sandbox.spec
+        // Files from the API are the node's to change.
+        let projected: [String] = volumes.values.filter { HostFiles.link($0 + "/..data") != nil }
+        for (index, mount) in (container["volumeMounts"].arrayValue ?? []).enumerated() {
+            let source: String = volumes[mount["name"].stringValue ?? ""] ?? ""
+            if projected.contains(source), source.hasPrefix(folder) {
+                spec.mounts[index].isReadOnly = true
+            }
+        }
+        await lendModels(to: &spec)
+        var own: [Mount] = try await networkFiles(sandbox.spec, isProcess: image == nil)
+        if image != nil, spec.security.hasReadOnlyRoot {
+            for index in own.indices { own[index].isReadOnly = true }
+        }
+        if let source = volumes[InClusterAccess.volumeName],
+            !InClusterAccess.isMounted(in: container)
+        {
+            let token: Mount = Mount(
+                source: source, target: InClusterAccess.mountPath, isReadOnly: true)
+            if image != nil || Self.canMountOnHost(token) {
+                own.append(token)
+            } else {
+                await warnOnce("FailedMount", Self.lacksPrivilege("the ServiceAccount token"))
+            }
+        }
+        if let file = try terminationFile(of: container, attempt),
+            image != nil || Self.canMountOnHost(file)
+        {
+            own.append(file)
+        }
+        let taken: Set<String> = Set(spec.mounts.map(\.target))
+        spec.mounts += own.filter { !taken.contains($0.target) }
+        return spec
+    }
+
+    /// Makes the mount point of a host process; whether that and the mount are possible.
+    private static func canMountOnHost(_ mount: Mount) -> Bool {
+        guard ProcessRuntime.mayMount else { return false }
+        if HostFiles.status(mount.target) != nil { return true }
+        // The caller goes without the mount.
+        return HostFiles.isFolder(mount.source)
+            ? (try? HostFiles.makeFolder(mount.target, mode: 0o755)) != nil
+            : (try? HostFiles.write([], at: mount.target, mode: 0o644)) != nil
+    }
+
+    private func surroundings() async throws(APIFailure) -> (PodSurroundings, VolumeSources) {
+        var sources: VolumeSources = VolumeSources()
+        for name in PodReferences.configMaps(of: podWithVolumes) {
+            if let object = try await object("ConfigMap", name) {
+                sources.configMaps[name] = VolumeSources.entries(ofConfigMap: object)
+            }
+        }
+        for name in PodReferences.secrets(of: pod) {
+            if let object = try await object("Secret", name) {
+                sources.secrets[name] = VolumeSources.entries(ofSecret: object)
+            }
+        }
+        for name in PodReferences.claims(of: pod) {
+            sources.claims[name] = try await storage(ofClaim: name)
+        }
+        sources.tokens = try await currentTokens()
+        var surroundings: PodSurroundings = PodSurroundings()
+        func text(_ entries: [String: Bytes]) -> [String: String] {
+            entries.mapValues { String(decoding: $0, as: UTF8.self) }
+        }
+        surroundings.configMaps = sources.configMaps.mapValues(text)
+        surroundings.secrets = sources.secrets.mapValues(text)
+        surroundings.hostAddress = settings.address
+        surroundings.podAddress = podAddress
+        surroundings.allocatable = [
+            "cpu": .string(String(settings.processors)),
+            "memory": .string(String(settings.memoryBytes)),
+        ]
+        return (surroundings, sources)
+    }
+
+    func object(_ kind: String, _ name: String) async throws(APIFailure) -> JSON? {
+        do throws(APIFailure) {
+            return try await client.get(
+                ObjectClient.Address(
+                    GroupVersionKind(group: "", version: "v1", kind: kind),
+                    namespace: Resource(pod).namespace, name: name))
+        } catch  where error.reason == .notFound {
+            return nil
+        }
+    }
+
+    private func prepareVolumes(
+        _ sources: VolumeSources, _ surroundings: PodSurroundings
+    ) async throws -> [String: String] {
+        let disk: PodVolumes = PodVolumes(podFolder: folder)
+        let security: JSON? = pod.value(at: "spec.securityContext")
+        let group: Int64? = security["fsGroup"].integerValue
+        var paths: [String: String] = [:]
+        for volume in podWithVolumes.value(at: "spec.volumes").arrayValue ?? [] {
+            let name: String = volume["name"].stringValue ?? ""
+            if let folder = modelFolders[name] {
+                paths[name] = folder
+                continue
+            }
+            var content: VolumeContent = try VolumeContent(volume, of: pod, sources, surroundings)
+            var isProjected: Bool = false
+            if case .files(let files) = content, group != nil {
+                isProjected = true
+                content = .files(
+                    files.map { VolumeFile(path: $0.path, bytes: $0.bytes, mode: $0.mode | 0o440) })
+            }
+            if case .memory = content, !ProcessRuntime.mayMount {
+                await warnOnce("FailedMount", Self.lacksPrivilege("the tmpfs of volume \(name)"))
+            }
+            let path: String = try disk.prepare(name, content)
+            paths[name] = path
+            if case .host = content { continue }
+            guard let group, isProjected || !ownedVolumes.contains(name),
+                volume["persistentVolumeClaim"]["readOnly"] != true
+            else { continue }
+            let isRootEnough: Bool =
+                !isProjected && security["fsGroupChangePolicy"] == "OnRootMismatch"
+            try await offPool { [isProjected] () throws(RuntimeFailure) in
+                try host { () throws(HostFailure) in
+                    try VolumeTree.own(
+                        path, group: group, isReadOnly: isProjected, isRootEnough: isRootEnough)
+                }
+            }
+            ownedVolumes.insert(name)
+        }
+        return paths
+    }
+
+    /// Brings files up to date that come from the API. A failure leaves the old ones in place.
+    func refreshVolumes() async {
+        guard sandboxID != nil else { return }
+        let isFromAPI: Bool = (pod.value(at: "spec.volumes").arrayValue ?? []).contains { volume in
+            ["configMap", "secret", "downwardAPI", "projected"].contains { volume[$0] != nil }
+        }
+        let hasToken: Bool = HostFiles.isFolder("\(folder)/volumes/\(InClusterAccess.volumeName)")
+        guard isFromAPI || hasToken else { return }
+        if hasToken { automounts = true }
+        if now >= refreshDue {
+            let interval: Int64 =
+                isFromAPI ? Self.refreshMilliseconds : Self.tokenRefreshMilliseconds
+            refreshDue = now + .milliseconds(interval)
+            do {
+                let (surroundings, sources): (PodSurroundings, VolumeSources) =
+                    try await surroundings()
+                _ = try await prepareVolumes(sources, surroundings)
+            } catch {
+                // A container that waits for the volume says why itself.
+                guard !Task.isCancelled, waiting.isEmpty else { return }
+                await warnOnce("FailedMount", (error as? APIFailure)?.message ?? "\(error)")
+            }
+        }
+        lookAgain(inMilliseconds: (refreshDue - now).milliseconds)
+    }
+}

@@ -1,0 +1,106 @@
+package import ResourceModel
+
+/// A ServiceAccount token that a projected volume asks for.
+package struct TokenProjection: Sendable, Hashable {
+    /// Empty for the API server's.
+    package var audience: String
+    package var expirationSeconds: Int64
+
+    init(_ source: JSON) {
+        audience = source["audience"].stringValue ?? ""
+        expirationSeconds = source["expirationSeconds"].integerValue ?? 3_600
+    }
+
+    package static func all(of pod: JSON) -> Set<TokenProjection> {
+        Set(
+            PodReferences.projections(of: pod).compactMap { $0["serviceAccountToken"] }
+                .map(TokenProjection.init))
+    }
+
+    /// The TokenRequest for a token that ends with the pod.
+    package func request(for pod: JSON) -> JSON {
+        var spec: JSON = [
+            "expirationSeconds": .integer(expirationSeconds),
+            "boundObjectRef": [
+                "apiVersion": "v1", "kind": "Pod", "name": .string(pod.metadata("name")),
+                "uid": .string(pod.metadata("uid")),
+            ],
+        ]
+        if !audience.isEmpty { spec["audiences"] = [.string(audience)] }
+        return ["apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec]
+    }
+
+    /// As the kubelet does: at four fifths of its life, and daily at least.
+    package static func renewalSeconds(lifetime: Int64) -> Int64 { min(lifetime / 5 * 4, 86_400) }
+}
+
+/// What a client library needs to find the API from inside a pod.
+package enum InClusterAccess {
+    package static let mountPath: String = "/var/run/secrets/kubernetes.io/serviceaccount"
+    package static let authorityConfigMap: String = "kube-root-ca.crt"
+    /// No volume of a user has this name: it is not a DNS label.
+    package static let volumeName: String = "kube-api-access.auto"
+
+    package static func accountName(of pod: JSON) -> String {
+        let name: String = pod.value(at: "spec.serviceAccountName").stringValue ?? ""
+        return name.isEmpty ? "default" : name
+    }
+
+    /// Whether a container has its own mount at the token's place.
+    package static func isMounted(in container: JSON) -> Bool {
+        (container["volumeMounts"].arrayValue ?? []).contains {
+            $0["mountPath"].stringValue?.split(separator: "/") == mountPath.split(separator: "/")
+        }
+    }
+
+    /// The pod with the volume of token, CA certificate and namespace.
+    package static func addingVolume(to pod: JSON) -> JSON {
+        let authority: JSON = [
+            "name": .string(authorityConfigMap), "items": [["key": "ca.crt", "path": "ca.crt"]],
+        ]
+        let namespace: JSON = [
+            "path": "namespace", "fieldRef": ["fieldPath": "metadata.namespace"],
+        ]
+        let sources: JSON = [
+            ["serviceAccountToken": ["path": "token", "expirationSeconds": 3_607]],
+            ["configMap": authority], ["downwardAPI": ["items": [namespace]]],
+        ]
+        let volume: JSON = ["name": .string(volumeName), "projected": ["sources": sources]]
+        var pod: JSON = pod
+        pod.setValue(
+            .array((pod.value(at: "spec.volumes").arrayValue ?? []) + [volume]), at: "spec.volumes")
+        return pod
+    }
+
+    /// `NAME_SERVICE_HOST`, `NAME_SERVICE_PORT` and the Docker link variables of Services. Of two
+    /// Services of one name the later counts.
+    package static func variables(of services: [JSON]) -> [String: String] {
+        func variable(_ name: String) -> String { name.uppercased().replacing("-", with: "_") }
+        var variables: [String: String] = [:]
+        for service in services {
+            guard let address = service["spec"]["clusterIP"].stringValue, !address.isEmpty,
+                address != "None"
+            else { continue }
+            let name: String = variable(service.metadata("name"))
+            variables["\(name)_SERVICE_HOST"] = address
+            for (index, port) in (service["spec"]["ports"].arrayValue ?? []).enumerated() {
+                let number: String = String(port["port"].integerValue ?? 0)
+                let transport: String = port["protocol"].stringValue ?? "TCP"
+                let url: String = "\(transport.lowercased())://\(address):\(number)"
+                if index == 0 {
+                    variables["\(name)_SERVICE_PORT"] = number
+                    variables["\(name)_PORT"] = url
+                }
+                if let portName = port["name"].stringValue, !portName.isEmpty {
+                    variables["\(name)_SERVICE_PORT_\(variable(portName))"] = number
+                }
+                let link: String = "\(name)_PORT_\(number)_\(transport)"
+                variables[link] = url
+                variables[link + "_PROTO"] = transport.lowercased()
+                variables[link + "_PORT"] = number
+                variables[link + "_ADDR"] = address
+            }
+        }
+        return variables
+    }
+}

@@ -1,0 +1,187 @@
+package import ResourceModel
+
+/// What a node does with each field of a PodSpec, so that none is accepted and silently ignored.
+/// docs/compatibility/pod-fields.md is this table, and a test holds both to the API's schema.
+package enum PodFieldSupport {
+    package enum Handling: String, Sendable {
+        case honoured
+        /// It has no effect, and the pod gets a Warning event.
+        case warned
+        /// The container does not start.
+        case refused
+    }
+
+    package struct Row: Sendable {
+        /// Below `spec`; `containers.` stands for init containers too. It covers the fields below
+        /// it that have no row.
+        package let path: String
+        /// For the process runtime, and for `image: host` on containerd.
+        package let process: Handling
+        package let containerd: Handling
+        /// Values that ask for nothing, beside `false` and empty ones.
+        package let neutral: [JSON]
+    }
+
+    /// A field that a pod uses and the node does not honour.
+    package struct Finding: Sendable, Equatable {
+        package let handling: Handling
+        package let message: String
+    }
+
+    private static func rows(
+        _ process: Handling, _ containerd: Handling, in parent: String = "", _ names: String,
+        unless neutral: JSON...
+    ) -> [Row] {
+        names.split(whereSeparator: \.isWhitespace).map {
+            Row(path: parent + $0, process: process, containerd: containerd, neutral: neutral)
+        }
+    }
+
+    private static let podRows: [[Row]] = [
+        rows(
+            .honoured, .honoured,
+            """
+            activeDeadlineSeconds affinity.nodeAffinity automountServiceAccountToken dnsConfig
+            dnsPolicy enableServiceLinks hostAliases hostIPC hostNetwork hostPID nodeName
+            nodeSelector os readinessGates restartPolicy schedulerName serviceAccount
+            serviceAccountName shareProcessNamespace subdomain terminationGracePeriodSeconds
+            tolerations
+            """),
+        rows(.warned, .honoured, "imagePullSecrets setHostnameAsFQDN"),
+        rows(.honoured, .honoured, "hostname"),
+        rows(
+            .warned, .warned,
+            """
+            affinity.podAffinity affinity.podAntiAffinity ephemeralContainers hostnameOverride
+            overhead priorityClassName resources schedulingGates topologySpreadConstraints
+            """),
+        rows(.warned, .warned, "priority", unless: 0),
+        rows(.honoured, .honoured, "preemptionPolicy"),
+        rows(.refused, .refused, "resourceClaims runtimeClassName"),
+        rows(.refused, .refused, "hostUsers", unless: true),
+    ]
+
+    private static let securityRows: [[Row]] =
+        ["", "containers."].flatMap { owner -> [[Row]] in
+            let parent: String = owner + "securityContext."
+            return [
+                rows(.honoured, .honoured, in: parent, "runAsGroup runAsNonRoot runAsUser"),
+                rows(.honoured, .honoured, in: parent, "seccompProfile.type"),
+                rows(
+                    .refused, .honoured, in: parent,
+                    "seccompProfile.localhostProfile seLinuxOptions"),
+                rows(
+                    .refused, .honoured, in: parent, "appArmorProfile",
+                    unless: ["type": "Unconfined"]),
+                rows(.warned, .warned, in: parent, "windowsOptions"),
+            ]
+        } + [
+            rows(
+                .honoured, .honoured, in: "securityContext.",
+                "fsGroup fsGroupChangePolicy supplementalGroups"),
+            rows(
+                .honoured, .refused, in: "securityContext.", "supplementalGroupsPolicy",
+                unless: "Merge"),
+            rows(.refused, .honoured, in: "securityContext.", "sysctls"),
+            rows(.warned, .warned, in: "securityContext.", "seLinuxChangePolicy"),
+            rows(
+                .honoured, .honoured, in: "containers.securityContext.",
+                "allowPrivilegeEscalation capabilities privileged procMount readOnlyRootFilesystem"),
+        ]
+
+    private static let containerRows: [[Row]] = [
+        rows(
+            .honoured, .honoured, in: "containers.",
+            """
+            args command env.name env.value env.valueFrom.configMapKeyRef env.valueFrom.fieldRef
+            env.valueFrom.resourceFieldRef env.valueFrom.secretKeyRef envFrom imagePullPolicy
+            lifecycle.postStart lifecycle.preStop livenessProbe name ports.containerPort ports.name
+            ports.protocol readinessProbe resources.limits resources.requests restartPolicy
+            startupProbe terminationMessagePath terminationMessagePolicy volumeMounts.mountPath
+            volumeMounts.name volumeMounts.readOnly volumeMounts.subPath volumeMounts.subPathExpr
+            workingDir
+            """),
+        rows(.warned, .honoured, in: "containers.", "image", unless: "host"),
+        rows(
+            .warned, .honoured, in: "containers.", "ports.hostIP ports.hostPort stdin stdinOnce tty"
+        ),
+        rows(
+            .warned, .honoured, in: "containers.volumeMounts.", "mountPropagation", unless: "None"),
+        rows(
+            .warned, .warned, in: "containers.",
+            "lifecycle.stopSignal resizePolicy resources.limits.ephemeral-storage restartPolicyRules"
+        ),
+        rows(
+            .refused, .refused, in: "containers.",
+            "env.valueFrom.fileKeyRef resources.claims volumeDevices"),
+        rows(
+            .refused, .refused, in: "containers.volumeMounts.", "recursiveReadOnly",
+            unless: "Disabled", "IfPossible"),
+    ]
+
+    private static let volumeRows: [[Row]] = [
+        rows(
+            .honoured, .honoured, in: "volumes.",
+            "configMap csi downwardAPI emptyDir hostPath name persistentVolumeClaim projected secret"
+        ),
+        rows(
+            .refused, .refused, in: "volumes.",
+            """
+            awsElasticBlockStore azureDisk azureFile cephfs cinder ephemeral fc flexVolume flocker
+            gcePersistentDisk gitRepo glusterfs image iscsi nfs photonPersistentDisk portworxVolume
+            projected.sources.clusterTrustBundle projected.sources.podCertificate quobyte rbd
+            scaleIO storageos vsphereVolume
+            """),
+    ]
+
+    package static let table: [Row] = [podRows, securityRows, containerRows, volumeRows]
+        .flatMap { $0.joined() }.sorted { $0.path < $1.path }
+
+    /// What a pod uses and one of its containers does not get.
+    /// - Parameters:
+    ///   - isProcess: the container runs as a host process.
+    ///   - hasPodNetwork: its sandbox is containerd's.
+    package static func findings(
+        _ container: JSON, of pod: JSON, isProcess: Bool, hasPodNetwork: Bool
+    ) -> [Finding] {
+        let runtime: String = isProcess ? "the process runtime" : "this node"
+        return table.compactMap { row in
+            let isOfSandbox: Bool = [
+                "containers.ports.", "securityContext.sysctls", "setHostnameAsFQDN",
+                "imagePullSecrets",
+            ].contains(where: row.path.hasPrefix)
+            let handling: Handling =
+                isProcess && !(hasPodNetwork && isOfSandbox) ? row.process : row.containerd
+            guard handling != .honoured else { return nil }
+            var steps: ArraySlice<Substring> = row.path.split(separator: ".")[...]
+            let isOwn: Bool = steps.first == "containers"
+            if isOwn { steps.removeFirst() }
+            // The API fills in hostPort for a pod on the host's network.
+            if row.path.hasSuffix("hostPort"), pod["spec"]["hostNetwork"] == true { return nil }
+            let isUsed: Bool = values(at: steps, in: isOwn ? container : pod["spec"]).contains {
+                !row.neutral.contains($0) && (!row.neutral.isEmpty && $0 == false || !isEmpty($0))
+            }
+            guard isUsed else { return nil }
+            let path: String = steps.joined(separator: ".")
+            let field: String =
+                isOwn
+                ? "\(path) of container \(container["name"].stringValue ?? "")" : "spec.\(path)"
+            return Finding(
+                handling: handling,
+                message: handling == .warned
+                    ? "\(field) is ignored by \(runtime)"
+                    : "\(field) is not supported by \(runtime)")
+        }
+    }
+
+    private static func values(at steps: ArraySlice<Substring>, in value: JSON?) -> [JSON] {
+        guard let value else { return [] }
+        guard let step = steps.first else { return [value] }
+        if let items = value.arrayValue { return items.flatMap { values(at: steps, in: $0) } }
+        return values(at: steps.dropFirst(), in: value[String(step)])
+    }
+
+    private static func isEmpty(_ value: JSON) -> Bool {
+        value.isNull || value == false || value == "" || value == [] || value == .emptyObject
+    }
+}

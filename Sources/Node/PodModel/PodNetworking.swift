@@ -1,0 +1,182 @@
+package import ResourceModel
+
+/// The content of a resolv.conf.
+package struct ResolverConfiguration: Sendable, Equatable {
+    package static let clusterDomain: String = "cluster.local"
+
+    package var servers: [String] = []
+    package var searches: [String] = []
+    package var options: [String] = []
+
+    package init() {}
+
+    package init(parsing text: String) {
+        for line in text.split(whereSeparator: \.isNewline) {
+            let words: [String] = line.prefix { $0 != "#" && $0 != ";" }
+                .split(whereSeparator: \.isWhitespace).map(String.init)
+            switch words.first {
+            case "nameserver": servers += words.dropFirst().prefix(1)
+            case "search", "domain": searches = words.dropFirst().filter { $0 != "." }
+            case "options": options += words.dropFirst()
+            default: break
+            }
+        }
+    }
+
+    /// A pod's, by its `dnsPolicy` and `dnsConfig`. Without a cluster DNS server the cluster
+    /// policies fall back to the host's.
+    package init(of pod: JSON, host: ResolverConfiguration, clusterDNS: String?) {
+        let spec: JSON? = pod["spec"]
+        let policy: String = spec["dnsPolicy"].stringValue ?? "ClusterFirst"
+        let isClusterFirst: Bool =
+            policy == "ClusterFirstWithHostNet"
+            || policy == "ClusterFirst" && spec["hostNetwork"].boolValue != true
+        if isClusterFirst, let clusterDNS {
+            let domain: String = Self.clusterDomain
+            servers = [clusterDNS]
+            searches = ["\(pod.metadata("namespace")).svc.\(domain)", "svc.\(domain)", domain]
+            searches += host.searches
+            options = ["ndots:5"]
+        } else if policy != "None" {
+            self = host
+        }
+        let given: JSON? = spec["dnsConfig"]
+        servers += (given["nameservers"].arrayValue ?? []).compactMap(\.stringValue)
+        searches += (given["searches"].arrayValue ?? []).compactMap(\.stringValue)
+        for option in given["options"].arrayValue ?? [] {
+            let name: String = option["name"].stringValue ?? ""
+            options.removeAll { $0.prefix { $0 != ":" } == name }
+            options.append(option["value"].stringValue.map { "\(name):\($0)" } ?? name)
+        }
+        // The limits of the C library's resolver.
+        servers = Array(Self.words(servers).prefix(3))
+        searches = Array(Self.words(searches).prefix(32))
+        options = Self.words(options)
+    }
+
+    /// Each once, and none that would begin another entry.
+    private static func words(_ texts: [String]) -> [String] {
+        var seen: Set<String> = []
+        return texts.filter { isWord($0) && seen.insert($0).inserted }
+    }
+
+    package var text: String {
+        var lines: [String] = searches.isEmpty ? [] : ["search " + searches.joined(separator: " ")]
+        lines += servers.map { "nameserver \($0)" }
+        if !options.isEmpty { lines.append("options " + options.joined(separator: " ")) }
+        return lines.map { $0 + "\n" }.joined()
+    }
+}
+
+private func isWord(_ text: String) -> Bool { !text.isEmpty && text.utf8.allSatisfy { $0 > 0x20 } }
+
+/// A pod's host name and /etc/hosts.
+package enum PodHosts {
+    /// At most 63 bytes, as the kubelet cuts it.
+    package static func shortName(of pod: JSON) -> String {
+        let given: String = pod.value(at: "spec.hostname").stringValue ?? ""
+        var name: Substring = (given.isEmpty ? pod.metadata("name") : given).prefix(63)
+        while name.last == "-" || name.last == "." { name.removeLast() }
+        return String(name)
+    }
+
+    /// Nil without a `subdomain`.
+    private static func fullName(of pod: JSON) -> String? {
+        guard let subdomain = pod.value(at: "spec.subdomain").stringValue, !subdomain.isEmpty
+        else { return nil }
+        return "\(shortName(of: pod)).\(subdomain).\(pod.metadata("namespace")).svc."
+            + ResolverConfiguration.clusterDomain
+    }
+
+    /// What `hostname` prints in the pod.
+    package static func kernelName(of pod: JSON) -> String {
+        let isFull: Bool = pod.value(at: "spec.setHostnameAsFQDN").boolValue == true
+        return (isFull ? fullName(of: pod) : nil) ?? shortName(of: pod)
+    }
+
+    /// - Parameter hostFile: the machine's /etc/hosts, for a pod that shares its network.
+    package static func file(of pod: JSON, address: String, hostFile: String?) -> String {
+        var lines: [String] = ["# Kubernetes-managed hosts file."]
+        if let hostFile {
+            lines.append(hostFile)
+        } else {
+            lines += ["127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback"]
+            let names: [String] = [fullName(of: pod), shortName(of: pod)].compactMap { $0 }
+            lines.append(([address] + names).joined(separator: "\t"))
+        }
+        for alias in pod.value(at: "spec.hostAliases").arrayValue ?? [] {
+            let words: [String] =
+                [alias["ip"].stringValue ?? ""]
+                + (alias["hostnames"].arrayValue ?? []).compactMap(\.stringValue)
+            if words.allSatisfy(isWord) { lines.append(words.joined(separator: "\t")) }
+        }
+        return lines.map { $0 + "\n" }.joined()
+    }
+}
+
+/// A port of the node that leads to a pod.
+package struct HostPort: Sendable, Equatable {
+    /// `TCP`, `UDP` or `SCTP`.
+    package var transport: String
+    package var containerPort: Int64
+    package var hostPort: Int64
+    /// Empty for all addresses.
+    package var hostAddress: String
+
+    package static func all(of pod: JSON) -> [HostPort] {
+        PodContainers.all(of: pod).flatMap { $0["ports"].arrayValue ?? [] }.compactMap { port in
+            guard let number = port["hostPort"].integerValue, number > 0 else { return nil }
+            return HostPort(
+                transport: port["protocol"].stringValue ?? "TCP",
+                containerPort: port["containerPort"].integerValue ?? number, hostPort: number,
+                hostAddress: port["hostIP"].stringValue ?? "")
+        }
+    }
+}
+
+/// What a pod shares with its node, and its containers with each other.
+package struct PodIsolation: Sendable, Equatable {
+    /// The sysctls that affect no other pod, which the kubelet allows by default.
+    private static let safeSysctls: Set<Substring> = Set(
+        """
+        kernel.shm_rmid_forced net.ipv4.ip_local_port_range net.ipv4.ip_local_reserved_ports
+        net.ipv4.ip_unprivileged_port_start net.ipv4.ping_group_range net.ipv4.tcp_fin_timeout
+        net.ipv4.tcp_keepalive_intvl net.ipv4.tcp_keepalive_probes net.ipv4.tcp_keepalive_time
+        net.ipv4.tcp_rmem net.ipv4.tcp_syncookies net.ipv4.tcp_wmem
+        """.split(whereSeparator: \.isWhitespace))
+
+    package var hasHostNetwork: Bool = false
+    package var hasHostPID: Bool = false
+    package var hasHostIPC: Bool = false
+    package var sharesPID: Bool = false
+    /// Whether any of its containers is privileged.
+    package var isPrivileged: Bool = false
+    package var sysctls: [String: String] = [:]
+
+    package init() {}
+
+    package init(of pod: JSON) throws(ConfigurationFailure) {
+        let spec: JSON? = pod["spec"]
+        hasHostNetwork = spec["hostNetwork"].boolValue == true
+        hasHostPID = spec["hostPID"].boolValue == true
+        hasHostIPC = spec["hostIPC"].boolValue == true
+        sharesPID = spec["shareProcessNamespace"].boolValue == true
+        isPrivileged = PodContainers.all(of: pod).contains {
+            $0["securityContext"]["privileged"].boolValue == true
+        }
+        for sysctl in spec["securityContext"]["sysctls"].arrayValue ?? [] {
+            let name: String = (sysctl["name"].stringValue ?? "").replacing("/", with: ".")
+            let isShared: Bool = name.hasPrefix("net.") ? hasHostNetwork : hasHostIPC
+            guard Self.safeSysctls.contains(name[...]), !isShared else {
+                throw ConfigurationFailure(
+                    "forbidden sysctl: \(GoText.quoted(name)) not allowlisted")
+            }
+            sysctls[name] = sysctl["value"].stringValue ?? ""
+        }
+    }
+}
+
+extension JSON {
+    /// A text of an object's `metadata`; empty if there is none.
+    func metadata(_ field: String) -> String { self["metadata"][field].stringValue ?? "" }
+}

@@ -1,0 +1,103 @@
+internal import CProcess
+internal import Glibc
+
+/// The mounts that the node makes below its data directory.
+///
+/// SAFETY: paths passed to the C library are locals that outlive the call; the result of
+/// `realpath` is copied and freed.
+package enum HostMounts {
+    /// The path without symlinks; nil if it does not exist.
+    package static func canonical(_ path: String) -> String? {
+        guard let resolved = unsafe realpath(path, nil) else { return nil }
+        defer { unsafe free(resolved) }
+        return unsafe String(cString: resolved)
+    }
+
+    /// The mount points at or below a path, in the order in which they were mounted.
+    static func points(below path: String) throws(HostFailure) -> [String] {
+        guard let root = canonical(path) else { return [] }
+        let table: [UInt8] = try HostFiles.read("/proc/self/mountinfo", bytesMax: .max)
+        return table.split(separator: 0x0A).compactMap { line in
+            let fields: [ArraySlice<UInt8>] = line.split(separator: 0x20, maxSplits: 5)
+            guard fields.count > 4 else { return nil }
+            let point: String = unescaped(fields[4])
+            return point == root || point.utf8.starts(with: (root + "/").utf8) ? point : nil
+        }
+    }
+
+    /// The kernel writes blanks and backslashes as `\ooo`.
+    private static func unescaped(_ field: ArraySlice<UInt8>) -> String {
+        var bytes: [UInt8] = []
+        var rest: ArraySlice<UInt8> = field
+        while let byte = rest.popFirst() {
+            if byte == 0x5C,
+                let code = UInt8(String(decoding: rest.prefix(3), as: UTF8.self), radix: 8)
+            {
+                bytes.append(code)
+                rest = rest.dropFirst(3)
+            } else {
+                bytes.append(byte)
+            }
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    package static func detachAll(below path: String) throws(HostFailure) {
+        // A symlink is removed, not followed.
+        guard HostFiles.link(path) == nil else { return }
+        for point in try points(below: path).reversed() {
+            // One below a detached mount has gone with it.
+            if unsafe keelson_detach_mount(point) != 0, errno != EINVAL, errno != ENOENT {
+                throw HostFailure("umount", point, errno)
+            }
+        }
+    }
+
+    /// Mounts a tmpfs on a directory, unless one is there.
+    static func mountMemory(at path: String, sizeBytes: Int64?) throws(HostFailure) {
+        guard HostFiles.status(path)?.st_dev == HostFiles.status(path + "/..")?.st_dev else {
+            return
+        }
+        try HostCalls.check("mount tmpfs", path) {
+            unsafe keelson_mount_tmpfs(path, sizeBytes ?? 0)
+        }
+    }
+
+    /// Binds `subPath` of a volume at `target`, creating missing directories. Containers write to
+    /// the volume, so the path is resolved once, within the volume, and the result is pinned.
+    package static func pin(
+        _ subPath: String, of volume: String, at target: String
+    ) throws(HostFailure) {
+        let root: Descriptor = try HostFiles.open(volume, O_RDONLY | O_DIRECTORY)
+        let mode: mode_t = (HostFiles.status(of: root.number)?.st_mode ?? 0o755) & 0o7777
+        func open(_ path: String) throws(HostFailure) -> Descriptor {
+            Descriptor(
+                try HostCalls.check("open subPath", subPath) {
+                    unsafe keelson_open_beneath(root.number, path)
+                })
+        }
+        var reached: Descriptor = root
+        var path: String = "."
+        for name in subPath.split(separator: "/").map(String.init) {
+            path += "/" + name
+            let isNew: Bool = unsafe mkdirat(reached.number, name, mode) == 0
+            reached = try open(path)
+            if isNew { _ = unsafe chmod(reached.path, mode) }
+        }
+        try detachAll(below: target)
+        try HostFiles.remove(target)
+        try HostFiles.makeFolder(String(target[..<(target.lastIndex(of: "/") ?? target.endIndex)]))
+        if HostFiles.isFolder(reached.path) {
+            try HostFiles.makeFolder(target)
+        } else {
+            try HostFiles.write([], at: target, mode: 0o600)
+        }
+        try HostCalls.check("mount", target) { unsafe keelson_bind_mount(reached.path, target) }
+        withExtendedLifetime((root, reached)) {}
+    }
+}
+
+extension Descriptor {
+    /// Leads to exactly this file while the descriptor is open.
+    var path: String { "/proc/self/fd/\(number)" }
+}

@@ -1,0 +1,31 @@
+package import PodModel
+
+/// An image on a node.
+package struct ImageRecord: Sendable, Equatable {
+    package var id: String
+    package var tags: [String] = []
+    package var digests: [String] = []
+    package var sizeBytes: Int64 = 0
+    /// Its USER, where that is a number.
+    package var user: Int64?
+    /// Its USER, where that is a name.
+    package var userName: String = ""
+    /// The engine needs it; it is never collected.
+    package var isPinned: Bool = false
+
+    package init(id: String) {
+        self.id = id
+    }
+
+    /// Whether one of these IDs and digests is its own.
+    package func isAmong(_ references: Set<String>) -> Bool {
+        ([id] + digests).contains(where: references.contains)
+    }
+}
+
+/// The images of a node.
+package protocol ImageStore: Sendable {
+    /// The image of a name or ID; nil if it is not on the node.
+    func image(_ name: String) async throws(RuntimeFailure) -> ImageRecord?
+    func pull(_ name: String, credential: RegistryCredential?) async throws(RuntimeFailure)
+}
