@@ -92,7 +92,10 @@ let base: [Module] = [
 let store: [Module] = [
     module(.store, "StoreModel", .vocabulary, "Primitives", hot: true),
     module(.store, "Raft", .pure, "Primitives", hot: true),
-    module(.store, "MVCC", .pure, "Environment Primitives StoreModel", hot: true),
+    module(.store, "AccessControl", .pure, "Primitives StoreModel", hot: true),
+    module(.store, "EtcdGateway", .pure, "Primitives Wire"),
+    module(.store, "CCredentials", .system, pkgConfig: "libcrypto"),
+    module(.store, "MVCC", .pure, "AccessControl Environment Primitives StoreModel", hot: true),
     module(.store, "Watching", .pure, "Primitives StoreModel", hot: true),
     module(.store, "Leasing", .pure, "Environment Primitives StoreModel", hot: true),
     module(.store, "WriteAheadLog", .library, "Environment Primitives Raft", hot: true),
@@ -100,7 +103,10 @@ let store: [Module] = [
     module(.store, "EtcdAPI", .library, "Primitives StoreModel Wire"),
     module(
         .store, "ReplicatedStore", .library,
-        "Environment Leasing MVCC Primitives Raft Storage StoreModel Watching WriteAheadLog",
+        """
+        AccessControl Environment Leasing MVCC Primitives Raft Storage StoreModel Watching
+        WriteAheadLog
+        """,
         hot: true),
     module(
         .store, "EtcdClient", .library,
@@ -108,14 +114,17 @@ let store: [Module] = [
     module(
         .store, "EtcdServer", .library,
         """
-        CYAML Certificates Environment EtcdAPI Logging NIOCore NIOPosix Primitives Raft
-        ReplicatedStore Storage StoreModel Transport Wire
+        AccessControl CCredentials CYAML Certificates Environment EtcdAPI EtcdGateway Logging
+        NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel Transport Wire
         """),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
     module(.store, "StoreModelTests", .tests, "Primitives StoreModel"),
     module(
         .store, "MVCCTests", .tests,
         "Environment MVCC Primitives SimulatedEnvironment StoreModel"),
+    module(
+        .store, "AccessControlTests", .tests,
+        "AccessControl Environment MVCC Primitives SimulatedEnvironment StoreModel"),
     module(.store, "WatchingTests", .tests, "Primitives StoreModel Watching"),
     module(.store, "LeasingTests", .tests, "Environment Leasing Primitives StoreModel"),
     module(
@@ -258,6 +267,9 @@ let network: [Module] = [
 ]
 
 let backup: [Module] = [
+    module(
+        .backup, "EtcdSnapshots", .library,
+        "AccessControl Environment EtcdAPI MVCC Primitives Storage StoreModel Wire"),
     module(
         .backup, "Backups", .library,
         "Environment MVCC Primitives ResourceModel Storage StoreModel"),

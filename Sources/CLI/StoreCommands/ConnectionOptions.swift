@@ -17,6 +17,10 @@ struct ConnectionOptions: ParsableArguments, Sendable {
     var key: String?
     @Flag(help: "Take any certificate of a server.")
     var insecureSkipTlsVerify = false
+    @Option(help: "User to authenticate as: NAME or NAME:PASSWORD.")
+    var user: String?
+    @Option(help: "Password of the user; ETCDCTL_PASSWORD keeps it out of the process list.")
+    var password: String?
     @Option(help: "How long a member may take to answer a connection (2s).")
     var dialTimeout: String?
     @Option(help: "How long the command may take (5s).")
@@ -71,6 +75,16 @@ struct ConnectionOptions: ParsableArguments, Sendable {
         settings.callTimeout = try Self.duration(
             "command-timeout", commandTimeout ?? environment["ETCDCTL_COMMAND_TIMEOUT"],
             else: .seconds(5))
+        if let (name, secret) = RemoteSettings.login(
+            user: user ?? environment["ETCDCTL_USER"],
+            password: password ?? environment["ETCDCTL_PASSWORD"])
+        {
+            guard let secret else {
+                throw CommandFailure.badArguments(
+                    "--user needs a password: NAME:PASSWORD, --password or ETCDCTL_PASSWORD")
+            }
+            settings.login = (name, secret)
+        }
         settings.requiresLeader = false
         return settings
     }

@@ -16,6 +16,7 @@ struct Keelson: ParsableCommand {
             ServerCommand.self, StoreCommand.self, MemberCommand.self, EndpointCommand.self,
             CheckCommand.self, SnapshotCommand.self, CompletionCommand.self,
             ImageCommand.self,
+            AlarmCommand.self, DefragCommand.self,
         ] + ClusterCommands.all)
 
     /// Parses the arguments and runs what they ask for.

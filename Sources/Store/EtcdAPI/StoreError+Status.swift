@@ -26,6 +26,7 @@ extension StoreError {
         case .leaseTTLTooLarge: GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
         case .noSpace:
             GRPCStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
+        case .auth(let error): error.status
         case .corrupt: GRPCStatus(.dataLoss, "etcdserver: corrupt cluster")
         }
     }
@@ -41,5 +42,5 @@ extension StoreError {
         .emptyKey, .keyNotFound, .valueProvided, .leaseProvided, .tooManyOperations,
         .duplicateKey, .nestedTooDeep, .compacted(floor: .zero), .futureRevision(current: .zero),
         .leaseNotFound, .leaseExists, .leaseTTLTooLarge, .noSpace, .corrupt,
-    ]
+    ] + AuthError.allCases.map(StoreError.auth)
 }

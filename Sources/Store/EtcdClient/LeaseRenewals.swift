@@ -33,8 +33,8 @@ final class LeaseRenewals: @unchecked Sendable {
             case .success(let seconds): return seconds
             case .failure(let ending):
                 let next = NIODeadline.now() + .milliseconds(100)
-                guard ending.status.code == .unavailable, next < deadline, !Task.isCancelled,
-                    ending != RemoteLink.closed
+                guard ending.status.code == .unavailable || link.wantsNewToken(ending.status.message),
+                    next < deadline, !Task.isCancelled, ending != RemoteLink.closed
                 else { throw ending }
             }
             // A cancelled task gets the answer of its last attempt, at once.
@@ -53,7 +53,10 @@ final class LeaseRenewals: @unchecked Sendable {
             case .failure(let ending): done(.failure(ending))
             case .success(let connection):
                 if stream?.isOpen != true {
-                    stream = RenewalStream(connection, link) { [self] in link.leave(connection) }
+                    stream = RenewalStream(connection, link) { [self] ending in
+                        link.noteRefusal(ending.status.message)
+                        link.leave(connection)
+                    }
                 }
                 stream?.renew(lease, until: deadline, done)
             }
@@ -70,11 +73,14 @@ private final class RenewalStream: GRPCAnswerReceiver {
     }
 
     private let loop: any EventLoop
-    private let failed: () -> Void
+    private let failed: (GRPCEnding) -> Void
     private var call: GRPCClientCall?
     private var waiting: [LeaseID: [Waiting]] = [:]
 
-    init(_ connection: GRPCClientConnection, _ link: RemoteLink, _ failed: @escaping () -> Void) {
+    init(
+        _ connection: GRPCClientConnection, _ link: RemoteLink,
+        _ failed: @escaping (GRPCEnding) -> Void
+    ) {
         loop = link.loop
         self.failed = failed
         call = connection.start(
@@ -125,7 +131,7 @@ private final class RenewalStream: GRPCAnswerReceiver {
         let all = waiting.values.flatMap { $0 }
         waiting = [:]
         call = nil
-        failed()
+        failed(ending)
         // A stream that ends well while renewals wait has not done them.
         let code = ending.status.code == .ok ? .unavailable : ending.status.code
         let failure = GRPCEnding(

@@ -72,6 +72,20 @@ extension RemoteClient {
         } decode: { try Alarm.list($0) }.body
     }
 
+    /// Clears all alarms; answers with those that were raised.
+    package func disarm() async throws(GRPCStatus) -> [Alarm] {
+        var cleared: [Alarm] = []
+        // etcd clears only an alarm that is named.
+        for alarm in try await alarms() {
+            cleared += try await administer("Maintenance/Alarm") { writer in
+                writer.write(1, UInt64(2))
+                writer.write(2, alarm.member.rawValue)
+                writer.write(3, UInt64(alarm.kind.rawValue))
+            } decode: { try Alarm.list($0) }.body
+        }
+        return cleared
+    }
+
     /// Returns the space that is free to the file system, at the member at the endpoint.
     package func defragment() async throws(GRPCStatus) {
         _ = try await administer("Maintenance/Defragment") { _ in } decode: { _ in }

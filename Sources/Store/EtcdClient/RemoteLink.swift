@@ -1,5 +1,7 @@
+internal import EtcdAPI
 internal import NIOCore
 internal import Primitives
+internal import StoreModel
 internal import Transport
 internal import Wire
 
@@ -19,6 +21,8 @@ final class RemoteLink: @unchecked Sendable {
     private var connection: GRPCClientConnection?
     private var waiting: [(Connected) -> Void] = []
     private(set) var isClosed = false
+    /// Nil until the user has logged in; empty where the store needs no token.
+    private var token: String?
     /// Who wants to know that the client was closed.
     var dependents: [ObjectIdentifier: WatchSession] = [:]
 
@@ -32,7 +36,51 @@ final class RemoteLink: @unchecked Sendable {
 
     /// What is sent with every call.
     var metadata: [(name: String, value: String)] {
-        settings.requiresLeader ? [("hasleader", "true")] : []
+        var metadata: [(name: String, value: String)] = []
+        if settings.requiresLeader { metadata.append(("hasleader", "true")) }
+        if let token, !token.isEmpty { metadata.append(("token", token)) }
+        return metadata
+    }
+
+    private var needsToken: Bool { settings.login != nil && token == nil }
+
+    /// Whether an error asks for a new login. Watches report it inside another text.
+    func wantsNewToken(_ message: String) -> Bool {
+        settings.login != nil
+            && ["invalid auth token", "user name is empty", "revision of auth store is old"]
+                .contains { message.hasSuffix("etcdserver: " + $0) }
+    }
+
+    /// The next call logs in again if this error asks for it.
+    func noteRefusal(_ message: String) {
+        if wantsNewToken(message) { token = nil }
+    }
+
+    /// Logs in if that is due, and then hands the connection to those who wait.
+    private func logIn(on connection: GRPCClientConnection) {
+        guard needsToken, !isClosed, let login = settings.login else {
+            return answer(.success(connection))
+        }
+        let receiver: OneAnswer = OneAnswer { [self] result in
+            switch result {
+            case .success(let message):
+                // A response that cannot be read has no token, and the next call says so.
+                token = String(decoding: (try? WireFields(decoding: message))?[2] ?? [], as: UTF8.self)
+            case .failure(let ending) where ending.status == AuthError.notEnabled.status: token = ""
+            case .failure(let ending):
+                if ending.status.code == .unavailable { leave(connection) }
+                return answer(.failure(GRPCEnding(ending.status, mayHaveRun: false)))
+            }
+            answer(.success(connection))
+        }
+        var writer: ProtobufWriter = GRPCCall.messageWriter()
+        writer.write(1, login.user)
+        writer.write(2, login.password)
+        let call: GRPCClientCall = connection.start(
+            "/etcdserverpb.Auth/Authenticate", metadata: metadata, timeout: settings.callTimeout,
+            receiver)
+        call.send(writer)
+        call.endRequests()
     }
 
     /// Hands out the connection, or why no member can be reached.
@@ -40,7 +88,9 @@ final class RemoteLink: @unchecked Sendable {
         if isClosed {
             done(.failure(Self.closed))
         } else if let connection, connection.isUsable {
-            done(.success(connection))
+            guard needsToken else { return done(.success(connection)) }
+            waiting.append(done)
+            if waiting.count == 1 { logIn(on: connection) }
         } else {
             waiting.append(done)
             if waiting.count == 1 { dial(attempt: 0) }
@@ -70,7 +120,7 @@ final class RemoteLink: @unchecked Sendable {
             case .success(let connection):
                 position = place
                 adopt(connection)
-                answer(.success(connection))
+                logIn(on: connection)
             case .failure where attempt + 1 < endpoints.count && !isClosed:
                 dial(attempt: attempt + 1)
             case .failure(let failure):
@@ -132,6 +182,7 @@ extension RemoteLink {
                     if case .failure(let ending) = answer, ending.status.code == .unavailable {
                         leave(connection)
                     }
+                    if case .failure(let ending) = answer { noteRefusal(ending.status.message) }
                     done(answer)
                 }
                 let call = connection.start(
@@ -149,6 +200,7 @@ extension RemoteLink {
     ) async throws(GRPCEnding) -> ProtobufReader {
         let deadline = NIODeadline.now() + settings.callTimeout
         var pause = TimeAmount.milliseconds(20)
+        var logins: Int = 0
         while true {
             let timeout = max(.milliseconds(1), deadline - NIODeadline.now())
             let answer: Answer = await withCheckedContinuation { continuation in
@@ -161,6 +213,8 @@ extension RemoteLink {
             }
             switch answer {
             case .success(let reader): return reader
+            case .failure(let ending) where logins < 3 && wantsNewToken(ending.status.message):
+                logins += 1
             case .failure(let ending):
                 guard ending.status.code == .unavailable, isRepeatable || !ending.hasRun,
                     NIODeadline.now() + pause < deadline, !Task.isCancelled, ending != Self.closed

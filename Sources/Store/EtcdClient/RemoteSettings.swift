@@ -15,6 +15,9 @@ package struct RemoteSettings: Sendable {
     /// Ask for an error as soon as there is no leader, instead of waiting for one.
     package var requiresLeader = true
 
+    /// The user to authenticate as; nil for none, or for the certificate's.
+    package var login: (user: String, password: String)?
+
     /// Settings for these members.
     package init(endpoints: [EtcdEndpoint]) {
         self.endpoints = endpoints
@@ -29,6 +32,15 @@ package struct RemoteSettings: Sendable {
         files.key = path("ETCDCTL_KEY")
         files.skipsVerification = variables["ETCDCTL_INSECURE_SKIP_TLS_VERIFY"] == "true"
         return files == ClientTLSFiles() ? nil : files
+    }
+
+    /// The user and password of `--user NAME[:PASSWORD]` and `--password`, as etcdctl reads them;
+    /// nil without a user. The password is nil if neither has it.
+    package static func login(user: String?, password: String?) -> (String, String?)? {
+        guard let user, !user.isEmpty else { return nil }
+        if let password, !password.isEmpty { return (user, password) }
+        guard let colon = user.firstIndex(of: ":") else { return (user, nil) }
+        return (String(user[..<colon]), String(user[user.index(after: colon)...]))
     }
 
     /// The files with which to speak to an endpoint; nil for plain text.

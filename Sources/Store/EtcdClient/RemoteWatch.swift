@@ -209,6 +209,11 @@ extension WatchSession {
             case .progress: progress(delivery.revision)
             case .events(let events, let hasMoreFragments):
                 take(events, hasMoreFragments: hasMoreFragments)
+            case .cancelled(_, let reason) where link.wantsNewToken(reason):
+                link.noteRefusal(reason)
+                call?.cancel()
+                connection = nil
+                ended(GRPCEnding(GRPCStatus(.unavailable, reason), mayHaveRun: false))
             case .cancelled(let compactRevision, let reason):
                 end(
                     compactRevision == .zero

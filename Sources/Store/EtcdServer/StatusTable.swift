@@ -43,9 +43,6 @@ package enum EtcdError {
         .failedPrecondition, "etcdserver: rpc not supported for learner")
     /// Only the leader serves this.
     package static let notLeader = GRPCStatus(.failedPrecondition, "etcdserver: not leader")
-    /// Authentication is never on.
-    package static let authenticationDisabled = GRPCStatus(
-        .failedPrecondition, "etcdserver: authentication is not enabled")
     /// The concurrency recipes' own texts, which etcd gives the code Unknown.
     package static let sessionExpired = GRPCStatus(.unknown, "mutex: session is expired")
     /// The key is no longer that of the leader.

@@ -20,6 +20,7 @@ extension StoreNode {
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
             record = try folder.readRecord()
+            credentials = try Credentials(settings.auth)
             peerFiles = try peerTLSFiles()
             if record == nil { record = try makeRecord() }
             try claimDirectory()

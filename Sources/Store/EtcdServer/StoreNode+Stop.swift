@@ -1,3 +1,4 @@
+internal import Dispatch
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -19,6 +20,7 @@ extension StoreNode {
             // No new jobs from here on; those that run are waited for.
             try loop.submit { self.hasEnded = true }.wait()
             jobs.sync {}
+            credentials?.work.wait()
             imagePace.hurry()
             quietWork.wait()
             try loop.submit { self.close() }.wait()
@@ -56,6 +58,7 @@ extension StoreNode {
     private func close() {
         links?.close()
         conditions = []
+        slicedRanges = []
         member?.close()
         member = nil
     }

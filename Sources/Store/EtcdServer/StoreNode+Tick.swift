@@ -39,6 +39,8 @@ extension StoreNode {
         guard !hasEnded else { return }
         router.expire(NIODeadline.now())
         links.tick(now)
+        expireRanges(now)
+        credentials.tick(now, member)
         isLearner = member.membership.learners.contains(member.id)
         countLeaderless()
         publish()

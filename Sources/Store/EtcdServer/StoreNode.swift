@@ -68,6 +68,11 @@ package final class StoreNode: @unchecked Sendable {
     var conditions: [() -> Bool] = []
     /// Clients that wait for hashes of history; the first one's is under way.
     var hashCalls: [HashCall] = []
+    /// Large ranges under way, the next to be served first.
+    var slicedRanges: [SlicedRange] = []
+    var isSliceScheduled: Bool = false
+    /// Tokens and certificates of clients.
+    var credentials: Credentials!
     var noLeaderTicks = 0
     /// When the present leader was first seen.
     var leaderSince: MonotonicInstant?
@@ -125,13 +130,16 @@ package final class StoreNode: @unchecked Sendable {
         Int64((3 * settings.electionMilliseconds / 2 + 999) / 1_000)
     }
 
-    /// Takes a client's request into this pass's turn; `done` is called on the loop, once.
+    /// Takes a request of this process into this pass's turn; `done` is called on the loop, once.
     @discardableResult
     func ask(
         _ request: ClientRequest, _ done: @escaping MemberService.Completion
     ) -> RequestID {
         turn.schedule()
-        return member.submit(request, completion: done)
+        guard member.usesAuth, case .command(let command) = request else {
+            return member.submit(request, completion: done)
+        }
+        return member.submit(.command(.onBehalf(.system, command)), completion: done)
     }
 
     /// Waits for something that turns bring about; `condition` is called after each and answers

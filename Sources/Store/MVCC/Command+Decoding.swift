@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Primitives
 internal import StoreModel
 
@@ -7,7 +8,9 @@ extension ByteReader {
     private static let depthMax = 64
 
     /// Reads what `ByteWriter.write(_ command:)` wrote, or a build that wrote the older `version`.
-    mutating func readCommand(version: UInt8) throws(DecodingError) -> Command {
+    mutating func readCommand(
+        version: UInt8, isNested: Bool = false
+    ) throws(DecodingError) -> Command {
         let start = offset
         guard let tag = Command.Tag(rawValue: try read()) else {
             throw .invalid(field: "command", offset: start)
@@ -34,6 +37,10 @@ extension ByteReader {
                 }, term: term, asOf: asOf)
         case .activateAlarm: return .activateAlarm(try readAlarm())
         case .deactivateAlarm: return .deactivateAlarm(try readAlarm())
+        case .auth: return .auth(try readAuthChange())
+        case .onBehalf:
+            guard !isNested else { throw .invalid(field: "command", offset: start) }
+            return .onBehalf(try readCaller(), try readCommand(version: version, isNested: true))
         case .setMember:
             let id = PeerID(try read())
             let isKnown = try readFlag("attributes")

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Primitives
 internal import StoreModel
 
@@ -30,6 +31,13 @@ extension ByteWriter {
             write(id.rawValue)
             write(attributes != nil)
             attributes?.write(into: &self)
+        case .auth(let change):
+            write(Command.Tag.auth.rawValue)
+            write(change)
+        case .onBehalf(let caller, let command):
+            write(Command.Tag.onBehalf.rawValue)
+            write(caller)
+            write(command.bare)
         }
     }
 

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Environment
 internal import Primitives
 internal import StoreModel
@@ -10,6 +11,7 @@ enum MetaKey {
     static let revision = Bytes("revision".utf8)
     static let compaction = Bytes("compaction".utf8)
     static let alarms = Bytes("alarms".utf8)
+    static let auth: Bytes = Bytes("auth".utf8)
     static let deadPrefix = Bytes("dead".utf8)
 
     /// Where the compacted records of a block are listed that the block still has.
@@ -20,6 +22,8 @@ enum MetaKey {
 struct Meta: Equatable {
     /// How the tables are laid out.
     static let format: UInt8 = 1
+    /// The same with users and roles, which a version that cannot enforce them must not open.
+    static let formatWithAuth: UInt8 = 2
 
     /// The last entry applied.
     var appliedIndex = LogIndex.zero
@@ -34,11 +38,16 @@ struct Meta: Equatable {
     var sweptRevision = Revision.zero
     /// Sorted.
     var alarms: [Alarm] = []
+    var auth: AuthState = AuthState()
 
     /// Puts what differs from `saved` into a batch.
     func write(into batch: inout BackendBatch, saved: Meta, savesApplied: Bool = true) {
         if saved.appliedIndex == .zero {
             batch.put(.meta, key: MetaKey.format, value: [Self.format])
+        }
+        if saved.auth != auth {
+            batch.put(.meta, key: MetaKey.format, value: [Self.formatWithAuth])
+            batch.put(.meta, key: MetaKey.auth, value: auth.encoded)
         }
         if savesApplied, saved.appliedIndex != appliedIndex || saved.appliedTerm != appliedTerm {
             writeApplied(into: &batch)
@@ -91,7 +100,18 @@ struct Meta: Equatable {
             guard isEmpty else { throw .missingFormat }
             return
         }
-        guard format == Self.format else { throw .unknownFormat(format) }
+        guard format == Self.format || format == Self.formatWithAuth else {
+            throw .unknownFormat(format)
+        }
+        if format == Self.formatWithAuth {
+            let stored: AuthState? = try Self.read(MetaKey.auth, of: view) {
+                reader throws(DecodingError) in try AuthState(from: &reader)
+            }
+            guard let stored else {
+                throw .damaged(.meta, key: MetaKey.auth, .invalid(field: "auth", offset: 0))
+            }
+            auth = stored
+        }
         try readPosition(of: view)
         try readRevisions(of: view)
         alarms =

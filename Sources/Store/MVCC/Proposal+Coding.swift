@@ -58,11 +58,14 @@ extension Command {
         case activateAlarm = 9
         case deactivateAlarm = 10
         case setMember = 11
+        case auth = 12
+        case onBehalf = 13
     }
 
     /// Room for the bulk of a put.
     fileprivate var sizeHint: Int {
         if case .put(let put) = self { return put.key.count + put.value.count }
+        if case .onBehalf(_, let command) = self { return 32 + command.sizeHint }
         return 0
     }
 }

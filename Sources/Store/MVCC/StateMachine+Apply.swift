@@ -1,3 +1,4 @@
+internal import AccessControl
 package import Primitives
 package import StoreModel
 
@@ -27,6 +28,7 @@ extension StateMachine {
         let result: Result<CommandResponse, StoreError>
         do throws(StoreError) {
             try validate(command)
+            if meta.auth.isEnabled { try authorize(command) }
             try checkAlarms(command)
             result = .success(try carryOut(command, &draft))
         } catch {
@@ -73,6 +75,10 @@ extension StateMachine {
             return .leaseCheckpoint
         case .activateAlarm, .deactivateAlarm, .setMember:
             return carryOutAdministration(command)
+        case .auth(let change):
+            do throws(AuthError) { try meta.auth.apply(change) } catch { throw .auth(error) }
+            return .none
+        case .onBehalf(_, let command): return try carryOut(command, &draft)
         }
     }
 
@@ -112,7 +118,8 @@ extension StateMachine {
             if request.hasPuts { throw .noSpace }
         case .deleteRange, .compact, .leaseRevoke, .leaseExpire:
             if isCorrupt { throw .corrupt }
-        case .leaseCheckpoint, .activateAlarm, .deactivateAlarm, .setMember: return
+        case .leaseCheckpoint, .activateAlarm, .deactivateAlarm, .setMember, .auth: return
+        case .onBehalf(_, let command): try checkAlarms(command)
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import AccessControl
 package import Primitives
 package import StoreModel
 
@@ -22,6 +23,7 @@ extension StateMachine {
             hasher.combine(UInt64(alarm.kind.rawValue))
         }
         members.hash(into: &hasher)
+        if auth.isUsed { hasher.combine(auth.encoded) }
         return hasher.value
     }
 
@@ -82,7 +84,7 @@ extension StateMachine {
         hash.next = part.next
     }
 
-    private func isKept(_ id: RecordID, _ span: ByteSpan) -> Bool {
+    func isKept(_ id: RecordID, _ span: ByteSpan) -> Bool {
         if id.main >= compactRevision { return true }
         // A record that was whole when the index was built.
         guard let header = try? RecordHeader(decoding: span) else {

@@ -71,7 +71,7 @@ extension StateMachine {
     }
 
     /// Reads the versions of a span in key order, as many as the request can need.
-    private func fetch(
+    func fetch(
         _ request: RangeRequest, _ span: KeySpan, at revision: Int64?
     ) -> KeyValueList {
         let most = request.fetchLimit ?? Int.max
@@ -120,7 +120,7 @@ extension StateMachine {
 
 extension RangeRequest {
     /// Whether versions are filtered by their revisions.
-    fileprivate var hasRevisionBounds: Bool {
+    var hasRevisionBounds: Bool {
         minModRevision != .zero || maxModRevision != .zero || minCreateRevision != .zero
             || maxCreateRevision != .zero
     }
@@ -140,10 +140,10 @@ extension RangeRequest {
     /// Whether nothing is filtered, ordered or taken out behind the reading.
     fileprivate var isAnsweredAsFetched: Bool { isPlain && !hasRevisionBounds && !isKeysOnly }
 
-    private var isPlain: Bool { sortTarget == .key && sortOrder != .descending }
+    var isPlain: Bool { sortTarget == .key && sortOrder != .descending }
 
     /// Whether a version is within the bounds.
-    fileprivate func admits(_ version: KeyValue) -> Bool {
+    func admits(_ version: KeyValue) -> Bool {
         if maxModRevision != .zero, version.modRevision > maxModRevision { return false }
         if version.modRevision < minModRevision { return false }
         if maxCreateRevision != .zero, version.createRevision > maxCreateRevision { return false }

@@ -19,8 +19,9 @@ extension StateMachine {
         case .leaseGrant(_, let ttlSeconds):
             if ttlSeconds > limits.leaseTTLSecondsMax { throw .leaseTTLTooLarge }
         case .compact, .leaseRevoke, .leaseExpire, .leaseCheckpoint, .activateAlarm,
-            .deactivateAlarm, .setMember:
+            .deactivateAlarm, .setMember, .auth:
             return
+        case .onBehalf(_, let command): try validate(command)
         }
     }
 

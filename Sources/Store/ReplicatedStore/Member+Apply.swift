@@ -52,11 +52,12 @@ extension Member {
     private mutating func apply(_ proposal: Proposal, _ entry: Entry) {
         store.recordsPreviousVersions = hub.wantsPreviousVersions
         let outcome = store.apply(proposal.command, at: entry.index, term: entry.term)
-        record(entry, proposal.command, outcome)
+        record(entry, proposal.command.bare, outcome)
         if !outcome.events.isEmpty {
             hub.publish(outcome.events, revision: outcome.revision, into: &output.deliveries)
         }
         follow(proposal.command, outcome)
+        if store.usesAuth { followAuth(proposal.command, outcome) }
         guard proposal.origin == id, proposal.requestNumber != 0,
             let request = pending.take(proposal.requestNumber)
         else { return }

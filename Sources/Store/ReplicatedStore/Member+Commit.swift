@@ -54,7 +54,7 @@ extension Member {
         guard isFull || (isDue && (store.appliedEntry != commits.durable || isCompacting)) else {
             return
         }
-        if isCompacting {
+        if isCompacting, (pinnedRevision ?? store.compactRevision) >= store.compactRevision {
             isCompacting = store.compactSlice(recordsMax: configuration.compactionSliceMax)
         }
         commits.isWanted = false

@@ -21,7 +21,7 @@ extension Member {
     /// Lets the deadlines follow an applied command.
     mutating func follow(_ command: Command, _ outcome: ApplyOutcome) {
         guard isPrimary, case .success(let response) = outcome.result else { return }
-        switch (command, response) {
+        switch (command.bare, response) {
         case (_, .leaseGrant(let lease, let seconds)):
             deadlines.granted(lease, ttlSeconds: seconds, now: now)
         case (.leaseRevoke(let lease), _):

@@ -213,6 +213,7 @@ extension Member {
         snapshots.incoming?.spool.discard()
         snapshots.incoming = nil
         snapshots.isInstalling = false
+        storeGeneration += 1
         do {
             store = try StateMachine(limits: configuration.limits, backend: files.backend)
             commits = CommitProgress(durable: entry, membership: description.membership)

@@ -74,6 +74,12 @@ package struct Member {
     var lastRequestNumber: UInt64
     /// Proposals that were given up, for the metrics.
     var failedProposalCount: UInt64 = 0
+    /// Simple tokens that were applied and that the service has not taken yet.
+    var logins: [Login] = []
+    /// The oldest revision that a range in slices reads; compaction frees nothing that it needs.
+    var pinnedRevision: Revision?
+    /// How often an image has replaced the store.
+    var storeGeneration: Int = 0
     /// Forwarded proposals seen in the present term, so that a duplicated message adds nothing.
     var forwarded = ForwardedProposals()
 

@@ -23,6 +23,10 @@ public enum Command: Sendable, Equatable {
     case deactivateAlarm(Alarm)
     /// Sets what is known of a member; nil forgets it.
     case setMember(PeerID, MemberAttributes?)
+    case auth(AuthChange)
+    /// A command with its caller; one without is anonymous. Never nested, and not written by a
+    /// store that has never had users or roles.
+    indirect case onBehalf(Caller, Command)
 }
 
 /// The remaining time of a lease.

@@ -162,4 +162,6 @@ public enum StoreError: Error, Equatable, Sendable {
     case noSpace
     /// An alarm says that members differ.
     case corrupt
+    /// Authentication or authorization failed.
+    case auth(AuthError)
 }

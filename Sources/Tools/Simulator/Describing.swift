@@ -89,6 +89,8 @@ func describe(_ command: Command) -> String {
         return "checkpoint \(all) of term \(term)"
     case .activateAlarm(let alarm): return "raise \(alarm.kind) of m\(alarm.member)"
     case .deactivateAlarm(let alarm): return "lower \(alarm.kind) of m\(alarm.member)"
+    case .auth(let change): return "auth \(change)"
+    case .onBehalf(let caller, let command): return "\(describe(command)) as \(caller)"
     case .setMember(let peer, let attributes): return "m\(peer) is \(attributes?.name ?? "gone")"
     }
 }

@@ -59,7 +59,7 @@ extension Simulation {
         case .leaseCheckpoint: coverage.reach(.leaseCheckpointed)
         case .compact(let revision): watchers.compactions.append(revision)
         case .activateAlarm: coverage.reach(.noSpaceAlarmRaised)
-        case .put, .deleteRange, .transaction, .deactivateAlarm, .setMember: break
+        case .put, .deleteRange, .transaction, .deactivateAlarm, .setMember, .auth, .onBehalf: break
         }
     }
 

@@ -77,6 +77,8 @@ struct RefusalCheck {
     ) -> Bool {
         switch error {
         case .noSpace, .corrupt: return true
+        // Histories are recorded without authentication.
+        case .auth: return false
         case .emptyKey, .valueProvided, .leaseProvided, .tooManyOperations, .duplicateKey,
             .nestedTooDeep, .leaseTTLTooLarge:
             return isInvalid(request)

@@ -24,8 +24,28 @@ func runScript(_ name: String) throws {
 }
 
 @Suite(.ownThreads) struct `What an etcd operator meets` {
-    @Test(arguments: ["configuration"])
+    @Test(arguments: [
+        "configuration", "authentication", "gateway", "differential", "ranges", "migration",
+    ])
     func `works as in etcd`(script: String) throws {
         try runScript(script)
+    }
+}
+
+private func hasTool(_ path: String) -> Bool {
+    FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/" + path)
+}
+
+@Suite(.ownThreads, .serialized) struct FullEtcdUsersTests {
+    @Test(
+        .enabled(
+            if: hasTool("patroni") && hasTool("postgresql/bin"), "needs Patroni and PostgreSQL"))
+    func `Patroni fails over`() throws {
+        try runScript("patroni_failover")
+    }
+
+    @Test(.enabled(if: hasTool("kubernetes/bin"), "needs kube-apiserver"))
+    func `Kubernetes moves in and back`() throws {
+        try runScript("kubernetes_move")
     }
 }

@@ -87,9 +87,9 @@ import Testing
         #expect(throws: LoadError.missingFormat) { _ = try open(withoutFormat) }
         var later = rows
         for index in later.indices where later[index].key == bytes("format") {
-            later[index].value = [2]
+            later[index].value = [3]
         }
-        #expect(throws: LoadError.unknownFormat(2)) { _ = try open(later) }
+        #expect(throws: LoadError.unknownFormat(3)) { _ = try open(later) }
         let withoutLeases = rows.filter { $0.table != .leases }
         #expect(throws: LoadError.unknownLease(LeaseID(7), key: bytes("a"))) {
             _ = try open(withoutLeases)

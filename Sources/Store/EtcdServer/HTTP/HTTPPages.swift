@@ -18,7 +18,19 @@ final class HTTPPages: HTTPResponder {
         self.node = node
     }
 
+    func serves(_ head: RequestHead) -> Bool {
+        ["GET", "HEAD"].contains(head.method) || head.target.hasPrefix("/v3/")
+            || head.target.hasPrefix("/v3beta/")
+    }
+
     func accept(_ stream: HTTPStream) {
+        guard node.settings.servesGateway,
+            ["/v3/", "/v3beta/"].contains(where: stream.head.target.hasPrefix)
+        else { return acceptPage(stream) }
+        GatewayCall.accept(stream, node)
+    }
+
+    func acceptPage(_ stream: HTTPStream) {
         let wanted = Self.wantedChecks(stream.head.path)
         let isKnown = wanted != nil || Self.paths.contains(stream.head.path)
         guard !isKnown || ["GET", "HEAD"].contains(stream.head.method) else {
@@ -160,6 +172,6 @@ final class MetricsOnly: StreamRouter {
     }
 
     func accept(_ stream: HTTPStream) {
-        pages.accept(stream)
+        pages.acceptPage(stream)
     }
 }

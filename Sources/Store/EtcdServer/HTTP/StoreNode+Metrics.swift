@@ -152,7 +152,7 @@ extension StoreNode {
             for code in GRPCStatus.Code.allCases where route.handled(code) > 0 {
                 page.value(
                     "grpc_server_handled_total",
-                    "{grpc_code=\"\(code.metricName)\",\(route.labels)}", "\(route.handled(code))")
+                    "{grpc_code=\"\(code.goName)\",\(route.labels)}", "\(route.handled(code))")
             }
         }
         guard router.measuresLatency else { return }
@@ -229,7 +229,7 @@ struct MetricsPage {
 
 extension GRPCStatus.Code {
     /// The name that gRPC's metrics have for it.
-    fileprivate var metricName: String {
+    var goName: String {
         switch self {
         case .ok: "OK"
         case .cancelled: "Canceled"

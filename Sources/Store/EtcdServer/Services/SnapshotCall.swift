@@ -21,6 +21,12 @@ final class SnapshotCall: StreamHandler {
     override func received(_ message: ProtobufReader) {
         guard !hasAsked else { return }
         hasAsked = true
+        node.check(.root, of: call) { [self] refusal in
+            if let refusal { finish(refusal) } else { awaitBackend() }
+        }
+    }
+
+    private func awaitBackend() {
         var patience = BackendPatience(wanted: node.member.appliedIndex)
         // What is applied reaches the backend with the next commit.
         node.member.receive(.commitSoon)

@@ -23,9 +23,9 @@ extension StoreNode {
         registerHealth()
     }
 
-    /// Adds a method with one request and one answer.
+    /// Adds a method with one request. Unless `access` says otherwise, only root may call it.
     func register(
-        _ service: String, _ name: String, servesLearner: Bool = false,
+        _ service: String, _ name: String, _ access: Access = .root, servesLearner: Bool = false,
         _ handle: @escaping (StoreNode, GRPCCall, ProtobufReader) throws -> Void
     ) {
         router.register(
@@ -34,6 +34,9 @@ extension StoreNode {
                 if let refusal = self.objection(to: call, servesLearner: servesLearner) {
                     call.finish(refusal)
                     return
+                }
+                guard access == .byRequest || !self.member.usesAuth else {
+                    return self.require(access, of: call) { try handle($0, call, message) }
                 }
                 do {
                     try handle(self, call, message)
@@ -76,6 +79,7 @@ extension StoreNode {
         case let error as ProtobufError: EtcdError.malformed(error)
         case let error as StoreError: error.status
         case let error as RequestError: error.status
+        case let error as AuthError: StoreError.auth(error).status
         default: GRPCStatus(.internal, "\(error)")
         }
     }
@@ -84,13 +88,21 @@ extension StoreNode {
     func relay(
         _ call: GRPCCall, _ request: ClientRequest, _ encode: @escaping Encoder
     ) {
-        let id = member.submit(request) { [unowned self] result in
+        let isChecked: Bool = member.usesAuth
+        let isUncheckedRead: Bool = !isChecked && request.isRead
+        let done: MemberService.Completion = { [unowned self] result in
             call.ticket = 0
             switch result {
             case .failure(let error): call.finish(self.status(of: error))
+            case .success where isUncheckedRead && self.member.usesAuth && self.isAuthEnabled:
+                // This member has only now caught up. Clients authenticate and try again.
+                call.finish(Self.status(of: AuthError.userEmpty))
             case .success(let response): self.answer(call, response, encode)
             }
         }
+        let id: RequestID =
+            isChecked
+            ? submit(request, for: .client(call), done) : member.submit(request, completion: done)
         call.ticket = id.rawValue
     }
 

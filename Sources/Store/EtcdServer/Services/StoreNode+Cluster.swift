@@ -12,7 +12,7 @@ internal import Wire
 extension StoreNode {
     func registerCluster() {
         let service = "etcdserverpb.Cluster"
-        register(service, "MemberList", servesLearner: true) { try $0.listMembers($1, $2) }
+        register(service, "MemberList", .user, servesLearner: true) { try $0.listMembers($1, $2) }
         register(service, "MemberAdd") { try $0.addMember($1, $2) }
         register(service, "MemberRemove") { try $0.removeMember($1, $2) }
         register(service, "MemberUpdate") { try $0.updateMember($1, $2) }
@@ -31,10 +31,10 @@ extension StoreNode {
 
     /// Carries a change out once this member knows all that was committed before: it may lag, and
     /// would put back what others have changed, or give out what they have taken.
-    private func behindBarrier(
+    func behindBarrier(
         _ call: GRPCCall, _ change: @escaping (StoreNode) throws -> Void
     ) {
-        let id = member.submit(.readBarrier) { [unowned self] result in
+        let id = ask(.readBarrier) { [unowned self] result in
             call.ticket = 0
             switch result {
             case .failure(let error): call.finish(self.status(of: error))

@@ -9,10 +9,10 @@ internal import Wire
 extension StoreNode {
     func registerElection() {
         let service = "v3electionpb.Election"
-        register(service, "Campaign") { try $0.campaign($1, $2) }
-        register(service, "Proclaim") { try $0.proclaim($1, $2) }
-        register(service, "Leader") { try $0.electionLeader($1, $2) }
-        register(service, "Resign") { try $0.resign($1, $2) }
+        register(service, "Campaign", .user) { try $0.campaign($1, $2) }
+        register(service, "Proclaim", .byRequest) { try $0.proclaim($1, $2) }
+        register(service, "Leader", .byRequest) { try $0.electionLeader($1, $2) }
+        register(service, "Resign", .byRequest) { try $0.resign($1, $2) }
         registerStream(service, "Observe") { ObserveCall($0, $1) }
     }
 
@@ -32,7 +32,8 @@ extension StoreNode {
         let request = try WireProclaimRequest(decoding: message)
         guard let leader = request.leader else { throw EtcdError.leaderKeyMissing }
         let put = PutRequest(key: leader.key, value: request.value, lease: leader.lease)
-        ask(.command(.transaction(.ifLeading(leader, .put(put))))) { [unowned self] result in
+        submit(.command(.transaction(.ifLeading(leader, .put(put)))), for: .client(call)) {
+            [unowned self] result in
             switch result {
             case .failure(let error): call.finish(error.status)
             case .success(let answer):
@@ -58,7 +59,8 @@ extension StoreNode {
 
     private func electionLeader(_ call: GRPCCall, _ message: ProtobufReader) throws {
         let prefix = try WireSingleBytes.decode(message) + [UInt8(ascii: "/")]
-        ask(.range(.first(of: prefix), isSerializable: false)) { [unowned self] result in
+        submit(.range(.first(of: prefix), isSerializable: false), for: .client(call)) {
+            [unowned self] result in
             switch result {
             case .failure(let error): call.finish(error.status)
             case .success(let answer):
@@ -120,7 +122,8 @@ final class ObserveCall: StreamHandler {
     private func look() {
         watch?.close()
         watch = nil
-        node.ask(.range(.first(of: prefix), isSerializable: false)) { [weak self] result in
+        node.submit(.range(.first(of: prefix), isSerializable: false), for: .client(call)) {
+            [weak self] result in
             guard let self, !self.call.isOver else { return }
             switch result {
             case .failure(let error): self.finish(error.status)

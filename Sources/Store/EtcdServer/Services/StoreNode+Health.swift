@@ -8,7 +8,7 @@ internal import Wire
 extension StoreNode {
     func registerHealth() {
         let service = "grpc.health.v1.Health"
-        register(service, "Check", servesLearner: true) { node, call, message in
+        register(service, "Check", .byRequest, servesLearner: true) { node, call, message in
             guard try WireHealth.service(message).isEmpty else {
                 throw GRPCStatus(.notFound, "unknown service")
             }

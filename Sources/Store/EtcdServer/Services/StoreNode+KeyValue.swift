@@ -9,20 +9,54 @@ internal import Wire
 extension StoreNode {
     func registerKeyValue() {
         let service = "etcdserverpb.KV"
-        register(service, "Range", servesLearner: true) { try $0.range($1, $2) }
-        register(service, "Put") { try $0.put($1, $2) }
-        register(service, "DeleteRange") { try $0.deleteRange($1, $2) }
-        register(service, "Txn") { try $0.transaction($1, $2) }
+        register(service, "Range", .byRequest, servesLearner: true) {
+            try $0.range($1, $2, isStream: false)
+        }
+        register(service, "RangeStream", .byRequest, servesLearner: true) {
+            try $0.range($1, $2, isStream: true)
+        }
+        register(service, "Put", .byRequest) { try $0.put($1, $2) }
+        register(service, "DeleteRange", .byRequest) { try $0.deleteRange($1, $2) }
+        register(service, "Txn", .byRequest) { try $0.transaction($1, $2) }
         register(service, "Compact") { try $0.compact($1, $2) }
     }
 
-    private func range(_ call: GRPCCall, _ message: ProtobufReader) throws {
+    private func range(_ call: GRPCCall, _ message: ProtobufReader, isStream: Bool) throws {
         let (request, isSerializable) = try RangeRequest.decode(message)
         guard !request.range.key.isEmpty else { throw StoreError.emptyKey }
         guard isSerializable || !isLearner else { throw EtcdError.notSupportedForLearner }
         metrics.ranges += 1
-        relay(call, .range(request, isSerializable: isSerializable)) { answer, writer in
-            if case .range(let response) = answer.body { response.encode(into: &writer) }
+        guard MemberRange.canServe(request) else {
+            return rangeAtOnce(call, .range(request, isSerializable: isSerializable), isStream)
+        }
+        let begin: (StoreNode) throws -> Void = { node in
+            let whole: ClientRequest = .range(request, isSerializable: isSerializable)
+            // The other way has the waiting and the refusals.
+            guard !node.member.isInstalling, node.refusal(whole, for: .client(call)) == nil else {
+                return node.rangeAtOnce(call, whole, isStream)
+            }
+            try node.beginSlices(call, request, isStream: isStream)
+        }
+        if isSerializable { try begin(self) } else { behindBarrier(call, begin) }
+    }
+
+    private func rangeAtOnce(_ call: GRPCCall, _ request: ClientRequest, _ isStream: Bool) {
+        guard isStream else {
+            return relay(call, request) { answer, writer in
+                if case .range(let response) = answer.body { response.encode(into: &writer) }
+            }
+        }
+        submit(request, for: .client(call)) { [unowned self] result in
+            switch result {
+            case .failure(let error): call.finish(self.status(of: error))
+            case .success(let answer):
+                var writer: ProtobufWriter = GRPCCall.messageWriter()
+                writer.message(1) { writer in
+                    WireHeader(answer.header).encode(into: &writer)
+                    if case .range(let response) = answer.body { response.encode(into: &writer) }
+                }
+                call.answer(writer)
+            }
         }
     }
 
@@ -84,7 +118,8 @@ extension StoreNode {
             relay(call, .command(.compact(request.revision))) { _, _ in }
             return
         }
-        let id = member.submit(.command(.compact(request.revision))) { [unowned self] result in
+        let id = submit(.command(.compact(request.revision)), for: .client(call)) {
+            [unowned self] result in
             call.ticket = 0
             switch result {
             case .failure(let error): call.finish(error.status)

@@ -9,13 +9,13 @@ internal import Wire
 extension StoreNode {
     func registerLease() {
         let service = "etcdserverpb.Lease"
-        register(service, "LeaseGrant") { try $0.grant($1, $2) }
-        register(service, "LeaseRevoke") { node, call, message in
+        register(service, "LeaseGrant", .byRequest) { try $0.grant($1, $2) }
+        register(service, "LeaseRevoke", .byRequest) { node, call, message in
             let lease = try WireLeaseQuestion(decoding: message).id
             node.relay(call, .command(.leaseRevoke(lease))) { _, _ in }
         }
-        register(service, "LeaseTimeToLive") { try $0.timeToLive($1, $2) }
-        register(service, "LeaseLeases") { node, call, _ in
+        register(service, "LeaseTimeToLive", .byRequest) { try $0.timeToLive($1, $2) }
+        register(service, "LeaseLeases", .byRequest) { node, call, _ in
             node.relay(call, .leases) { answer, writer in
                 if case .leases(let leases) = answer.body {
                     WireLeaseList.encode(leases, into: &writer)
@@ -68,7 +68,7 @@ final class KeepAliveCall: StreamHandler {
         do {
             let lease = try WireLeaseQuestion(decoding: message).id
             var own: RequestID?
-            let id = node.member.submit(.leaseKeepAlive(lease)) { [weak self] result in
+            let id = node.submit(.leaseKeepAlive(lease), for: .client(call)) { [weak self] result in
                 guard let self else { return }
                 if let own { self.waiting.remove(own) }
                 self.answer(result)

@@ -9,8 +9,8 @@ internal import Wire
 extension StoreNode {
     func registerLock() {
         let service = "v3lockpb.Lock"
-        register(service, "Lock") { try $0.lock($1, $2) }
-        register(service, "Unlock") { node, call, message in
+        register(service, "Lock", .user) { try $0.lock($1, $2) }
+        register(service, "Unlock", .byRequest) { node, call, message in
             let key = try WireSingleBytes.decode(message)
             let request = DeleteRangeRequest(KeyRange(key: key))
             node.relay(call, .command(.deleteRange(request))) { _, _ in }
@@ -30,7 +30,9 @@ extension StoreNode {
         _ encode: @escaping (WaitingLine, inout ProtobufWriter) -> Void
     ) {
         let id = ObjectIdentifier(call)
-        let place = WaitingLine(self, name: name, lease: lease, value: value) {
+        // The wait may outlast the token, and the place is given up when the connection is gone.
+        let caller: Caller = (try? credentials.caller(of: call, member)) ?? .anonymous
+        let place = WaitingLine(self, caller, name: name, lease: lease, value: value) {
             [unowned self] result in
             let line = self.lines.removeValue(forKey: id)
             switch result {

@@ -12,11 +12,14 @@ internal import Wire
 extension StoreNode {
     func registerMaintenance() {
         let service = "etcdserverpb.Maintenance"
-        register(service, "Status", servesLearner: true) { node, call, _ in
+        register(service, "Status", .user, servesLearner: true) { node, call, _ in
             let status = node.status
             node.answerNow(call) { status.encode(into: &$0) }
         }
-        register(service, "Alarm") { try $0.alarm($1, $2) }
+        register(service, "Alarm", .user) { node, call, message in
+            let isQuestion: Bool = try WireAlarmRequest(decoding: message).action == .get
+            node.require(isQuestion ? .user : .root, of: call) { try $0.alarm(call, message) }
+        }
         register(service, "Defragment", servesLearner: true) { node, call, _ in
             node.defragment(call)
         }

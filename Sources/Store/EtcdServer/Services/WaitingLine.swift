@@ -11,6 +11,7 @@ final class WaitingLine {
     private static let sessionSeconds: Int64 = 60
 
     let node: StoreNode
+    private let caller: Caller
     /// All keys of the line begin with it.
     let prefix: Bytes
     let value: Bytes
@@ -27,10 +28,11 @@ final class WaitingLine {
 
     /// Prepares a place; `done` is called once, when it is this client's turn or cannot be.
     init(
-        _ node: StoreNode, name: Bytes, lease: LeaseID, value: Bytes,
+        _ node: StoreNode, _ caller: Caller, name: Bytes, lease: LeaseID, value: Bytes,
         _ done: @escaping (Result<ResponseHeader, GRPCStatus>) -> Void
     ) {
         self.node = node
+        self.caller = caller
         self.lease = lease
         self.value = value
         self.done = done
@@ -44,7 +46,7 @@ final class WaitingLine {
             return
         }
         let wish = node.grantCommand(.init(ttlSeconds: Self.sessionSeconds))
-        node.ask(.command(wish)) { [self] result in
+        ask(.command(wish)) { [self] result in
             guard let answer = checked(result) else { return }
             if case .command(.leaseGrant(let id, _)) = answer.body { lease = id }
             take()
@@ -70,7 +72,7 @@ final class WaitingLine {
     /// Takes the key away, which would hold up those behind it as long as its lease lives.
     private func leave() {
         guard !key.isEmpty, !node.hasEnded else { return }
-        node.ask(.command(.deleteRange(DeleteRangeRequest(KeyRange(key: key))))) { _ in }
+        ask(.command(.deleteRange(DeleteRangeRequest(KeyRange(key: key))))) { _ in }
     }
 
     private func take() {
@@ -81,7 +83,7 @@ final class WaitingLine {
             compares: [Compare(range, .equal, .create(.zero))],
             success: [.put(PutRequest(key: key, value: value, lease: lease))],
             failure: [.range(RangeRequest(range))])
-        node.ask(.command(.transaction(request))) { [self] result in
+        ask(.command(.transaction(request))) { [self] result in
             guard let answer = checked(result),
                 case .command(.transaction(let response)) = answer.body
             else { return }
@@ -103,7 +105,7 @@ final class WaitingLine {
         let request = TransactionRequest(
             compares: [Compare(KeyRange(key: key), .equal, .create(revision))],
             success: [.put(PutRequest(key: key, value: value, lease: lease))])
-        node.ask(.command(.transaction(request))) { [self] result in
+        ask(.command(.transaction(request))) { [self] result in
             guard let answer = checked(result),
                 case .command(.transaction(let response)) = answer.body
             else { return }
@@ -117,7 +119,7 @@ final class WaitingLine {
         watch?.close()
         watch = nil
         let request = RangeRequest.last(of: prefix, atOrBefore: revision.previous)
-        node.ask(.range(request, isSerializable: false)) { [self] result in
+        ask(.range(request, isSerializable: false)) { [self] result in
             guard let answer = checked(result), case .range(let response) = answer.body else {
                 return
             }
@@ -144,13 +146,17 @@ final class WaitingLine {
     /// It is this place's turn if its key is still there: its lease may have ended meanwhile.
     private func confirm() {
         let request = RangeRequest(KeyRange(key: key))
-        node.ask(.range(request, isSerializable: false)) { [self] result in
+        ask(.range(request, isSerializable: false)) { [self] result in
             guard let answer = checked(result), case .range(let response) = answer.body else {
                 return
             }
             let isThere = response.keyValues.first?.createRevision == revision
             finish(isThere ? .success(answer.header) : .failure(EtcdError.sessionExpired))
         }
+    }
+
+    private func ask(_ request: ClientRequest, _ done: @escaping MemberService.Completion) {
+        node.submit(request, for: .known(caller), done)
     }
 
     private func checked(_ result: Result<ClientResponse, RequestError>) -> ClientResponse? {

@@ -98,7 +98,7 @@ package struct StoreFlag: Sendable {
     /// All flags that have an effect, in the order of the help text.
     package static let all: [StoreFlag] =
         places + cluster + limits + keepAlive + clientTLS + peerTLS + backups
-        + security + operation
+        + security + authentication + operation
 
     /// Not of etcd.
     private static let backups: [StoreFlag] = [

@@ -11,7 +11,6 @@ package enum StoreFlags {
     private static let ignored: Set<String> = [
         "snapshot-count", "max-snapshots", "max-wals", "logger", "log-rotation-config-json",
         "backend-batch-limit", "backend-batch-interval", "backend-bbolt-freelist-type",
-        "auth-token", "auth-token-ttl", "bcrypt-cost",
         "compact-hash-check-time", "corrupt-check-time", "compaction-batch-limit",
         "compaction-sleep-interval", "downgrade-check-time", "warning-apply-duration",
         "warning-unary-request-duration", "feature-gates", "distributed-tracing-address",
@@ -101,6 +100,7 @@ package enum StoreFlags {
                 settings.ignoredFlags.append(variable ?? name)
             }
         }
+        settings.auth.usesCommonNames = settings.clientTLS.requiresClientCertificate
         settings.autoCompaction = try resolve(compaction)
         try settings.check()
         return settings

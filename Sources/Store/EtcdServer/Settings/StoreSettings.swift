@@ -67,6 +67,8 @@ package struct StoreSettings: Sendable, Equatable {
     package var watchProgressNanoseconds: Int64 = 600_000_000_000
     /// Backups made by the clock; not of etcd.
     package var backups = BackupSettings()
+    /// Tokens and passwords.
+    package var auth: AuthSettings = AuthSettings()
     /// Where the pages and the JSON gateway are served instead of `listenClientURLs`.
     package var listenClientHTTPURLs: [ServerURL] = []
     /// A client socket of mode 0600 that is not advertised and whose clients act as root.

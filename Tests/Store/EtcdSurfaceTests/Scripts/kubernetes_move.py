@@ -1,0 +1,85 @@
+"""A stock kube-apiserver moves from etcd to Keelson and back, and sees the same objects."""
+
+import json
+import os
+import ssl
+import subprocess
+import unittest
+import urllib.request
+
+from stores import ETCD, ETCDUTL, KEELSON, Case, Store, free_port, run, until
+
+LISTS = ["api/v1/configmaps?labelSelector=moved", "api/v1/namespaces", "api/v1/services",
+         "apis/apps/v1/deployments", "apis/rbac.authorization.k8s.io/v1/clusterroles"]
+
+
+class Move(Case):
+    def ask(self, path, body=None):
+        request = urllib.request.Request(
+            f"https://127.0.0.1:{self.port}/{path}", body and json.dumps(body).encode(),
+            {"Authorization": "Bearer secret", "Content-Type": "application/json"})
+        opener = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}),
+            urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.ca)))
+        with opener.open(request, timeout=60) as response:
+            return response.read().decode()
+
+    def serve(self, store):
+        self.port = free_port()
+        certificate, key = self.server
+        with open(self.root + "/kube.log", "a") as log:
+            server = subprocess.Popen([
+                os.environ["TOOLS"] + "/kubernetes/bin/kube-apiserver", "--etcd-servers=" + store.url,
+                "--bind-address=127.0.0.1", f"--secure-port={self.port}", "--tls-cert-file=" + certificate,
+                "--tls-private-key-file=" + key, "--service-account-issuer=https://kubernetes.default.svc",
+                "--service-account-key-file=" + certificate, "--service-account-signing-key-file=" + key,
+                "--token-auth-file=" + self.write("tokens", 'secret,admin,1,"system:masters"\n'),
+                "--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24",
+                "--advertise-address=192.0.2.1"], stdout=log, stderr=log)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+
+        def is_ready():
+            try:
+                return self.ask("readyz") == "ok" and "kubernetes" in self.ask("api/v1/services")
+            except OSError:
+                return False
+        until("kube-apiserver", is_ready)
+        return server
+
+    def objects(self):
+        return [json.loads(self.ask(path))["items"] for path in LISTS]
+
+    def leave(self, store, server, name):
+        """Adds an object, stops the API server, and saves a snapshot."""
+        self.ask("api/v1/namespaces/default/configmaps",
+                 {"metadata": {"name": name, "labels": {"moved": "yes"}}, "data": {"from": name}})
+        objects = until("the new object", lambda: (found := self.objects()) and
+                        any(item["metadata"]["name"] == name for item in found[0]) and found)
+        server.kill()
+        server.wait()
+        store.must("snapshot", "save", f"{self.root}/{name}.db")
+        store.stop()
+        return objects, f"{self.root}/{name}.db"
+
+    def test_objects_and_resource_versions_stay(self):
+        self.server = self.certificate("server")
+        old, ours, back = Store(self, "old", program=ETCD), Store(self), Store(self, "back", program=ETCD)
+        server = self.serve(old.start())
+        labels = {"app": "web"}
+        self.ask("apis/apps/v1/namespaces/default/deployments", {"metadata": {"name": "web"}, "spec": {
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "a", "image": "a"}]}}}})
+        objects, snapshot = self.leave(old, server, "etcd")
+        self.assertGreater(sum(map(len, objects)), 50)
+        self.assertEqual(run(KEELSON, "snapshot", "restore", snapshot, *ours.identity())[0], 0)
+        server = self.serve(ours.start())
+        self.assertEqual(self.objects(), objects)
+        objects, backup = self.leave(ours, server, "keelson")
+        self.assertEqual(run(KEELSON, "snapshot", "export", "--format=etcd", backup, backup + ".etcd")[0], 0)
+        self.assertEqual(run(ETCDUTL, "snapshot", "restore", backup + ".etcd", *back.identity())[0], 0)
+        self.serve(back.start())
+        self.assertEqual(self.objects(), objects)
+
+
+unittest.main()
