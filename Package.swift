@@ -302,8 +302,8 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library,
         """
-        ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer Kinds NIOCore
-        NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
+        ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots Kinds
+        NIOCore NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
         """,
         release: "-Onone"),
     module(

@@ -23,7 +23,8 @@ struct Keelson: ParsableCommand {
     static func main() {
         ContainerShim.runIfAsked(CommandLine.arguments)
         SystemdNotifier.claimSocket()
-        let arguments = ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst()))
+        let arguments = EtcdSources.converted(
+            ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))
         guard arguments.first != "help" else { return main(arguments) }
         let path = checkedPath(arguments)
         guard ClusterCommands.isOne(arguments) else { return main(arguments) }

@@ -14,6 +14,7 @@ package struct SnapshotCommand: ParsableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "snapshot", abstract: "Save, check, compare and restore backups of a store.",
         subcommands: [
+            SnapshotExportCommand.self,
             SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotVerifyCommand.self,
             SnapshotListCommand.self, SnapshotPruneCommand.self, SnapshotDiffCommand.self,
             SnapshotRestoreCommand.self, SnapshotApplyCommand.self,

@@ -119,7 +119,10 @@ class Migration(Case):
             paths.append(self.write(f"mutant{number}", bad))
         code, text = run(KEELSON, "snapshot", "verify", *paths)
         self.assertEqual(code, 1, text[-2000:])
-        self.assertEqual(len(text.splitlines()), len(paths))
+        # Those that were not refused are converted, and must then be whole.
+        rest = [path for path in paths if path + " " not in text and path + ":" not in text]
+        code, good = run(KEELSON, "snapshot", "verify", *rest)
+        self.assertEqual((code, good.count(": good (")), (0, len(rest)), good[-2000:])
         self.assertGreater(text.count("is damaged at offset"), len(paths) // 10)
 
 

@@ -1,0 +1,97 @@
+internal import ArgumentParser
+internal import Environment
+internal import EtcdSnapshots
+internal import FoundationEssentials
+internal import Glibc
+internal import Primitives
+internal import Storage
+
+struct SnapshotExportCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "export", abstract: "Convert a snapshot into one that etcdutl restores.")
+    @Option(help: "The format to write: etcd.") var format: String
+    @Argument(help: "An uncompressed, unencrypted file of `snapshot save`.") var file: String
+    @Argument(help: "The file to write.") var output: String
+
+    func run() throws {
+        let command: SnapshotExportCommand = self
+        try runOnBackups {
+            guard command.format == "etcd" else {
+                throw CommandFailure.badArguments(
+                    "unknown --format \(command.format): expected etcd")
+            }
+            let disk: PosixDisk = PosixDisk()
+            guard !disk.exists(command.output) else { throw DiskError.exists(path: command.output) }
+            let (revision, keyCount): (Revision, Int) = try EtcdSnapshot.export(
+                SnapshotBackend(
+                    path: command.file, disk: disk, ending: .any, onFault: endOnFault()),
+                to: command.output, disk: disk)
+            print("exported \(command.output): \(keyCount) keys, revision \(revision)")
+        }
+    }
+}
+
+/// Lets `snapshot restore`, `status` and `verify` read etcd's snapshots and data directories: each
+/// is converted into a private temporary directory, which is removed when the process exits.
+package enum EtcdSources {
+    private static let switches: [String] = [
+        "--", "--skip-hash-check", "--mark-compacted", "--no-mark-compacted",
+    ]
+
+    private static let directory: String = {
+        let given: String = processEnvironment["TMPDIR"] ?? ""
+        let usual: String =
+            FileManager.default.isWritableFile(atPath: "/var/tmp") ? "/var/tmp" : "/tmp"
+        // Nothing can be reported any more.
+        atexit { try? PosixDisk().removeDirectory(EtcdSources.directory) }
+        return "\(given.isEmpty ? usual : given)/keelson-from-etcd-\(UUID().uuidString)"
+    }()
+
+    /// The command line with converted files in the place of etcd's. Exits if one is unusable.
+    package static func converted(_ arguments: [String]) -> [String] {
+        guard arguments.count > 2, arguments[0] == "snapshot",
+            ["restore", "status", "verify"].contains(arguments[1])
+        else { return arguments }
+        let restores: Bool = arguments[1] == "restore"
+        let check: EtcdSnapshot.HashCheck =
+            arguments.contains("--skip-hash-check") ? .skipped : restores ? .required : .ifPresent
+        var result: [String] = arguments
+        var hasFailed: Bool = false
+        for place in 2..<arguments.count {
+            let before: String = arguments[place - 1]
+            guard !before.hasPrefix("-") || before.contains("=") || switches.contains(before),
+                EtcdSnapshot.isEtcd(arguments[place], disk: PosixDisk())
+            else { continue }
+            do {
+                result[place] = try convert(arguments[place], check, number: place - 1)
+            } catch {
+                complain("Error: \(CommandFailure(any: error).message)")
+                hasFailed = true
+            }
+        }
+        if hasFailed { exit(1) }
+        // A move keeps its revisions, as with etcdutl.
+        if restores, result != arguments,
+            !arguments.contains(where: { $0.hasPrefix("--bump-revision") })
+        {
+            result.insert("--bump-revision=0", at: 2)
+        }
+        return result
+    }
+
+    private static func convert(
+        _ source: String, _ check: EtcdSnapshot.HashCheck, number: Int
+    ) throws -> String {
+        let disk: PosixDisk = PosixDisk()
+        try disk.createDirectory("\(directory)/\(number)")
+        let path: String = "\(directory)/\(number)/\(source.split(separator: "/").last ?? "db")"
+        let file: any DiskFile = try disk.open(path.hasSuffix(".") ? path + "db" : path, .new)
+        defer { file.close() }
+        var offset: Int = 0
+        try EtcdSnapshot.convert(source, disk: disk, hash: check) { bytes in
+            try file.write(bytes, at: offset)
+            offset += bytes.count
+        }
+        return file.path
+    }
+}
