@@ -32,7 +32,7 @@ extension StoreNode {
         let id = ObjectIdentifier(call)
         // The wait may outlast the token, and the place is given up when the connection is gone.
         let caller: Caller = (try? credentials.caller(of: call, member)) ?? .anonymous
-        let place = WaitingLine(self, caller, name: name, lease: lease, value: value) {
+        let place = WaitingLine(self, caller: caller, name: name, lease: lease, value: value) {
             [unowned self] result in
             let line = self.lines.removeValue(forKey: id)
             switch result {

@@ -28,7 +28,7 @@ final class WaitingLine {
 
     /// Prepares a place; `done` is called once, when it is this client's turn or cannot be.
     init(
-        _ node: StoreNode, _ caller: Caller, name: Bytes, lease: LeaseID, value: Bytes,
+        _ node: StoreNode, caller: Caller = .anonymous, name: Bytes, lease: LeaseID, value: Bytes,
         _ done: @escaping (Result<ResponseHeader, GRPCStatus>) -> Void
     ) {
         self.node = node
