@@ -1,7 +1,7 @@
 package import ResourceModel
 
 /// What a node does with each field of a PodSpec, so that none is accepted and silently ignored.
-/// docs/compatibility/pod-fields.md is this table, and a test holds both to the API's schema.
+/// docs/compatibility/pod-fields.md lists the same rows.
 package enum PodFieldSupport {
     package enum Handling: String, Sendable {
         case honoured
@@ -53,10 +53,10 @@ package enum PodFieldSupport {
             .warned, .warned,
             """
             affinity.podAffinity affinity.podAntiAffinity ephemeralContainers hostnameOverride
-            overhead priorityClassName resources schedulingGates topologySpreadConstraints
+            priorityClassName resources topologySpreadConstraints
             """),
         rows(.warned, .warned, "priority", unless: 0),
-        rows(.honoured, .honoured, "preemptionPolicy"),
+        rows(.honoured, .honoured, "overhead preemptionPolicy schedulingGates"),
         rows(.refused, .refused, "resourceClaims runtimeClassName"),
         rows(.refused, .refused, "hostUsers", unless: true),
     ]
