@@ -35,6 +35,7 @@ TEST := $(if $(IS_BUILT),.build-test,.build)/debug/keelsonPackageTests.xctest $\
 build_only = $(if $(IS_BUILT),true,KEELSON_ONLY='$(strip $(1))' $(BUILD) $(LOOP) --build-tests)
 # Debian packages that are needed to build; later layers add theirs here.
 PACKAGES := libcurl4-openssl-dev liblmdb-dev libnghttp2-dev libre2-dev libssl-dev libyaml-dev $\
+	busybox-static conntrack iproute2 nftables $\
 	containerd containernetworking-plugins iptables runc $\
 	python3 zlib1g-dev
 # What tests run beside our own programs.
@@ -60,7 +61,7 @@ DESTDIR ?=
 # What `keelson --version` names.
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 
-# Where `make run` keeps its data, its log and its process number.
+# Where `make run` keeps its data, its log and its backups.
 DATA ?= $(HOME)/.keelson
 # The program that `make run` starts and that end-to-end tests drive. Nothing is built for
 # `make run` if it is named.
@@ -84,7 +85,7 @@ PARTS ?= test-heavy drill mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # Those whose tests start the keelson binary.
-BINARY_USERS := ContainerTests store node backup cli HostileTests EtcdClientTests RuntimesTests BackupsTests
+BINARY_USERS := ContainerTests PodNetworkTests network store node backup cli HostileTests EtcdClientTests RuntimesTests BackupsTests
 
 # Times that a store is saved, wiped and restored.
 DRILLS ?= 100
@@ -159,26 +160,8 @@ package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/pac
 	@$(call install,dpkg-dev)
 	@manifests/system/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 
-run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON=)
-	@mkdir -p '$(DATA)' && chmod 700 '$(DATA)'
-	@if [ -f '$(DATA)/pid' ] && kill -0 "$$(cat '$(DATA)/pid')" 2>/dev/null; then \
-	    echo "keelson runs already, as process $$(cat '$(DATA)/pid')"; \
-	else \
-	    (umask 077; : > '$(DATA)/log'); \
-	    nohup '$(PROGRAM)' server --data-dir '$(DATA)/server' \
-	        --listen-client-urls http://127.0.0.1:2379 --pods-on-exit stop \
-	        >> '$(DATA)/log' 2>&1 < /dev/null & echo $$! > '$(DATA)/pid'; \
-	    tries=0; \
-	    until grep -q 'ready to serve client requests.*kubeconfig' '$(DATA)/log'; do \
-	        tries=$$((tries + 1)); \
-	        if [ $$tries -gt 600 ] || ! kill -0 "$$(cat '$(DATA)/pid')" 2>/dev/null; then \
-	            echo "keelson did not start:"; cat '$(DATA)/log'; exit 1; \
-	        fi; \
-	        sleep 0.1; \
-	    done; \
-	    echo "keelson serves https://127.0.0.1:6443 (Kubernetes) and http://127.0.0.1:2379 (etcd)"; \
-	    echo "data and log are in $(DATA)"; \
-	fi
+run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON= FLAGS=)
+	@'$(PROGRAM)' up --data-dir '$(DATA)/server' $(FLAGS)
 	@export KUBECONFIG='$(DATA)/server/kubeconfig'; keelson='$(PROGRAM)'; \
 	    if $$keelson get deployment/web modeldeployment/iris > /dev/null 2>&1; then \
 	        echo "manifests/quickstart is on it already, and is left as it is"; \
@@ -186,6 +169,16 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	        $$keelson apply -f manifests/quickstart; \
 	    fi \
 	    && $$keelson rollout status deployment/web --timeout=180s \
+	    && if [ -e '$(DATA)/server/node/cni/10-keelson.conflist' ]; then \
+	        manifests/quickstart/containers/build-image '$(DATA)/hello.tar' \
+	        && for try in $$(seq 120); do \
+	            $$keelson image list --data-dir '$(DATA)/server' > /dev/null 2>&1 && break; sleep 0.5; \
+	        done \
+	        && $$keelson image import --data-dir '$(DATA)/server' '$(DATA)/hello.tar' \
+	        && { $$keelson get deployment/hello > /dev/null 2>&1 \
+	            || $$keelson apply -f manifests/quickstart/containers; } \
+	        && $$keelson rollout status deployment/hello --timeout=180s; \
+	    fi \
 	    && $$keelson wait --for=condition=Ready modeldeployment/iris --timeout=180s
 	@export KUBECONFIG='$(DATA)/server/kubeconfig'; keelson='$(PROGRAM)'; \
 	    for try in $$(seq 120); do \
@@ -203,13 +196,7 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	    && echo "stop:  make stop   (its data stays in $(DATA))"
 
 stop: ## Stops what `make run` started
-	@if [ -f '$(DATA)/pid' ] && kill "$$(cat '$(DATA)/pid')" 2>/dev/null; then \
-	    while kill -0 "$$(cat '$(DATA)/pid')" 2>/dev/null; do sleep 0.1; done; \
-	    echo "keelson has stopped"; \
-	else \
-	    echo "nothing runs"; \
-	fi
-	@rm -f '$(DATA)/pid'
+	@'$(PROGRAM)' down --purge --data-dir '$(DATA)/server'
 
 # Beside the tests with clocks and processes, which wait a lot, those that need nothing but the
 # processor take the time of it that is left.

@@ -199,7 +199,7 @@ let controllers: [Module] = [
         release: "-Osize"),
     module(
         .controllers, "Controllers", .library,
-        "APIClient Authorization Kinds Logging Planning Reconciliation ResourceModel",
+        "APIClient Authorization Kinds Logging Planning Reconciliation ResourceModel ServiceModel",
         release: "-Osize"),
     module(
         .controllers, "ControllerHost", .library,
@@ -236,6 +236,7 @@ let node: [Module] = [
         """
         APIClient Environment HTTPClient Logging NIOCore NIOPosix NameServer NameService Planning
         PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy
+        HostNetwork ServiceRules
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -257,6 +258,10 @@ let network: [Module] = [
     module(.network, "NameService", .pure, "Primitives ServiceModel", release: "-Osize"),
     module(.network, "NameServer", .library, "NIOCore NIOPosix NameService Primitives"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
+    module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
+    module(.network, "HostNetwork", .library, "ServiceModel ServiceRules", release: "-Osize"),
+    module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
+    module(.network, "PodNetworkTests", .liveTests, exclude: ["Scenarios"]),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
@@ -288,8 +293,8 @@ let cli: [Module] = [
         """
         CBuildInfo Containerd
         APIServer ArgumentParser Commands Console Controllers Environment EtcdServer HTTPClient
-        Logging NameService NodeAgent Planning PodModel Reconciliation ResourceModel Runtimes
-        Storage StoreCommands
+        HostNetwork Logging NodeAgent Planning PodModel Reconciliation ResourceModel Runtimes
+        ServiceModel Storage StoreCommands
         """,
         release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),

@@ -61,7 +61,7 @@ spec:
           configMap: {name: site}
 ---
 # One address for all copies that are ready; also site.default.svc.cluster.local to the name
-# service (docs/compatibility/dns.md).
+# service (docs/NETWORKING.md).
 apiVersion: v1
 kind: Service
 metadata:

@@ -36,7 +36,7 @@ struct ConnectionOptions: ParsableArguments, Sendable {
         let given = endpoints.isEmpty ? [environment["ETCDCTL_ENDPOINTS"] ?? ""] : endpoints
         let texts = given.flatMap { $0.split(separator: ",") }
             .map { String($0.filter { !$0.isWhitespace }) }
-        guard !texts.isEmpty else { return try Self.endpoints(["127.0.0.1:2379"]) }
+        guard !texts.isEmpty else { return try Self.endpoints([LocalStore.endpoint(environment)]) }
         return try Self.endpoints(texts)
     }
 

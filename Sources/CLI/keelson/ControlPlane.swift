@@ -8,7 +8,6 @@ internal import FoundationEssentials
 internal import Glibc
 internal import HTTPClient
 internal import Logging
-internal import NameService
 internal import NodeAgent
 internal import Planning
 internal import PodModel
@@ -27,15 +26,23 @@ struct ControlPlane: Sendable {
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
     /// those of another server. If the task is cancelled, they do not.
     func run(on transport: LocalTransport, until stop: AsyncStream<Void>) async {
+        let network: ServiceAgentSettings = machine.network.agentSettings(
+            transport.server, nodeName: machine.nodeName, nodeDirectory: nodeFolder)
         let controllers = ControllerService(
-            transport, instance: machine.instance, clockwork: Self.clockwork, log: log)
+            transport, instance: machine.instance, cluster: ClusterFacts(network),
+            clockwork: Self.clockwork, log: log)
         let services = ServiceAgent(
-            transport, nameServer: ServiceAddresses.nameService, clockwork: Self.clockwork,
-            log: log)
+            transport, settings: network, clockwork: Self.clockwork, log: log)
+        let authority: ServerCAPublisher = ServerCAPublisher(
+            transport, instance: machine.instance, certificate: transport.server.caCertificate,
+            clockwork: Self.clockwork, log: log)
         await withDiscardingTaskGroup { group in
+            if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
+                group.addTask { await authority.run() }
+            }
             if machine.roles.contains(.node) {
                 group.addTask { await services.run() }
-                group.addTask { await runNode(on: transport, services) }
+                group.addTask { await runNode(on: transport, services, settings.on(network)) }
             }
             if machine.roles.contains(.controllers) {
                 await controllers.run(until: stop)
@@ -46,7 +53,9 @@ struct ControlPlane: Sendable {
         }
     }
 
-    private func runNode(on transport: LocalTransport, _ services: ServiceAgent) async {
+    private func runNode(
+        on transport: LocalTransport, _ services: ServiceAgent, _ settings: NodeSettings
+    ) async {
         let program = ProcessInfo.processInfo.executable
         let processes = ProcessRuntime(dataFolder: nodeFolder, shimProgram: program) {
             UUID().uuidString.lowercased()
@@ -127,6 +136,7 @@ struct MachineSettings: Sendable {
     var modelBytesMax: Int64
     /// What runs its containers.
     var runtime = RuntimeSettings()
+    var network: NetworkFlags = NetworkFlags()
 
     /// The name of this process among those that run controllers; the same when it comes back.
     var instance: String { "\(nodeName)_\(memberName)" }

@@ -13,6 +13,7 @@ struct Keelson: ParsableCommand {
         version: "keelson \(ServerVersion.keelson)\netcd Version: \(ServerVersion.etcd)\n"
             + "Git SHA: \(BuildInfo.commit)",
         subcommands: [
+            UpCommand.self, DownCommand.self,
             ServerCommand.self, StoreCommand.self, MemberCommand.self, EndpointCommand.self,
             CheckCommand.self, SnapshotCommand.self, CompletionCommand.self,
             ImageCommand.self,

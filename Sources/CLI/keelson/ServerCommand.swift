@@ -7,6 +7,7 @@ internal import FoundationEssentials
 internal import Glibc
 internal import Logging
 internal import Runtimes
+internal import ServiceModel
 internal import Storage
 internal import StoreCommands
 
@@ -14,24 +15,10 @@ internal import StoreCommands
 struct ServerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "server",
-        abstract: "Run a Kubernetes-style API server with its store in one process.",
-        discussion: """
-            --api-listen IPV4:PORT     where the API is served (127.0.0.1:6443)
-            --max-pods NUMBER          pods that this machine takes (250)
-            --model-cache SIZE         kept of models (64Gi); one may take a quarter
-            --node-name NAME           this machine among others (its host name)
-            --pods-on-exit keep|stop   what becomes of pods when the server stops (keep)
-            --roles store,api,...      what runs (store,api,controllers,node: everything)
-            --runtime NAME             container runtime: process (default) or containerd
-            --container-runtime-endpoint unix:///PATH   use an existing containerd
-            --registry-mirror REGISTRY=URL   pull from URL instead (repeatable)
-            --registry-ca HOST=FILE    CA certificate of a registry (repeatable)
-            --token-auth-file FILE     bearer tokens: token,user,uid,"group,group" a line
-            --data-dir FOLDER          what is kept (default.keelson), and the kubeconfig
+        abstract: "Run the store, API server, controllers and node agent in the foreground.")
 
-            All flags of `keelson store` are understood as well. The store listens only where \
-            --listen-client-urls and --listen-peer-urls say so.
-            """)
+    /// The exit code when the runtime does not fit the cluster's network mode.
+    static let wrongModeExitCode: Int32 = 3
 
     /// Everything: etcd's flags are read by the table that knows them.
     @Argument(parsing: .captureForPassthrough)
@@ -62,16 +49,18 @@ struct ServerCommand: ParsableCommand {
         }
         do {
             try await node.start()
+            let lock: ServerLock = try ServerLock(taking: api.dataDirectory)
             let pods = LocalPods()
             let server = APIServerNode(
                 settings: api, store: node.client, surroundings: surroundings, podStreams: pods,
                 keelsonVersion: ServerVersion.keelson, log: log)
             let plane = ControlPlane(
                 machine: machine, dataFolder: api.dataDirectory, pods: pods, log: log)
-            try await serve(server, api, plane, until: signals, log)
+            try await serve(server, api, plane, lock, until: signals, log)
             if machine.endsPods { await pods.endAll(log) }
         } catch {
             log.critical("cannot start", metadata: ["reason": "\(error)"])
+            if case NetworkConflict.mode = error { Glibc.exit(wrongModeExitCode) }
             Glibc.exit(1)
         }
         await node.stop()
@@ -80,7 +69,7 @@ struct ServerCommand: ParsableCommand {
     /// Serves until a signal comes.
     private static func serve(
         _ server: APIServerNode, _ api: APIServerSettings, _ plane: ControlPlane,
-        until signals: TerminationSignals, _ log: Logger
+        _ lock: ServerLock, until signals: TerminationSignals, _ log: Logger
     ) async throws {
         let (serving, isServing) = AsyncStream<LocalTransport>.makeStream()
         let (stopping, stop) = AsyncStream<Void>.makeStream()
@@ -96,6 +85,7 @@ struct ServerCommand: ParsableCommand {
                 try await server.run(disk: PosixDisk()) { port, local in
                     isServing.yield(local)
                     SystemdNotifier.ready()
+                    lock.announce("https://\(api.host):\(port)")
                     log.info(
                         "ready to serve client requests",
                         metadata: [
@@ -125,22 +115,24 @@ struct ServerCommand: ParsableCommand {
                 "api-listen", "token-auth-file", "node-name", "roles", "pods-on-exit", "max-pods",
                 "model-cache",
             ]
-            let (runtime, others) = try RuntimeFlags.take(from: arguments)
+            let (runtime, remaining) = try RuntimeFlags.take(from: arguments)
+            let (network, others) = try NetworkFlags.take(from: remaining)
             let (values, rest) = try OwnFlags.take(own, from: others)
             let environment = ProcessInfo.processInfo.environment
             guard case .run(var store) = try StoreFlags.parse(rest, environment: environment)
             else {
-                print(Self.helpMessage())
+                print(ServerHelp.text)
                 Glibc.exit(0)
             }
             if let address = values["api-listen"] { try api.listen(on: address) }
             api.tokenFile = values["token-auth-file"] ?? ""
             if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
             api.dataDirectory = store.dataDirectory
+            store.localSocketPath = store.dataDirectory + "/store.sock"
             let names = OwnFlags.names(rest, environment).union(store.givenFlags)
             if !names.contains("listen-client-urls") { store.listenClientURLs = [] }
             if !names.contains("listen-peer-urls") { store.listenPeerURLs = [] }
-            let machine = MachineSettings(
+            var machine = MachineSettings(
                 nodeName: values["node-name"] ?? ProcessInfo.processInfo.hostName.lowercased(),
                 memberName: store.name,
                 roles: try ServerRoles(values["roles"]),
@@ -150,6 +142,11 @@ struct ServerCommand: ParsableCommand {
                 runtime: runtime)
             api.nodeName = machine.roles.contains(.node) ? machine.nodeName : nil
             if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
+            machine.network = network
+            machine.network.peerAddress = api.peerHost.flatMap { IPv4Address($0) }
+            api.network = try network.request(
+                usesPodNetwork: runtime.usesContainerd, hasNode: machine.roles.contains(.node),
+                dataDirectory: api.dataDirectory)
             return (api, store, machine)
         } catch {
             StandardStream.error.offer("keelson server: \(error)\n")

@@ -12,11 +12,15 @@ package struct ControllerService: Sendable {
     private let instance: String
     private let clockwork: Clockwork
     private let log: Logger
+    private let cluster: ClusterFacts?
 
     /// - Parameter instance: the name of this process among those that run controllers.
+    /// - Parameter cluster: nil leaves out the controllers of the network and of in-cluster clients.
     package init(
-        _ transport: any APITransport, instance: String, clockwork: Clockwork, log: Logger
+        _ transport: any APITransport, instance: String, cluster: ClusterFacts? = nil,
+        clockwork: Clockwork, log: Logger
     ) {
+        self.cluster = cluster
         client = ObjectClient(transport, manager: "keelson-controllers")
         self.instance = instance
         self.clockwork = clockwork
@@ -31,8 +35,8 @@ package struct ControllerService: Sendable {
             client: client, clockwork: clockwork, log: log)
         await election.run(until: stop) { leadership in
             let loop = ControllerLoop(
-                Self.planners, watching: Self.watched, client: client, instance: instance,
-                clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
+                Self.planners + (cluster?.planners ?? []), watching: Self.watched, client: client,
+                instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
             await loop.run()
         }
     }

@@ -23,10 +23,15 @@ package final class DNSServer: Sendable {
     private let loop: any EventLoop
     private let limits: Limits
     private let zone: Mutex<Zone>
+    private let forwarder: DNSForwarder
     private let open = Mutex(OpenChannels())
 
     /// A server of the given zone that does not listen yet.
-    package init(loop: any EventLoop, zone: Zone, limits: Limits = Limits()) {
+    /// - Parameter upstreams: where other names are looked up; without any they are refused.
+    package init(
+        loop: any EventLoop, zone: Zone, limits: Limits = Limits(), upstreams: [SocketAddress] = []
+    ) {
+        forwarder = DNSForwarder(loop: loop, upstreams: upstreams)
         self.loop = loop
         self.limits = limits
         self.zone = Mutex(zone)
@@ -35,6 +40,11 @@ package final class DNSServer: Sendable {
     /// Answers from this zone from now on. Can be called from any thread.
     package func serve(_ zone: Zone) {
         self.zone.withLock { $0 = zone }
+    }
+
+    /// Forwards to these servers from now on. Can be called from any thread.
+    package func forward(to upstreams: [SocketAddress]) {
+        forwarder.use(upstreams)
     }
 
     /// How many connections over TCP are open.
@@ -100,8 +110,14 @@ package final class DNSServer: Sendable {
         return isClosed ? close() : loop.makeSucceededVoidFuture()
     }
 
-    private func response(to query: Bytes, over carrier: DNSCarrier) -> Bytes? {
-        zone.withLock { $0 }.response(to: query, over: carrier)
+    private func response(to query: Bytes, over carrier: DNSCarrier) -> DNSReply {
+        let zone: Zone = zone.withLock { $0 }
+        guard forwarder.hasUpstreams else { return .now(zone.response(to: query, over: carrier)) }
+        switch zone.resolve(query, over: carrier) {
+        case .response(let response): return .now(response)
+        case .forward(let forwarded):
+            return .later(forwarder.ask(forwarded.query, over: carrier).map { forwarded.response(from: $0) })
+        }
     }
 
     private var datagrams: DatagramBootstrap {

@@ -13,14 +13,16 @@ final class DNSStream: ChannelDuplexHandler {
     private static let queryBytesMax = 4_096
 
     private let idleTime: TimeAmount
-    private let respond: (Bytes) -> Bytes?
+    private let respond: (Bytes) -> DNSReply
+    /// Queries that wait for an upstream server; their responses may come out of order.
+    private var forwardedCount: Int = 0
     private var received = ByteBuffer()
     private var wantsRead = false
     private var hasEnded = false
     private var lastQuery = NIODeadline.now()
     private var watchdog: Scheduled<Void>?
 
-    init(idleTime: TimeAmount, respond: @escaping (Bytes) -> Bytes?) {
+    init(idleTime: TimeAmount, respond: @escaping (Bytes) -> DNSReply) {
         self.idleTime = idleTime
         self.respond = respond
     }
@@ -78,16 +80,29 @@ final class DNSStream: ChannelDuplexHandler {
             guard received.readableBytes >= 2 + Int(count) else { break }
             received.moveReaderIndex(forwardBy: 2)
             // Whoever sends what is no query is not a client.
-            guard let query = received.readBytes(length: Int(count)), let response = respond(query)
-            else { return context.close(promise: nil) }
+            switch received.readBytes(length: Int(count)).map(respond) ?? .now(nil) {
+            case .now(nil): return context.close(promise: nil)
+            case .now(let response?): send(response, context)
+            case .later(let response):
+                forwardedCount += 1
+                response.assumeIsolated().whenSuccess { response in
+                    self.forwardedCount -= 1
+                    guard self.watchdog != nil else { return }
+                    self.send(response, context)
+                    if self.hasEnded, self.forwardedCount == 0 { self.answer(context) }
+                }
+            }
             lastQuery = .now()
-            var frame = context.channel.allocator.buffer(capacity: 2 + response.count)
-            frame.writeInteger(UInt16(response.count))
-            frame.writeBytes(response)
-            context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
         }
         received.discardReadBytes()
-        if hasEnded, context.channel.isWritable { finish(context) }
+        if hasEnded, forwardedCount == 0, context.channel.isWritable { finish(context) }
+    }
+
+    private func send(_ response: Bytes, _ context: ChannelHandlerContext) {
+        var frame = context.channel.allocator.buffer(capacity: 2 + response.count)
+        frame.writeInteger(UInt16(response.count))
+        frame.writeBytes(response)
+        context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
     }
 
     /// Hangs up when the answers that wait have left.

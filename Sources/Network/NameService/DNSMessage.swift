@@ -71,6 +71,12 @@ package struct DNSFlags: Hashable, Sendable {
         set { self[8] = newValue }
     }
 
+    /// RA: the server asks other servers.
+    package var offersRecursion: Bool {
+        get { self[7] }
+        set { self[7] = newValue }
+    }
+
     /// The result; the rest of an extended one is in OPT.
     package var result: DNSResult {
         get { DNSResult(rawValue & 15) }
@@ -97,6 +103,8 @@ package struct DNSResult: Hashable, Sendable {
     package static let success = DNSResult(0)
     /// FORMERR: the message cannot be read.
     package static let malformed = DNSResult(1)
+    /// SERVFAIL: no upstream server answered.
+    package static let serverFailure = DNSResult(2)
     /// NXDOMAIN: there is no such name, nor one below it.
     package static let noSuchName = DNSResult(3)
     /// NOTIMP: the operation is not offered.

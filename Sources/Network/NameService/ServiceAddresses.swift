@@ -6,8 +6,10 @@ package enum ServiceAddresses {
     package static let nameService = IPv4Address(127, 64, 0, 10)
 
     /// A pool with nothing in use.
-    package static var pool: AddressPool {
-        AddressPool(
-            range: .services, reserved: [IPv4Address(127, 64, 0, 1), nameService])
+    package static var pool: AddressPool { pool(of: .loopback) }
+
+    /// An empty pool of a cluster's Service range.
+    package static func pool(of network: ClusterNetwork) -> AddressPool {
+        AddressPool(range: network.services, reserved: [network.apiAddress, network.dnsAddress])
     }
 }

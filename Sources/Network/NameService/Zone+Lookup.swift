@@ -18,12 +18,20 @@ extension Zone {
             return Authority(apex: domain, labels: Self.texts(labels), isReverse: false)
         }
         // The range is not cut at an octet: each second octet is a zone.
-        guard let labels = name.labels(before: Self.reverseDomain), let top = labels.last,
-            let octet = IPv4Address.octet(top),
-            IPv4Range.local.contains(IPv4Address(127, octet, 0, 0))
-        else { return nil }
-        let apex = Self.reverseDomain.knownName(below: ["\(octet)"])
-        return Authority(apex: apex, labels: Self.texts(labels.dropLast()), isReverse: true)
+        guard let labels = name.labels(before: Self.reverseDomain) else { return nil }
+        let octets: [UInt8?] = labels.reversed().map { IPv4Address.octet($0) }
+        guard octets.count >= 2, let first = octets[0], let second = octets[1] else { return nil }
+        let isOurs: Bool = reverseRanges.contains { range in
+            if range.prefixBits <= 16 { return range.contains(IPv4Address(first, second, 0, 0)) }
+            // The rest of the /16 is left to the upstream servers.
+            guard octets.count == 4, let third = octets[2], let last = octets[3] else {
+                return false
+            }
+            return range.contains(IPv4Address(first, second, third, last))
+        }
+        guard isOurs else { return nil }
+        let apex = Self.reverseDomain.knownName(below: ["\(second)", "\(first)"])
+        return Authority(apex: apex, labels: Self.texts(labels.dropLast(2)), isReverse: true)
     }
 
     /// What there is at a name; empty if only names below it exist, nil if not even those.
@@ -100,11 +108,12 @@ extension Zone {
     private func pointers(at authority: Authority) -> [TypedData]? {
         let octets = authority.labels.compactMap { IPv4Address.octet($0.utf8) }
         guard octets.count == authority.labels.count, octets.count <= 2,
-            let second = authority.apex.labels.first.flatMap({ IPv4Address.octet($0) })
+            let second = IPv4Address.octet(authority.apex.labels[0]),
+            let first = IPv4Address.octet(authority.apex.labels[1])
         else { return nil }
         // Whether anything is below costs a search; that there may be something harms nobody.
         guard octets.count == 2 else { return [] }
-        let address = IPv4Address(127, second, octets[1], octets[0])
+        let address = IPv4Address(first, second, octets[1], octets[0])
         return names[address]?.map { TypedData(.ptr, .name($0)) }
     }
 

@@ -2,7 +2,7 @@ internal import Primitives
 package import ServiceModel
 
 /// What the name service knows: the services under a domain, by Kubernetes' "DNS-Based Service
-/// Discovery" 1.1.0, and the reverse of their addresses in 127.64.0.0/10. A value: whoever answers
+/// Discovery" 1.1.0, and the reverse of their addresses in its ranges. A value: whoever answers
 /// questions has one that does not change, while the next one is made.
 package struct Zone: Sendable {
     /// The domain of the cluster, `cluster.local`.
@@ -29,11 +29,15 @@ package struct Zone: Sendable {
     let mailbox: DNSName
 
     /// Where reverse names are; only those of the range belong to the zone.
-    static let reverseDomain = DNSName(
-        known: "\(IPv4Range.local.first.octets[0]).in-addr.arpa")
+    static let reverseDomain = DNSName(known: "in-addr.arpa")
+    /// The addresses whose reverse names the zone answers for.
+    let reverseRanges: [IPv4Range]
 
     /// An empty zone.
-    package init(domain: DNSName, serverAddress: IPv4Address) throws(ZoneError) {
+    package init(
+        domain: DNSName, serverAddress: IPv4Address, reverseRanges: [IPv4Range] = [.local]
+    ) throws(ZoneError) {
+        self.reverseRanges = reverseRanges
         self.domain = domain.lowercased
         self.serverAddress = serverAddress
         servicesDomain = try Zone.name(["svc"], self.domain)

@@ -28,6 +28,7 @@ package struct ServiceRecord: Hashable, Sendable {
     /// How many seconds a client that was silent is still led to the same endpoint; nil: not at
     /// all (`sessionAffinity: None`).
     package var affinitySeconds: Int?
+    package var exposure: ServiceExposure = ServiceExposure()
 
     /// A service of the given parts.
     package init(

@@ -1,4 +1,5 @@
 package import APIClient
+internal import FoundationEssentials
 package import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -10,11 +11,11 @@ internal import ResourceModel
 package import ServiceModel
 internal import ServiceProxy
 
-/// Makes services reachable on a machine: a proxy listens on their addresses, a name server
-/// answers for their names, both as the API has it at the moment.
+/// Makes services reachable on a machine: nftables rules or, in loopback mode, a proxy serve their
+/// addresses, and a DNS server answers for their names, as the API has it at the moment.
 package actor ServiceAgent {
     private let client: ObjectClient
-    private let nameServer: IPv4Address
+    private let settings: ServiceAgentSettings
     private let clockwork: Clockwork
     private let log: Logger
     private var services = ObjectCache()
@@ -24,19 +25,34 @@ package actor ServiceAgent {
     private var zone: Zone?
     private var proxy: TrafficProxy?
 
+    private var names: DNSServer?
+    /// Nil in loopback mode.
+    private var podNetwork: PodNetworkAgent?
+    private var nodes: ObjectCache = ObjectCache()
+    /// Nothing is served before both parts are listed: it would be served without its endpoints.
+    private var listed: Set<Part> = []
+
     private enum Part {
         case service
         case slice
     }
 
-    /// - Parameter nameServer: where names are asked for, on port 53.
+    private static let resolvConfMilliseconds: Int64 = 10_000
+
     package init(
-        _ transport: any APITransport, nameServer: IPv4Address, clockwork: Clockwork, log: Logger
+        _ transport: any APITransport, settings: ServiceAgentSettings, clockwork: Clockwork,
+        log: Logger
     ) {
         client = ObjectClient(transport, manager: "kube-proxy")
-        self.nameServer = nameServer
+        self.settings = settings
         self.clockwork = clockwork
         self.log = log
+    }
+
+    /// The address at which pods and the machine reach this node; nil in loopback mode, and until
+    /// the bridge is up.
+    package var bridgeAddress: IPv4Address? {
+        get async { await podNetwork?.bridgeAddress }
     }
 
     /// Runs until the task is cancelled; then nothing listens any more.
@@ -44,15 +60,22 @@ package actor ServiceAgent {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let proxy = TrafficProxy(loop: group.next())
         self.proxy = proxy
-        let names = await startNames(on: group.next())
+        makeNames(on: group.next())
         await withDiscardingTaskGroup { tasks in
+            if settings.network.mode == .pod {
+                let agent: PodNetworkAgent = PodNetworkAgent(
+                    settings, proxy: proxy, names: names, clockwork: clockwork, log: log)
+                podNetwork = agent
+                let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
+                tasks.addTask { await agent.run() }
+                tasks.addTask { await informer.run { await self.learnOfNodes($0) } }
+            }
+            tasks.addTask { await self.followResolvConf() }
             for (kind, part) in [
                 (GroupVersionKind.service, Part.service), (.endpointSlice, .slice),
             ] {
                 let informer = Informer(client, kind, clockwork: clockwork, log: log)
-                tasks.addTask {
-                    await informer.run { await self.learn($0, part, proxy, names) }
-                }
+                tasks.addTask { await informer.run { await self.learn($0, part) } }
             }
         }
         self.proxy = nil
@@ -61,8 +84,13 @@ package actor ServiceAgent {
             try await names?.close().get()
             try await group.shutdownGracefully()
         } catch {
-            log.warning("services did not end cleanly", metadata: ["reason": "\(error)"])
+            log.warning("failed to stop the Service proxy", metadata: ["reason": "\(error)"])
         }
+    }
+
+    /// Serves a Service anew after something outside the API has changed its record.
+    package func refresh(_ key: ServiceKey) async {
+        if listed.count == 2 { await serve([key]) }
     }
 
     /// Waits until no service leads to an address and the connections to it have ended, at most
@@ -70,6 +98,7 @@ package actor ServiceAgent {
     package func drain(_ address: String, atMostMilliseconds: Int64) async {
         guard let address = IPv4Address(address) else { return }
         let deadline = clockwork.monotonic().adding(milliseconds: atMostMilliseconds)
+        if let podNetwork { return await podNetwork.drain(address, until: deadline) }
         while isServed(address), clockwork.monotonic() < deadline, !Task.isCancelled {
             await clockwork.pause(milliseconds: Self.drainPollMilliseconds)
         }
@@ -93,139 +122,98 @@ package actor ServiceAgent {
         }
     }
 
-    private func startNames(on loop: any EventLoop) async -> DNSServer? {
-        do {
-            guard let domain = DNSName("cluster.local") else { return nil }
-            let zone = try Zone(domain: domain, serverAddress: nameServer)
-            self.zone = zone
-            let server = DNSServer(loop: loop, zone: zone)
-            let host = nameServer.description
-            do {
-                _ = try await server.bind(host: host, port: 53).get()
-            } catch {
-                log.warning(
-                    "no name server yet",
-                    metadata: ["address": "\(host):53", "reason": "\(error)"])
-                _ = server.bindOnceFree(host: host, port: 53)
-            }
-            return server
-        } catch {
-            log.warning(
-                "no name server",
-                metadata: ["address": "\(nameServer):53", "reason": "\(error)"])
-            return nil
+    private func makeNames(on loop: any EventLoop) {
+        let network: ClusterNetwork = settings.network
+        guard let domain = DNSName("cluster.local"),
+            let zone = try? Zone(
+                domain: domain, serverAddress: network.dnsAddress,
+                reverseRanges: network.mode == .pod ? [network.pods, network.services] : [.local])
+        else { return }
+        self.zone = zone
+        names = DNSServer(loop: loop, zone: zone, upstreams: upstreams())
+    }
+
+    /// The file changes with the network that the machine is on.
+    private func followResolvConf() async {
+        while !Task.isCancelled {
+            await clockwork.pause(milliseconds: Self.resolvConfMilliseconds)
+            names?.forward(to: upstreams())
         }
     }
 
-    private func learn(
-        _ news: Informer.News, _ part: Part, _ proxy: TrafficProxy, _ names: DNSServer?
-    ) async {
+    private func upstreams() -> [SocketAddress] {
+        let text: String = (try? String(contentsOfFile: settings.resolvConf, encoding: .utf8)) ?? ""
+        return ResolvConf.nameservers(in: text, except: settings.network.dnsAddress).compactMap {
+            try? SocketAddress(ipAddress: $0, port: 53)
+        }
+    }
+
+    private func listenOnLoopback() async {
+        let host: String = settings.network.dnsAddress.description
+        do {
+            _ = try await names?.bind(host: host, port: 53).get()
+        } catch {
+            log.warning(
+                "the DNS server cannot listen yet",
+                metadata: ["address": "\(host):53", "reason": "\(error)"])
+            _ = names?.bindOnceFree(host: host, port: 53)
+        }
+    }
+
+    private func learnOfNodes(_ news: Informer.News) async {
+        if !nodes.take(news).isEmpty { await podNetwork?.follow(nodes: nodes.all) }
+    }
+
+    private func learn(_ news: Informer.News, _ part: Part) async {
         let changes = part == .service ? services.take(news) : slices.take(news)
-        var changed: Set<ServiceKey> = []
+        let isFirst: Bool = listed.insert(part).inserted
+        guard listed.count == 2 else { return }
+        var changed: Set<ServiceKey> = isFirst ? Set(services.all.map(\.serviceKey)) : []
         for change in changes {
             for object in change.objects {
                 let key = part == .service ? object.serviceKey : object.sliceOf
                 if let key { changed.insert(key) }
             }
         }
-        for key in changed.sorted() { await serve(key, proxy) }
-        if !changed.isEmpty, let zone { names?.serve(zone) }
+        if isFirst || !changed.isEmpty { await serve(changed) }
+        if isFirst, podNetwork == nil { await listenOnLoopback() }
     }
 
-    private func serve(_ key: ServiceKey, _ proxy: TrafficProxy) async {
+    private func serve(_ keys: Set<ServiceKey>) async {
+        for key in keys.sorted() { await serve(key) }
+        if let zone { names?.serve(zone) }
+        await podNetwork?.serve(served)
+    }
+
+    private func serve(_ key: ServiceKey) async {
         let service = services[ObjectKey(key.namespace, key.name)]
         let record = service.flatMap { self.record(of: $0) }
         guard record != served[key] else { return }
         served[key] = record
+        let proxy: TrafficProxy? = podNetwork == nil ? proxy : nil
         do {
             guard let record else {
                 zone?.remove(key)
-                try await proxy.remove(key).get()
+                try await proxy?.remove(key).get()
                 return
             }
             try zone?.replace(record)
-            for problem in try await proxy.update(record).get() {
-                log.warning(
-                    "a service's port is not served",
+            // Pods are given the API server's own address, so they do without this one.
+            let isOptional: Bool = record.form == .virtual(settings.network.apiAddress)
+            for problem in try await proxy?.update(record).get() ?? [] {
+                log.log(
+                    level: isOptional ? .debug : .warning, "cannot serve a port of a Service",
                     metadata: ["service": "\(key)", "reason": "\(problem)"])
             }
         } catch {
             log.warning(
-                "a service is not served", metadata: ["service": "\(key)", "reason": "\(error)"])
+                "cannot serve a Service", metadata: ["service": "\(key)", "reason": "\(error)"])
         }
     }
 
     /// The service as it is to be served; nil while it has no address.
     private func record(of service: Resource) -> ServiceRecord? {
-        let spec = service.json["spec"]
-        let form: ServiceRecord.Form
-        if spec["type"] == "ExternalName" {
-            form = .external(spec["externalName"].stringValue ?? "")
-        } else if spec["clusterIP"] == "None" {
-            form = .headless
-        } else if let address = IPv4Address(spec["clusterIP"].stringValue ?? "") {
-            form = .virtual(address)
-        } else {
-            return nil
-        }
-        let ports = (spec["ports"].arrayValue ?? []).compactMap { port -> ServicePort? in
-            guard let number = port["port"].integerValue.flatMap(UInt16.init(exactly:)) else {
-                return nil
-            }
-            return ServicePort(
-                name: port["name"].stringValue ?? "",
-                protocol: PortProtocol(rawValue: port["protocol"].stringValue ?? "TCP") ?? .tcp,
-                number: number)
-        }
-        var record = ServiceRecord(
-            namespace: service.namespace, name: service.name, form: form, ports: ports,
-            endpoints: endpoints(
-                of: service, publishesAll: spec["publishNotReadyAddresses"] == true))
-        record.shares = shares(of: service)
-        if spec["sessionAffinity"] == "ClientIP" {
-            let seconds = spec["sessionAffinityConfig"]["clientIP"]["timeoutSeconds"].integerValue
-            record.affinitySeconds = Int(clamping: seconds ?? 10_800)
-        }
-        return record
-    }
-
-    private func endpoints(of service: Resource, publishesAll: Bool) -> [Endpoint] {
-        let mine = slices.inNamespace(service.namespace).filter {
-            $0.sliceOf == service.serviceKey
-        }
-        var endpoints: Set<Endpoint> = []
-        for slice in mine {
-            let group = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
-            var ports: [String: UInt16] = [:]
-            for port in slice.json["ports"].arrayValue ?? [] {
-                ports[port["name"].stringValue ?? ""] =
-                    port["port"].integerValue.flatMap(UInt16.init(exactly:))
-            }
-            for endpoint in slice.json["endpoints"].arrayValue ?? [] {
-                guard publishesAll || endpoint["conditions"]["ready"] != false,
-                    let address = IPv4Address(
-                        (endpoint["addresses"].arrayValue ?? []).first.stringValue ?? "")
-                else { continue }
-                endpoints.insert(
-                    Endpoint(
-                        address: address, hostname: endpoint["hostname"].stringValue,
-                        ports: ports, group: group))
-            }
-        }
-        return endpoints.sorted { $0.address < $1.address }
-    }
-
-    private func shares(of service: Resource) -> [String: Int] {
-        guard let text = service.annotation(ModelDeploymentPlanner.trafficAnnotation) else {
-            return [:]
-        }
-        // An annotation that somebody has broken shares nothing out: all pods are equal then.
-        let json = (try? JSON(parsing: Array(text.utf8))) ?? .emptyObject
-        var shares: [String: Int] = [:]
-        for member in json.objectValue?.members ?? [] {
-            shares[member.name] = member.value.integerValue.map { Int(clamping: $0) }
-        }
-        return shares
+        ServiceRecord(service: service, slices: slices)
     }
 }
 

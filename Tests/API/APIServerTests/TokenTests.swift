@@ -205,7 +205,7 @@ import Testing
     @Test(arguments: [
         ("robot", ["spec": ["expirationSeconds": 60]], 422, "less than 10 minutes"),
         ("robot", ["spec": ["expirationSeconds": 9_000_000_000]], 422, "larger than 2^32 seconds"),
-        ("robot", ["spec": ["boundObjectRef": ["kind": "Pod"]]], 422, "cannot be bound"),
+        ("robot", ["spec": ["boundObjectRef": ["kind": "Job"]]], 400, "cannot bind token"),
         ("robot", ["kind": "Pod"], 400, "must be a TokenRequest"), ("nobody", [:], 404, "nobody"),
     ] as [(String, JSON, Int, String)])
     func `wrong requests for tokens are refused`(

@@ -44,13 +44,13 @@ final class AccountTokens: Sendable {
     /// - Parameter id: tells it apart from others.
     func token(
         of account: ServiceAccountName, uid: String, for audiences: [String],
-        until end: Int64, id: String
+        until end: Int64, id: String, boundTo bound: BoundObject? = nil
     ) throws(APIFailure) -> String {
         guard let key = state.withLock({ $0.key }) else {
             throw .serviceUnavailable("the store has no key for tokens yet")
         }
         let time = now()
-        let claims: JSON = [
+        var claims: JSON = [
             "aud": .array(audiences.map { .string($0) }), "exp": .integer(end),
             "iat": .integer(time), "iss": .string(Self.issuer), "jti": .string(id),
             "kubernetes.io": [
@@ -59,6 +59,7 @@ final class AccountTokens: Sendable {
             ],
             "nbf": .integer(time), "sub": .string(account.user),
         ]
+        if let bound { claims["kubernetes.io"][bound.kind.claim] = bound.claim }
         let head: JSON = ["alg": .string(Self.algorithm), "kid": .string(key.identifier)]
         let signed = URLBase64.text(head.encoded) + "." + URLBase64.text(claims.encoded)
         do throws(CertificateError) {
@@ -121,7 +122,7 @@ final class AccountTokens: Sendable {
         else { return nil }
         let user = UserInfo(
             name: name, uid: uid, groups: account.groups + [UserInfo.authenticatedGroup],
-            account: account)
+            account: account, bound: BoundObject(claims: claims["kubernetes.io"]))
         let audiences = (claims["aud"].arrayValue ?? []).compactMap(\.stringValue)
         return Content(user: user, audiences: audiences, untilSeconds: end)
     }

@@ -8,6 +8,8 @@ struct UserInfo: Sendable, Equatable {
     var groups: [String]
     /// Of who has shown the token of a service account: it counts as long as that is there.
     var account: ServiceAccountName?
+    /// What that token is bound to.
+    var bound: BoundObject?
 
     /// May do everything.
     static let mastersGroup = "system:masters"

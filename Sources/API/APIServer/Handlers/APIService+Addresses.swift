@@ -8,6 +8,7 @@ internal import StoreModel
 /// leaves nothing to be given back, and one that was restored has its own.
 extension APIService {
     /// Gives a service an address if it lacks one, or sees whether the one it asks for is free.
+    /// The same for its node ports.
     /// - Parameter old: the stored service; nil for a new one.
     /// - Returns: what must still hold when it is written: no service has changed, so that nobody
     ///   else has got the same address meanwhile.
@@ -20,13 +21,23 @@ extension APIService {
         else { return [] }
         let wanted = service["spec"]["clusterIP"].stringValue ?? ""
         let isKept = !wanted.isEmpty && wanted == old["spec"]["clusterIP"].stringValue
-        guard wanted != "None", !isKept else { return [] }
+        let needsAddress: Bool = wanted != "None" && !isKept
+        let needsPorts: Bool = NodePorts.needAllocation(service["spec"], old: old["spec"])
+        guard needsAddress || needsPorts else { return [] }
         let keys = call.resource.keys
         let name = service["metadata"]["name"].stringValue ?? ""
         let key = keys.key(namespace: call.address.namespace, name: name)
-        let (taken, revision) = try await addressesInUse(call, but: keys.place(of: key))
+        let (others, ports, revision) = try await addressesInUse(call, but: keys.place(of: key))
+        var taken: AddressPool = others
+        if needsPorts {
+            let errors: [FieldError] = try NodePorts.allocate(in: &service, old: old, taken: ports)
+            guard errors.isEmpty else { throw .invalid(call.kind, name, errors) }
+        }
+        guard needsAddress else {
+            return [Compare(keys.range(namespace: nil), .less, .mod(revision.next))]
+        }
         if wanted.isEmpty {
-            let address = JSON.string(try Self.freeAddress(for: service, taken))
+            let address = JSON.string(try Self.freeAddress(for: service, &taken))
             service["spec"]["clusterIP"] = address
             service["spec"]["clusterIPs"] = [address]
         } else if let problem = Self.problem(of: wanted, taken) {
@@ -53,12 +64,13 @@ extension APIService {
     /// - Parameter own: who asks. One that is there already is told so, not that its address is.
     private func addressesInUse(
         _ call: ResourceCall, but own: String
-    ) async throws(APIFailure) -> (AddressPool, Revision) {
+    ) async throws(APIFailure) -> (AddressPool, Set<Int64>, Revision) {
+        let network: ClusterNetwork = settledNetwork.network
         let keys = call.resource.keys
         try await freshCache(call, atLeast: store.revision(of: keys))
         let found = try await onLoop { caches in
             caches.cache(keys).map { services in
-                caches.addressesInUse.besides(own, accordingTo: services)
+                caches.addressesInUse.besides(own, accordingTo: services, in: network)
             }
         }
         guard let found else { throw .stopping }
@@ -67,10 +79,9 @@ extension APIService {
 
     /// Each service begins to look for a free address at a place of its own: the addresses are the
     /// machine's, and another cluster may be on it.
-    private static func freeAddress(
-        for service: JSON, _ taken: AddressPool
+    static func freeAddress(
+        for service: JSON, _ pool: inout AddressPool
     ) throws(APIFailure) -> String {
-        var pool = taken
         var hasher = StableHasher()
         hasher.combine(Bytes((service["metadata"]["uid"].stringValue ?? "").utf8))
         do throws(AddressPoolError) {

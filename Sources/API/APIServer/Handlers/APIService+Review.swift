@@ -56,6 +56,7 @@ extension APIService {
         var info: JSON = ["username": .string(user.name)]
         if !user.uid.isEmpty { info["uid"] = .string(user.uid) }
         info["groups"] = .array(user.groups.map { .string($0) })
+        if let extra = user.bound?.extra { info["extra"] = extra }
         return info
     }
 

@@ -45,7 +45,7 @@ extension APIService {
             throw .badRequest("the body must be a TokenRequest")
         }
         let seconds = given["spec"]["expirationSeconds"].integerValue ?? Self.tokenSeconds
-        try Self.check(given["spec"], seconds)
+        try Self.check(seconds)
         guard let object = try await store.object(call.key) else {
             throw .notFound(call.kind, call.name)
         }
@@ -54,9 +54,11 @@ extension APIService {
         let named = (given["spec"]["audiences"].arrayValue ?? []).compactMap(\.stringValue)
         let audiences = named.isEmpty ? [AccountTokens.issuer] : named
         let end = surroundings.now() + seconds
+        let bound: BoundObject? = try await boundObject(
+            given["spec"]["boundObjectRef"], of: account)
         let token = try accounts.token(
             of: account, uid: Self.uid(of: object), for: audiences, until: end,
-            id: GeneratedName.uid(surroundings.random(), surroundings.random()))
+            id: GeneratedName.uid(surroundings.random(), surroundings.random()), boundTo: bound)
         let answer: JSON = [
             "kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1",
             "metadata": [
@@ -64,7 +66,7 @@ extension APIService {
             ],
             "spec": [
                 "audiences": .array(audiences.map { .string($0) }),
-                "expirationSeconds": .integer(seconds), "boundObjectRef": .null,
+                "expirationSeconds": .integer(seconds), "boundObjectRef": bound?.reference ?? .null,
             ],
             "status": [
                 "token": .string(token),
@@ -74,7 +76,7 @@ extension APIService {
         return Answer(status: 201, body: answer.encoded + [UInt8(ascii: "\n")])
     }
 
-    private static func check(_ spec: JSON?, _ seconds: Int64) throws(APIFailure) {
+    private static func check(_ seconds: Int64) throws(APIFailure) {
         var errors: [FieldError] = []
         let path = "spec.expirationSeconds"
         if seconds < tokenSecondsMin {
@@ -87,11 +89,6 @@ extension APIService {
                 .invalid(
                     path, .integer(seconds),
                     "may not specify a duration larger than 2^32 seconds"))
-        }
-        if spec["boundObjectRef"].objectValue != nil {
-            // Nobody would look whether the object is still there.
-            errors.append(
-                .forbidden("spec.boundObjectRef", "tokens cannot be bound to objects yet"))
         }
         guard !errors.isEmpty else { return }
         throw .invalid(GroupName("TokenRequest", group: "authentication.k8s.io"), "", errors)
@@ -138,6 +135,7 @@ extension APIService {
         guard let account = client.account,
             let resource = registry.contents.stored(GroupName("serviceaccounts", group: ""))
         else { return true }
+        guard try await hasBoundObject(client) else { return false }
         let keys = resource.keys
         let key = keys.key(namespace: account.namespace, name: account.name)
         let known = try await onLoop { caches in

@@ -22,6 +22,7 @@ struct APIService: Sendable {
     let podStreams: any PodStreams
     let wakeHousekeeper: @Sendable () -> Void
     let log: Logger
+    let settledNetwork: SettledNetwork = SettledNetwork()
 
     /// Answers a request, whatever becomes of it.
     func answer(_ exchange: Exchange) async {

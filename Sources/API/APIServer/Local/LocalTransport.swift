@@ -10,6 +10,7 @@ package struct LocalTransport: APITransport {
     let connection: LocalConnection
     /// What shows that a request comes from within.
     let token: String
+    package var server: ServerPresence = ServerPresence()
 
     /// Sends a request.
     package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {

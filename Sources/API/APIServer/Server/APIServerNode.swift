@@ -5,6 +5,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import Primitives
 internal import ResourceModel
+internal import ServiceModel
 package import StoreModel
 internal import Transport
 
@@ -51,12 +52,18 @@ package struct APIServerNode: Sendable {
         let peerToken = token()
         for token in [localToken, peerToken] { authentication.admit(localToken: token) }
         var names = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"]
+        names.append("kubernetes.default.svc.cluster.local")
         if settings.address == nil { names.append(settings.host) }
         let addresses = try settings.addresses {
             try System.enumerateDevices().compactMap { $0.address?.ipAddress }
         }
+        // The certificate is made before the store has a quorum, so it goes by the local member.
+        let expected: ClusterNetwork = settings.network.applied(
+            to: await NetworkRecord.peek(in: store))
         let authority = try identity.prepareServer(
-            names: Array(Set(names)).sorted(), addresses: addresses, surroundings)
+            names: Array(Set(names)).sorted(), addresses: addresses + [expected.apiAddress.octets],
+            surroundings)
+        let pem: String = authority.identity.certificate
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         do {
             try await serve(
@@ -64,8 +71,17 @@ package struct APIServerNode: Sendable {
                 NodeWay(
                     address: settings.outerAddress(among: addresses),
                     authority: authority.identity.certificate, token: peerToken)
-            ) { port, connection in
-                ready(port, LocalTransport(connection: connection, token: localToken))
+            ) { port, connection, network in
+                if network.apiAddress != expected.apiAddress {
+                    log.warning(
+                        "the serving certificate lacks the kubernetes Service's address: restart",
+                        metadata: ["address": "\(network.apiAddress)"])
+                }
+                let server: ServerPresence = ServerPresence(
+                    network: network, host: IPv4Address(settings.host) ?? .localhost,
+                    port: UInt16(clamping: port), caCertificate: pem)
+                ready(
+                    port, LocalTransport(connection: connection, token: localToken, server: server))
             }
         } catch {
             // What went wrong first is what the operator needs to hear.
@@ -91,13 +107,14 @@ package struct APIServerNode: Sendable {
     private func serve(
         _ loop: any EventLoop, _ identity: ServerIdentity, _ authority: CertificateAuthority,
         _ authentication: Authentication, _ way: NodeWay,
-        _ ready: @escaping @Sendable (Int, LocalConnection) -> Void
+        _ ready: @escaping @Sendable (Int, LocalConnection, ClusterNetwork) -> Void
     ) async throws {
+        var facts: ServerFacts = ServerFacts(
+            address: "\(settings.host):\(settings.port)", keelsonVersion: keelsonVersion,
+            nodeName: settings.nodeName)
+        facts.networkRequest = settings.network
         let parts = try await APIServerParts.make(
-            loop: loop, store: store, authentication: authentication,
-            facts: ServerFacts(
-                address: "\(settings.host):\(settings.port)", keelsonVersion: keelsonVersion,
-                nodeName: settings.nodeName),
+            loop: loop, store: store, authentication: authentication, facts: facts,
             surroundings: surroundings, podStreams: podStreams, log: log)
         let files = TLSFiles(
             certificate: identity.serverFile, key: identity.serverKeyFile,
@@ -116,11 +133,14 @@ package struct APIServerNode: Sendable {
         }.get()
         var way = way
         way.address += ":\(port)"
-        await parts.run(way: settings.peerHost == nil ? nil : way) { ready(port, connection) }
+        await parts.run(way: settings.peerHost == nil ? nil : way) {
+            ready(port, connection, parts.service.settledNetwork.network)
+        }
         // Requests under way may finish.
         try await loop.flatSubmit {
             parts.stop()
             return listener.close(graceSeconds: Self.graceSeconds)
         }.get()
+        _ = try parts.service.settledNetwork.get()
     }
 }

@@ -89,11 +89,13 @@ struct APIServerParts: Sendable {
     /// Does what comes before the first request. A store that does not answer is asked until it
     /// does: of several machines one starts first, and its member is needed for there to be a
     /// leader.
-    /// - Returns: whether it is done; else the task was cancelled.
+    /// - Returns: whether it is done; else the task was cancelled, or the network flags conflict
+    ///   with the store.
     private func prepare(_ housekeeper: Housekeeper) async -> Bool {
         var isTold = false
         while !Task.isCancelled {
             do throws(APIFailure) {
+                guard try await service.prepareNetwork() else { return false }
                 try await service.prepareNamespaces()
                 _ = try await housekeeper.tendDefinitions()
                 return true

@@ -1,3 +1,5 @@
+package import ServiceModel
+
 /// What an operator can decide about an API server.
 package struct APIServerSettings: Sendable, Equatable {
     /// The address that is bound, an IPv4 address or `localhost`.
@@ -13,6 +15,8 @@ package struct APIServerSettings: Sendable, Equatable {
     /// By which host other servers that use the same store reach this machine's member, and so are
     /// to be told the way to the node; nil if there are none.
     package var peerHost: String?
+    /// What the flags say about the cluster network.
+    package var network: NetworkRequest = NetworkRequest()
 
     /// The defaults.
     package init() {}

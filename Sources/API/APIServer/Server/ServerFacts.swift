@@ -1,4 +1,5 @@
 internal import ResourceModel
+internal import ServiceModel
 
 /// What the server says of itself.
 package struct ServerFacts: Sendable {
@@ -9,6 +10,7 @@ package struct ServerFacts: Sendable {
 
     /// The node whose pods this server reaches by itself; nil for none.
     package var nodeName: String?
+    var networkRequest: NetworkRequest = NetworkRequest()
 
     /// The Kubernetes version whose API this is; clients compare it with their own.
     static let kubernetesVersion = "v1.32.4"

@@ -12,44 +12,54 @@ final class AddressesInUse {
     private var addresses: [String: IPv4Address] = [:]
     /// How many services have an address: those that were given twice stay as they are.
     private var counts: [IPv4Address: Int] = [:]
+    /// The node ports of the services that have any, by place.
+    private var nodePorts: [String: Set<Int64>] = [:]
+    private var network: ClusterNetwork = .loopback
     /// Everything up to here is in it.
     private var revision = Revision.zero
 
-    /// The addresses that other services than the one at a place have, and as of which revision.
+    /// The addresses and node ports that other services than the one at a place have, and as of
+    /// which revision.
     func besides(
-        _ place: String, accordingTo services: ResourceCache
-    ) -> (AddressPool, Revision) {
-        follow(services)
+        _ place: String, accordingTo services: ResourceCache, in network: ClusterNetwork
+    ) -> (AddressPool, Set<Int64>, Revision) {
+        follow(services, network)
         var others = pool
         if let own = addresses[place], counts[own] == 1 {
             // It is in the pool, as all that are counted.
             try? others.release(own)
         }
-        return (others, revision)
+        let ports: Set<Int64> = Set(nodePorts.lazy.filter { $0.key != place }.flatMap(\.value))
+        return (others, ports, revision)
     }
 
-    private func follow(_ services: ResourceCache) {
-        if let events = services.events(after: revision) {
+    private func follow(_ services: ResourceCache, _ network: ClusterNetwork) {
+        if network == self.network, let events = services.events(after: revision) {
             // What cannot be read any more has not given its address back.
             for event in events where event.object?.isReadable != false {
-                set(event.object.flatMap(Self.address(of:)), at: event.place)
+                note(event.object, at: event.place)
             }
         } else {
-            pool = ServiceAddresses.pool
+            self.network = network
+            pool = ServiceAddresses.pool(of: network)
             addresses = [:]
             counts = [:]
-            for entry in services.entries { set(Self.address(of: entry.object), at: entry.place) }
+            nodePorts = [:]
+            for entry in services.entries { note(entry.object, at: entry.place) }
         }
         revision = services.revision
     }
 
     /// There may be thousands of services: nothing else of them is parsed.
-    private static func address(of service: VersionedObject) -> IPv4Address? {
-        let given = StoredObject(service.bytes)?.value(at: "spec.clusterIP")
-        guard let text = given.stringValue, let address = IPv4Address(text),
-            IPv4Range.services.contains(address)
-        else { return nil }
-        return address
+    private func note(_ service: VersionedObject?, at place: String) {
+        let object: StoredObject? = service.flatMap { StoredObject($0.bytes) }
+        let given: JSON? = object?.value(at: "spec.clusterIP")
+        let address: IPv4Address? = IPv4Address(given.stringValue ?? "")
+        set(address.flatMap { network.services.contains($0) ? $0 : nil }, at: place)
+        let type: JSON? = object?.value(at: "spec.type")
+        nodePorts[place] =
+            type == "NodePort" || type == "LoadBalancer"
+            ? NodePorts.named(in: object?.value(at: "spec")) : nil
     }
 
     private func set(_ address: IPv4Address?, at place: String) {

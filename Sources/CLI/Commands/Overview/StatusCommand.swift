@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import EtcdClient
 internal import FoundationEssentials
 internal import Printing
 internal import ResourceModel
@@ -16,7 +17,8 @@ struct StatusCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let store = try StoreOverview.ask(
-            endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS") ?? "127.0.0.1:2379",
+            endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
+                ?? LocalStore.endpoint(ProcessInfo.processInfo.environment),
             ProcessInfo.processInfo.environment)
         var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
         var version: String?

@@ -45,6 +45,11 @@ struct StoreOverview: Sendable {
         var overview = StoreOverview()
         let client = RemoteClient(settings)
         let members = await answer { try await client.members().body }
+        // A server's socket is not among its member's URLs, and it may have no port at all.
+        var local: UInt64?
+        if settings.endpoints.count == 1, settings.endpoints[0].socketPath != nil {
+            local = try? await client.status().header.memberID
+        }
         await client.close()
         guard case .success(let members) = members else {
             let places = settings.endpoints.map(\.description).joined(separator: ", ")
@@ -54,7 +59,9 @@ struct StoreOverview: Sendable {
         }
         var isLed = false
         for member in members.sorted(by: { $0.attributes.name < $1.attributes.name }) {
-            let address = member.attributes.clientURLs.first ?? ""
+            let address =
+                member.id == local
+                ? settings.endpoints[0].description : member.attributes.clientURLs.first ?? ""
             let name = member.attributes.name.isEmpty ? "(not started)" : member.attributes.name
             let status = await status(of: address, settings)
             isLed = isLed || (status?.leader ?? 0) != 0

@@ -77,6 +77,7 @@ package struct StoreRestore {
     /// of its own brings along.
     private static let harmlessNames: Set = [
         "pki", "kubeconfig", "node", DataDirectory.restoringName, "lost+found",
+        "server.lock", "server.log", "server.log.1", "store.sock",
     ]
 
     /// Whether the data folder is there, and empty as far as the store is concerned.

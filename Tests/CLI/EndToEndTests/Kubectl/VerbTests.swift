@@ -9,6 +9,8 @@ import Testing
     private static let unrecorded = [
         "server": "serves until it is ended; every test here runs it",
         "store": "serves until it is ended; the stories run it",
+        "up": "starts a server; PodNetworkTests and NewcomerTests run it",
+        "down": "stops that server; PodNetworkTests and NewcomerTests run it",
         "check perf": "loads a store for a minute; EtcdClientTests compare it with etcdctl's",
         "check datascale": "writes for minutes; EtcdClientTests compare it with etcdctl's",
         "member add": "EtcdClientTests compare what it prints with etcdctl's",

@@ -1,0 +1,114 @@
+internal import Primitives
+internal import ResourceModel
+
+/// The Pod, Secret or Node without which a ServiceAccount token is no longer valid.
+struct BoundObject: Sendable, Equatable {
+    enum Kind: String, CaseIterable {
+        case pod = "Pod"
+        case secret = "Secret"
+        case node = "Node"
+
+        var claim: String { rawValue.lowercased() }
+        var resource: GroupName { GroupName(claim + "s", group: "") }
+    }
+
+    var kind: Kind
+    var name: String
+    var uid: String
+
+    /// A token outlasts the deletionTimestamp of its object by so long, as in Kubernetes. A pod's
+    /// deletionTimestamp is the end of its grace period.
+    private static let graceSeconds: Int64 = 60
+
+    init(kind: Kind, name: String, uid: String) {
+        self.kind = kind
+        self.name = name
+        self.uid = uid
+    }
+
+    /// From a token's `kubernetes.io` claim; nil if the token is not bound.
+    init?(claims: JSON?) {
+        guard let kind = Kind.allCases.first(where: { claims[$0.claim] != nil }) else { return nil }
+        self.init(
+            kind: kind, name: claims[kind.claim]["name"].stringValue ?? "",
+            uid: claims[kind.claim]["uid"].stringValue ?? "")
+    }
+
+    var claim: JSON { ["name": .string(name), "uid": .string(uid)] }
+
+    var reference: JSON {
+        [
+            "kind": .string(kind.rawValue), "apiVersion": "v1", "name": .string(name),
+            "uid": .string(uid),
+        ]
+    }
+
+    /// What TokenReview and SelfSubjectReview show in `extra`.
+    var extra: JSON? {
+        guard kind != .secret else { return nil }
+        var extra: JSON = .emptyObject
+        extra["authentication.kubernetes.io/\(kind.claim)-name"] = [.string(name)]
+        extra["authentication.kubernetes.io/\(kind.claim)-uid"] = [.string(uid)]
+        return extra
+    }
+
+    func isHeld(by stored: VersionedObject?, nowSeconds: Int64) -> Bool {
+        guard let stored, let object = StoredObject(stored.bytes),
+            object.value(at: "metadata.uid").stringValue == uid
+        else { return false }
+        guard let deletion = object.value(at: "metadata.deletionTimestamp").stringValue else {
+            return true
+        }
+        return nowSeconds < (Timestamp.seconds(deletion) ?? 0) + Self.graceSeconds
+    }
+}
+
+extension APIService {
+    /// Looks up the `boundObjectRef` of a TokenRequest; nil if it has none.
+    func boundObject(
+        _ reference: JSON?, of account: ServiceAccountName
+    ) async throws(APIFailure) -> BoundObject? {
+        guard reference.objectValue != nil else { return nil }
+        let version: String = reference["apiVersion"].stringValue ?? ""
+        let kindName: String = reference["kind"].stringValue ?? ""
+        guard ["", "v1"].contains(version), let kind = BoundObject.Kind(rawValue: kindName),
+            let resource = registry.contents.stored(kind.resource)
+        else {
+            throw .badRequest("cannot bind token to object of type \(version), Kind=\(kindName)")
+        }
+        let name: String = reference["name"].stringValue ?? ""
+        let key: Bytes = resource.keys.key(namespace: account.namespace, name: name)
+        guard let stored = try await store.object(key), let object = StoredObject(stored.bytes)
+        else { throw .notFound(kind.resource, name) }
+        if kind == .pod {
+            let named: String = object.value(at: "spec.serviceAccountName").stringValue ?? ""
+            let runsAs: String = named.isEmpty ? "default" : named
+            guard runsAs == account.name else {
+                throw .badRequest(
+                    "cannot bind token for serviceaccount \(GoText.quoted(account.name)) to pod "
+                        + "running with different serviceaccount name \(GoText.quoted(runsAs)).")
+            }
+        }
+        let uid: String = object.value(at: "metadata.uid").stringValue ?? ""
+        if let wanted = reference["uid"].stringValue, !wanted.isEmpty, wanted != uid {
+            throw .conflict(
+                GroupName(kindName, group: ""), name,
+                "the UID in the bound object reference (\(wanted)) does not match the UID in "
+                    + "record. The object might have been deleted and then recreated")
+        }
+        return BoundObject(kind: kind, name: name, uid: uid)
+    }
+
+    /// Whether the object to which a client's token is bound, if any, is still there.
+    func hasBoundObject(_ client: UserInfo) async throws(APIFailure) -> Bool {
+        guard let bound = client.bound else { return true }
+        guard let keys = registry.contents.stored(bound.kind.resource)?.keys else { return false }
+        let key: Bytes = keys.key(namespace: client.account?.namespace, name: bound.name)
+        let cached: VersionedObject? = try await onLoop { caches in
+            caches.cache(keys)?.object(at: keys.place(of: key))
+        }
+        if bound.isHeld(by: cached, nowSeconds: surroundings.now()) { return true }
+        // The cache may have yet to hear of a new object.
+        return bound.isHeld(by: try await store.object(key), nowSeconds: surroundings.now())
+    }
+}

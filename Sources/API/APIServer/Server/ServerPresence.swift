@@ -1,0 +1,11 @@
+package import ServiceModel
+
+/// What the controllers and the node agent in a server's process need to know of it.
+package struct ServerPresence: Sendable {
+    package var network: ClusterNetwork = .loopback
+    /// The bound address; 0.0.0.0 for all of the machine's.
+    package var host: IPv4Address = .localhost
+    package var port: UInt16 = 6_443
+    /// The CA that signed the serving certificate, in PEM.
+    package var caCertificate: String = ""
+}

@@ -1,0 +1,70 @@
+/// The help of the commands whose flags ArgumentParser does not read.
+enum ServerHelp {
+    static let text: String = """
+        Run the store, API server, controllers and node agent in the foreground.
+
+        Usage: keelson server [FLAGS]
+
+        General:
+          --data-dir DIR               Data directory; holds the kubeconfig (default NAME.keelson)
+          --name NAME                  Name of the store member (default "default")
+          --roles LIST                 Parts to run (default store,api,controllers,node)
+          --log-level LEVEL            debug, info, warn or error (default info)
+
+        API server:
+          --api-listen IPV4:PORT       Address to serve on (default 127.0.0.1:6443)
+          --token-auth-file FILE       Static bearer tokens, one a line: token,user,uid,"groups"
+
+        Node:
+          --node-name NAME             Name of the Node (default: the host name)
+          --runtime NAME               process or containerd (default process)
+          --container-runtime-endpoint unix:///PATH
+                                       Use a CRI runtime that is already running
+          --registry-mirror HOST=URL   Pull HOST's images from URL; may be repeated
+          --registry-ca HOST=FILE      CA bundle of a registry; may be repeated
+          --max-pods N                 Most pods on this node (default 250)
+          --model-cache SIZE           Size of the model cache (default 64Gi)
+          --pods-on-exit keep|stop     What happens to pods when the server stops (default keep)
+
+        Network (all but --resolv-conf concern the pod network of --runtime containerd):
+          --cluster-cidr CIDR          Pod range of a new cluster (default 10.244.0.0/16)
+          --service-cidr CIDR          Service range of a new cluster (default 10.96.0.0/16)
+          --node-cidr-mask-size BITS   Prefix length of each node's subnet (default 24)
+          --node-ip IPV4               Address of this node (default: that of the default route)
+          --migrate-network            Move an existing cluster to this runtime's network mode
+                                       and these ranges; Services get new addresses
+          --resolv-conf FILE           Upstream DNS servers (default /etc/resolv.conf)
+
+        Backups:
+          --backup-dir DIR             Take backups into DIR (default: none)
+          --backup-interval DURATION   Time between backups (default 1h)
+
+        Store:
+          --listen-client-urls URLS    Serve the etcd API (default: only on DIR/store.sock)
+          --listen-peer-urls URLS      Listen for other members (default: none)
+          All other flags of "keelson store --help" apply as well.
+
+        Example:
+          keelson server --data-dir /var/lib/keelson --runtime containerd
+          kubectl --kubeconfig /var/lib/keelson/kubeconfig get nodes
+        """
+
+    static let up: String = """
+        Start a cluster on this machine, in the background.
+
+        Usage: keelson up [--data-dir DIR] [FLAGS OF keelson server]
+
+        It runs containers with containerd where it can (root, containerd, runc, CNI plugins and
+        nftables). Otherwise it uses the process runtime, and says why.
+
+        These defaults differ from those of "keelson server":
+          --data-dir DIR               ~/.keelson/server; the log is DIR/server.log
+          --backup-dir DIR             The data directory's path followed by -backups
+          --pods-on-exit keep|stop     stop
+
+        Example:
+          keelson up
+          keelson create deployment nginx --image=nginx
+          keelson down
+        """
+}

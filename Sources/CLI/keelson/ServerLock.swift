@@ -1,0 +1,83 @@
+internal import FoundationEssentials
+internal import Glibc
+internal import HostNetwork
+
+// SAFETY: the C functions are given values and strings that outlive the calls, and keep no pointer.
+
+/// The paths in a server's data directory that `up` and `down` use.
+struct DataDirectory {
+    /// Absolute, without a trailing slash.
+    let path: String
+
+    /// - Parameter given: nil for ~/.keelson/server.
+    init(_ given: String?) {
+        let home: String = ProcessInfo.processInfo.environment["HOME"] ?? URL.homeDirectory.path
+        path = URL(filePath: given ?? home + "/.keelson/server").standardizedFileURL.path
+    }
+
+    var node: String { path + "/node" }
+    var log: String { path + "/server.log" }
+    var lock: String { path + "/server.lock" }
+    /// Beside the directory, so that backups survive its loss.
+    var backups: String { path + "-backups" }
+
+    /// Opens a file for appending that only its owner can read.
+    static func append(to path: String) throws -> Int32 {
+        let file: Int32 = unsafe open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+        guard file >= 0 else {
+            throw LifecycleError("cannot open \(path): \(HostCommand.describe(errno))")
+        }
+        return file
+    }
+}
+
+struct LifecycleError: Error, CustomStringConvertible {
+    let description: String
+
+    init(_ description: String) {
+        self.description = description
+    }
+}
+
+/// A lock that a server holds for as long as its process lives. The kernel names the holder, so
+/// unlike a pid file it never points at another process after a crash or a reboot.
+struct ServerLock: Sendable {
+    private let file: Int32
+
+    init(taking directory: String) throws {
+        file = try DataDirectory.append(to: DataDirectory(directory).lock)
+        ftruncate(file, 0)
+        var lock: flock = Self.wholeFile
+        guard unsafe fcntl(file, F_SETLK, &lock) == 0 else {
+            throw LifecycleError("another server is using \(directory)")
+        }
+    }
+
+    /// Says that the server is ready, and where.
+    func announce(_ url: String) {
+        _ = unsafe write(file, url + "\n", url.utf8.count + 1)
+    }
+
+    /// The server that runs on a directory, with its URL once it is ready.
+    static func holder(of directory: DataDirectory) throws -> (process: pid_t, url: String?)? {
+        let file: Int32 = unsafe open(directory.lock, O_RDONLY | O_CLOEXEC)
+        guard file >= 0 else {
+            if errno == ENOENT { return nil }
+            throw LifecycleError("cannot open \(directory.lock): \(HostCommand.describe(errno))")
+        }
+        defer { close(file) }
+        var lock: flock = wholeFile
+        guard unsafe fcntl(file, F_GETLK, &lock) == 0, lock.l_type != Int16(F_UNLCK) else {
+            return nil
+        }
+        guard lock.l_pid > 0 else {
+            throw LifecycleError("the server of \(directory.path) runs in another PID namespace")
+        }
+        let text: String = (try? String(contentsOfFile: directory.lock, encoding: .utf8)) ?? ""
+        return (lock.l_pid, text.hasSuffix("\n") ? String(text.dropLast()) : nil)
+    }
+
+    private static var wholeFile: flock {
+        flock(l_type: Int16(F_WRLCK), l_whence: Int16(SEEK_SET), l_start: 0, l_len: 0, l_pid: 0)
+    }
+}

@@ -1,0 +1,139 @@
+internal import ArgumentParser
+internal import Console
+internal import Containerd
+internal import FoundationEssentials
+internal import Glibc
+internal import HostNetwork
+
+// SAFETY: `open` and `waitpid` are given a string and a variable that outlive the calls.
+
+/// `keelson up`: a server in the background, with the best runtime that the machine allows.
+struct UpCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "up", abstract: "Start a cluster on this machine, in the background.")
+
+    @Argument(parsing: .captureForPassthrough)
+    var arguments: [String] = []
+
+    private static let patience: Duration = .seconds(300)
+
+    private enum Start {
+        case ready(url: String)
+        /// With what it wrote to its log.
+        case failed(exitCode: Int32, log: String)
+    }
+
+    func run() throws {
+        guard !arguments.contains(where: ["-h", "-help", "--help"].contains) else {
+            return print(ServerHelp.up)
+        }
+        do {
+            try start()
+        } catch let error where !(error is ExitCode) {
+            StandardStream.error.offer("keelson up: \(error)\n")
+            throw ExitCode(1)
+        }
+    }
+
+    private func start() throws {
+        let (values, rest): ([String: String], [String]) = try OwnFlags.take(
+            ["data-dir"], from: arguments)
+        guard values["data-dir"] != "" else { throw LifecycleError("--data-dir is empty") }
+        let directory: DataDirectory = DataDirectory(values["data-dir"])
+        if let running = try ServerLock.holder(of: directory) {
+            let note: String = rest.isEmpty ? "" : "; new flags take effect after keelson down"
+            return print("keelson is already running as process \(running.process)\(note)")
+        }
+        try FileManager.default.createDirectory(
+            atPath: directory.path, withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700])
+        // The previous log may say why the last server ended.
+        try? FileManager.default.removeItem(atPath: directory.log + ".1")
+        try? FileManager.default.moveItem(atPath: directory.log, toPath: directory.log + ".1")
+
+        let given: Set<String> = OwnFlags.names(rest, ProcessInfo.processInfo.environment)
+        var flags: [String] = ["--data-dir", directory.path, "--pods-on-exit", "stop"]
+        if !given.contains("backup-dir") { flags += ["--backup-dir", directory.backups] }
+        flags += rest
+        var usesContainerd: Bool =
+            given.contains("container-runtime-endpoint")
+            || (try? OwnFlags.take(["runtime"], from: rest))?.values["runtime"] == "containerd"
+        var outcome: Start
+        if usesContainerd || given.contains("runtime") {
+            outcome = try launch(flags, directory)
+        } else if let obstacle = Self.obstacle(directory) {
+            // Flags that ask for containers must not be dropped along with containerd.
+            guard !given.contains("migrate-network") else { throw LifecycleError(obstacle) }
+            print("using the process runtime, which runs no images: \(obstacle)")
+            outcome = try launch(flags, directory)
+        } else {
+            usesContainerd = true
+            outcome = try launch(flags + ["--runtime", "containerd"], directory)
+            if case .failed(ServerCommand.wrongModeExitCode, _) = outcome {
+                print(
+                    "using the process runtime, which runs no images: this cluster is in loopback "
+                        + "mode (keelson down, then keelson up --migrate-network, changes that)")
+                usesContainerd = false
+                outcome = try launch(flags, directory)
+            }
+        }
+        switch outcome {
+        case .failed(let exitCode, let log):
+            StandardStream.error.offer("keelson did not start: \(Self.reason(in: log))\n")
+            throw ExitCode(exitCode)
+        case .ready(let url):
+            for warning in usesContainerd ? PodNetworkHost.firewallWarnings() : [] {
+                StandardStream.error.offer("warning: \(warning)\n")
+            }
+            print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
+            print("kubeconfig: \(directory.path)/kubeconfig")
+            print("log:        \(directory.log)")
+        }
+    }
+
+    private static func obstacle(_ directory: DataDirectory) -> String? {
+        ContainerdHost.obstacle() ?? PodNetworkHost(nodeDirectory: directory.node).obstacle()
+    }
+
+    private func launch(_ flags: [String], _ directory: DataDirectory) throws -> Start {
+        let program: String = try FileManager.default.destinationOfSymbolicLink(
+            atPath: "/proc/self/exe")
+        let log: Int32 = try DataDirectory.append(to: directory.log)
+        let nothing: Int32 = unsafe open("/dev/null", O_RDONLY | O_CLOEXEC)
+        defer { for file in [log, nothing] { close(file) } }
+        let offset: Int = Int(lseek(log, 0, SEEK_END))
+        let server: pid_t = try HostCommand.spawn(
+            program, [program, "server"] + flags, standard: [nothing, log, log])
+        let deadline: ContinuousClock.Instant = .now + Self.patience
+        while .now < deadline {
+            var status: Int32 = 0
+            if unsafe waitpid(server, &status, WNOHANG) == server {
+                let text: Data = FileManager.default.contents(atPath: directory.log) ?? Data()
+                return .failed(
+                    exitCode: max(1, status >> 8 & 0xFF),
+                    log: String(decoding: text.dropFirst(offset), as: UTF8.self))
+            }
+            if let holder = try ServerLock.holder(of: directory), holder.process == server,
+                let url = holder.url
+            {
+                return .ready(url: url)
+            }
+            usleep(20_000)
+        }
+        throw LifecycleError(
+            "the server (process \(server)) is still starting, perhaps for lack of a quorum; "
+                + "see \(directory.log)")
+    }
+
+    /// The reason of the fatal line, or else the end of the log.
+    private static func reason(in log: String) -> String {
+        let lines: [Substring] = log.split(separator: "\n")
+        guard let line = lines.last(where: { $0.contains(" fatal ") }),
+            let mark = line.firstRange(of: " reason=\""), line.hasSuffix("\"")
+        else {
+            return lines.isEmpty
+                ? "the server was killed" : lines.suffix(20).joined(separator: "\n")
+        }
+        return String(line[mark.upperBound...].dropLast()).replacing("\\\"", with: "\"")
+    }
+}

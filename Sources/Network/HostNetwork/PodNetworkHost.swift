@@ -1,0 +1,241 @@
+internal import FoundationEssentials
+internal import Glibc
+package import ServiceModel
+package import ServiceRules
+
+/// Changes the machine for the pod network: one bridge, one nftables table, routes marked with
+/// Keelson's protocol number, and two sysctls. Every call blocks, and may be repeated.
+package struct PodNetworkHost: Sendable {
+    /// DATA/node. It is written to the bridge's alias, since a machine has one pod network.
+    private let nodeDirectory: String
+    private let bridge: String = NodeNetwork.bridge
+    private let proto: String = NodeNetwork.routeProtocol
+
+    package init(nodeDirectory: String) {
+        self.nodeDirectory = nodeDirectory
+    }
+
+    /// Why this node cannot have the pod network; nil if it can.
+    package func obstacle() -> String? {
+        let packages: [(program: String, name: String)] = [
+            ("nft", "nftables"), ("ip", "iproute2"), ("conntrack", "conntrack"),
+        ]
+        for (program, name) in packages where HostCommand.find(program) == nil {
+            return "the pod network needs \(program): install the package \(name)"
+        }
+        if geteuid() != 0 { return "the pod network needs root" }
+        if let other = otherOwner() {
+            return "this machine's pod network belongs to another data directory. Remove it with: "
+                + "keelson down --purge --data-dir \(other.dropLast("/node".count))"
+        }
+        do {
+            try HostCommand.run(["nft", "list", "tables"])
+            return nil
+        } catch {
+            return "the pod network needs nftables and CAP_NET_ADMIN: \(error)"
+        }
+    }
+
+    /// The node directory of another cluster that has the bridge and still exists.
+    private func otherOwner() -> String? {
+        guard let link = try? HostCommand.run(["ip", "link", "show", bridge]),
+            let mark = link.firstRange(of: "alias ")
+        else { return nil }
+        let owner: String = String(link[mark.upperBound...].prefix { $0 != "\n" })
+        return owner != alias && FileManager.default.fileExists(atPath: owner) ? owner : nil
+    }
+
+    private var alias: String {
+        let resolved: URL = URL(filePath: nodeDirectory).resolvingSymlinksInPath()
+        return String(decoding: resolved.path.utf8.prefix(255), as: UTF8.self)
+    }
+
+    package static func routes() throws(HostNetworkError) -> [HostRoute] {
+        HostListings.foreignRoutes(in: try HostCommand.run(["ip", "-4", "-N", "route", "show"]))
+    }
+
+    private static func defaultDevice() -> String? {
+        (try? routes())?.first { $0.destination.prefixBits == 0 }?.device
+    }
+
+    /// The address on the interface of the default route, or else any global address.
+    package static func nodeAddress() -> IPv4Address? {
+        let arguments: [String] = ["ip", "-4", "-o", "address", "show", "scope", "global"]
+        guard let listing = try? HostCommand.run(arguments) else { return nil }
+        return HostListings.address(in: listing, preferring: defaultDevice())
+    }
+
+    /// What on this machine keeps pods' packets from arriving, each with its remedy.
+    package static func warnings(for network: ClusterNetwork) -> [String] {
+        var warnings: [String] = []
+        if let collision = HostRoute.collision(of: network, with: (try? routes()) ?? []) {
+            warnings.append(collision + " and --migrate-network")
+        }
+        return warnings + firewallWarnings()
+    }
+
+    package static func firewallWarnings() -> [String] {
+        var warnings: [String] = []
+        if let listing = try? HostCommand.run(["nft", "--terse", "list", "ruleset"]) {
+            warnings += HostListings.droppingFirewalls(in: listing)
+        }
+        // Listing a legacy table that is not loaded would load it.
+        if read("/proc/net/ip_tables_names").contains("filter"),
+            let listing = try? HostCommand.run(["iptables-legacy", "-S"])
+        {
+            warnings += HostListings.droppingLegacyFirewalls(in: listing)
+        }
+        return warnings
+    }
+
+    /// Sets up the bridge, the routes and the sysctls.
+    /// - Returns: whether netfilter sees bridged packets.
+    package func prepare(_ node: NodeNetwork) throws(HostNetworkError) -> Bool {
+        if (try? HostCommand.run(["ip", "link", "show", bridge])) == nil {
+            // Without a fixed MAC address the bridge borrows a pod's, and changes it when that goes.
+            let mac: String =
+                "02:6b:" + node.gateway.octets.map { String($0, radix: 16) }.joined(separator: ":")
+            try HostCommand.run(["ip", "link", "add", bridge, "address", mac, "type", "bridge"])
+        }
+        try HostCommand.run(["ip", "link", "set", bridge, "up", "alias", alias])
+        let address: String = "\(node.gateway)/\(node.subnet.prefixBits)"
+        var batch: [String] = []
+        let present: String = try HostCommand.run(["ip", "-4", "-o", "address", "show", bridge])
+        if HostListings.value(of: "inet", in: present) != address {
+            batch += ["address flush dev \(bridge)", "address add \(address) dev \(bridge)"]
+        }
+        // Neither range may fall through to the default route.
+        batch += [
+            "route replace \(node.cluster.services) dev \(bridge) src \(node.gateway) proto \(proto)",
+            "route replace unreachable \(node.cluster.pods) metric 4096 proto \(proto)",
+        ]
+        try HostCommand.run(
+            ["ip", "-4", "-batch", "-"], input: batch.joined(separator: "\n") + "\n")
+        guard Self.enable("/proc/sys/net/ipv4/ip_forward") else {
+            throw HostNetworkError("cannot set the sysctl net.ipv4.ip_forward")
+        }
+        let filter: String = "/proc/sys/net/bridge/bridge-nf-call-iptables"
+        if Self.read(filter).isEmpty { _ = try? HostCommand.run(["modprobe", "br_netfilter"]) }
+        return Self.enable(filter)
+    }
+
+    /// Writes the CNI configuration, which lets the runtime start pods.
+    package func publish(_ node: NodeNetwork) throws {
+        let link: String? = Self.defaultDevice().flatMap {
+            try? HostCommand.run(["ip", "-o", "link", "show", "dev", $0])
+        }
+        let mtu: Int? = link.flatMap { HostListings.value(of: "mtu", in: $0) }.flatMap { Int($0) }
+        let text: String = node.conflist(
+            ipamDirectory: nodeDirectory + "/ipam", mtu: min(mtu ?? 1_500, 9_000))
+        guard Self.read(conflistPath) != text else { return }
+        try FileManager.default.createDirectory(
+            atPath: nodeDirectory + "/cni", withIntermediateDirectories: true)
+        try Data(text.utf8).write(to: URL(filePath: conflistPath), options: .atomic)
+    }
+
+    private var conflistPath: String { nodeDirectory + "/cni/10-keelson.conflist" }
+
+    /// Routes the other nodes' subnets to their addresses, and removes routes to nodes that left.
+    /// - Returns: a warning for each node that cannot be reached.
+    package func route(_ peers: [IPv4Range: IPv4Address]) throws(HostNetworkError) -> [String] {
+        let present: [IPv4Range: IPv4Address] = HostListings.gateways(
+            in: try HostCommand.run(["ip", "-4", "route", "show", "proto", proto]))
+        for subnet in present.keys where peers[subnet] == nil {
+            try HostCommand.run(["ip", "route", "delete", "\(subnet)", "proto", proto])
+        }
+        var warnings: [String] = []
+        for (subnet, address) in peers where present[subnet] != address {
+            do {
+                try HostCommand.run([
+                    "ip", "route", "replace", "\(subnet)", "via", "\(address)", "proto", proto,
+                ])
+            } catch {
+                warnings.append(
+                    "no route to the pods of the node at \(address): nodes must share a link, "
+                        + "and --node-ip must be an address on it (\(error))")
+            }
+        }
+        return warnings
+    }
+
+    /// The chains and sets that the kernel has; nil if the table is missing.
+    package func installedRules() -> Ruleset? {
+        (try? HostCommand.run(["nft", "--terse", "list table \(Ruleset.table)"]))
+            .map { Ruleset(listing: $0) }
+    }
+
+    /// False after, for instance, a firewall reload has flushed the ruleset.
+    package func hasRules() -> Bool {
+        let chain: String? = try? HostCommand.run(["nft", "list chain \(Ruleset.table) services"])
+        return chain?.contains("vmap") ?? false
+    }
+
+    package func install(_ rules: Ruleset, replacing old: Ruleset?) throws(HostNetworkError) {
+        guard rules != old else { return }
+        do {
+            try HostCommand.run(["nft", "-f", "-"], input: rules.script(replacing: old))
+        } catch {
+            // The kernel may not have what `old` says.
+            guard old != nil else { throw error }
+            try HostCommand.run(["nft", "-f", "-"], input: rules.script(replacing: nil))
+        }
+    }
+
+    /// Deletes the conntrack entries that would keep UDP clients on an endpoint that left, or
+    /// away from a node port that has just got its first endpoint.
+    package func resetFlows(from old: Set<ServiceRules.UDPFlow>, to new: Set<ServiceRules.UDPFlow>)
+    {
+        var filters: [[String]] = old.subtracting(new).map {
+            [
+                "--orig-port-dst", "\($0.port)", "--reply-src", "\($0.endpoint)",
+                "--reply-port-src", "\($0.endpointPort)", "--dst-nat",
+            ]
+        }
+        for port in Set(new.map(\.port)).subtracting(old.map(\.port))
+        where ClusterNetwork.nodePorts.contains(port) {
+            filters.append(["--orig-port-dst", "\(port)"])
+        }
+        // conntrack fails when nothing matches.
+        for filter in filters {
+            _ = try? HostCommand.run(["conntrack", "-D", "-p", "udp"] + filter)
+        }
+    }
+
+    /// Whether a TCP connection that was made through a Service to `endpoint` is still open.
+    package func hasConnections(to endpoint: IPv4Address) -> Bool {
+        let listing: String? = try? HostCommand.run([
+            "conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--reply-src", "\(endpoint)",
+            "--dst-nat",
+        ])
+        return listing?.isEmpty == false
+    }
+
+    /// Removes the table, the routes and the bridge, unless they are another cluster's.
+    package func purge() throws(HostNetworkError) {
+        guard HostCommand.find("ip") != nil, otherOwner() == nil,
+            FileManager.default.fileExists(atPath: nodeDirectory + "/cni")
+        else { return }
+        if installedRules() != nil {
+            try HostCommand.run(["nft", "delete table \(Ruleset.table)"])
+        }
+        if (try? HostCommand.run(["ip", "route", "show", "proto", proto]))?.isEmpty == false {
+            try HostCommand.run(["ip", "route", "flush", "proto", proto])
+        }
+        if (try? HostCommand.run(["ip", "link", "show", bridge])) != nil {
+            try HostCommand.run(["ip", "link", "delete", bridge])
+        }
+        // Without the file no pod starts before the next server has restored the rules.
+        for path in [conflistPath, nodeDirectory + "/ipam"] {
+            try? FileManager.default.removeItem(atPath: path)
+        }
+    }
+
+    private static func read(_ path: String) -> String {
+        (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
+    }
+
+    private static func enable(_ sysctl: String) -> Bool {
+        if read(sysctl).hasPrefix("0") { try? Data("1".utf8).write(to: URL(filePath: sysctl)) }
+        return read(sysctl).hasPrefix("1")
+    }
+}

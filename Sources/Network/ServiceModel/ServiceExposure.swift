@@ -1,0 +1,15 @@
+/// How a Service is reached besides its ClusterIP, and its traffic policies.
+package struct ServiceExposure: Hashable, Sendable {
+    /// By port name.
+    package var nodePorts: [String: UInt16] = [:]
+    package var externalIPs: [IPv4Address] = []
+    package var loadBalancerIPs: [IPv4Address] = []
+    /// `loadBalancerSourceRanges`; nil admits every client.
+    package var sourceRanges: [IPv4Range]?
+    /// `externalTrafficPolicy: Local`.
+    package var isExternalLocal: Bool = false
+    /// `internalTrafficPolicy: Local`.
+    package var isInternalLocal: Bool = false
+
+    package init() {}
+}

@@ -1,0 +1,66 @@
+package import ServiceModel
+
+/// One node's part of the pod network.
+package struct NodeNetwork: Equatable, Sendable {
+    package static let bridge: String = "kbr0"
+    /// Marks Keelson's routes (`ip route show proto 107`).
+    package static let routeProtocol: String = "107"
+
+    package var cluster: ClusterNetwork
+    package var subnet: IPv4Range
+    /// The node's InternalIP, which is also the address of its hostNetwork pods.
+    package var address: IPv4Address
+    /// Whether netfilter sees bridged packets (br_netfilter). Without it a reply from a pod on the
+    /// same bridge would bypass the reverse translation, so all Service traffic is masqueraded.
+    package var filtersBridge: Bool = true
+
+    package init(cluster: ClusterNetwork, subnet: IPv4Range, address: IPv4Address) {
+        self.cluster = cluster
+        self.subnet = subnet
+        self.address = address
+    }
+
+    /// The bridge's address, and the pods' default gateway.
+    package var gateway: IPv4Address { subnet.address(at: 1) }
+
+    package func isLocal(_ endpoint: IPv4Address) -> Bool {
+        subnet.contains(endpoint) || endpoint == address
+    }
+
+    /// The CNI configuration list. It leaves out `ipMasq`: one nftables rule does that for all pods.
+    package func conflist(ipamDirectory: String, mtu: Int) -> String {
+        """
+        {
+          "cniVersion": "1.0.0",
+          "name": "keelson",
+          "plugins": [
+            {
+              "type": "bridge",
+              "bridge": "\(Self.bridge)",
+              "isGateway": true,
+              "hairpinMode": true,
+              "mtu": \(mtu),
+              "ipam": {
+                "type": "host-local",
+                "dataDir": \(Self.jsonString(ipamDirectory)),
+                "ranges": [[{"subnet": "\(subnet)"}]],
+                "routes": [{"dst": "0.0.0.0/0"}]
+              }
+            },
+            {"type": "portmap", "capabilities": {"portMappings": true}}
+          ]
+        }
+
+        """
+    }
+
+    private static func jsonString(_ text: String) -> String {
+        let escaped: [String] = text.unicodeScalars.map { scalar in
+            guard scalar.value < 0x20 || scalar == "\"" || scalar == "\\" else {
+                return String(scalar)
+            }
+            return "\\u00" + (scalar.value < 16 ? "0" : "") + String(scalar.value, radix: 16)
+        }
+        return "\"" + escaped.joined() + "\""
+    }
+}

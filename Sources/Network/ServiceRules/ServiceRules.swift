@@ -1,0 +1,216 @@
+package import ServiceModel
+
+/// Computes a node's nftables rules from its Services.
+///
+/// Two verdict maps lead from a destination to the chain of a Service port, which picks an
+/// endpoint and translates the destination. Rules hold only numbers and addresses: no name or
+/// other text of a user reaches `nft`.
+package struct ServiceRules: Sendable {
+    /// A UDP destination port and one endpoint behind it. UDP has no end of connection, so the
+    /// conntrack entries of a flow have to be deleted when it goes.
+    package struct UDPFlow: Hashable, Sendable {
+        package var port: UInt16
+        package var endpoint: IPv4Address
+        package var endpointPort: UInt16
+    }
+
+    package private(set) var ruleset: Ruleset = Ruleset()
+    /// The addresses to which new connections may be sent.
+    package private(set) var endpoints: Set<IPv4Address> = []
+    package private(set) var udpFlows: Set<UDPFlow> = []
+
+    private struct Backend: Hashable {
+        var address: IPv4Address
+        var port: UInt16
+        var group: String
+    }
+
+    /// The mark that kube-proxy uses too, so that other software leaves it alone.
+    private static let masqueradeMark: String = "0x4000"
+    private static let destination: String = "ip daddr . meta l4proto . th dport"
+
+    private let node: NodeNetwork
+    /// Verdicts by destination. The first Service to claim a destination keeps it.
+    private var addresses: [String: String] = [:]
+    private var nodePorts: [String: String] = [:]
+    /// External destinations without an endpoint.
+    private var filtered: [String: String] = [:]
+
+    package init(_ services: [ServiceRecord], on node: NodeNetwork) {
+        self.node = node
+        for service in services {
+            guard case .virtual(let address) = service.form,
+                node.cluster.services.contains(address)
+            else { continue }
+            for port in service.ports { add(port, of: service, at: address) }
+        }
+        addBaseChains()
+    }
+
+    private mutating func add(_ port: ServicePort, of service: ServiceRecord, at ip: IPv4Address) {
+        let exposure: ServiceExposure = service.exposure
+        let proto: String = port.protocol.rawValue.lowercased()
+        let name: String = "\(ip)-\(proto)-\(port.number)"
+        var seen: Set<Backend> = []
+        let all: [Backend] = service.endpoints.compactMap { endpoint in
+            guard let number = endpoint.ports[port.name], !endpoint.address.isLoopback else {
+                return nil
+            }
+            let backend: Backend = Backend(
+                address: endpoint.address, port: number, group: endpoint.group)
+            return seen.insert(backend).inserted ? backend : nil
+        }
+        let local: [Backend] = all.filter { node.isLocal($0.address) }
+        let inside: String? = addBalancer(
+            "service-\(name)", exposure.isInternalLocal ? local : all, service, port)
+        if let inside { claim("\(ip) . \(proto) . \(port.number)", inside) }
+
+        let nodePort: UInt16? = exposure.nodePorts[port.name]
+        let externalIPs: [IPv4Address] = (exposure.loadBalancerIPs + exposure.externalIPs).filter {
+            !$0.isLoopback && !node.cluster.services.contains($0)
+        }
+        guard nodePort != nil || !externalIPs.isEmpty else { return }
+        var outside: String? = inside
+        if exposure.isExternalLocal != exposure.isInternalLocal {
+            outside = addBalancer(
+                "external-\(name)", exposure.isExternalLocal ? local : all, service, port)
+        }
+        if let nodePort, let outside, nodePorts["\(proto) . \(nodePort)"] == nil {
+            nodePorts["\(proto) . \(nodePort)"] = "goto \(outside)"
+            if port.protocol == .udp { noteFlows(to: all, port: nodePort) }
+        }
+        for address in externalIPs {
+            let key: String = "\(address) . \(proto) . \(port.number)"
+            guard addresses[key] == nil, filtered[key] == nil else { continue }
+            guard let outside else {
+                filtered[key] = "goto refuse"
+                continue
+            }
+            guard let ranges = exposure.sourceRanges, exposure.loadBalancerIPs.contains(address)
+            else {
+                claim(key, outside)
+                continue
+            }
+            ruleset.chains["sources-\(name)"] = Ruleset.Chain(
+                rules: ranges.map { "ip saddr \($0) goto \(outside)" } + ["drop"])
+            claim(key, "sources-\(name)")
+        }
+    }
+
+    private mutating func claim(_ destination: String, _ chain: String) {
+        if addresses[destination] == nil { addresses[destination] = "goto \(chain)" }
+    }
+
+    private mutating func noteFlows(to backends: [Backend], port: UInt16) {
+        for backend in backends {
+            udpFlows.insert(
+                UDPFlow(port: port, endpoint: backend.address, endpointPort: backend.port))
+        }
+    }
+
+    /// Adds the chain that picks one of `backends`, and returns its name; nil if there is none.
+    private mutating func addBalancer(
+        _ name: String, _ backends: [Backend], _ service: ServiceRecord, _ port: ServicePort
+    ) -> String? {
+        let weighted: [(backend: Backend, weight: Int)] = Self.weigh(backends, by: service.shares)
+        guard !weighted.isEmpty else { return nil }
+        endpoints.formUnion(weighted.map(\.backend.address))
+        if port.protocol == .udp { noteFlows(to: weighted.map(\.backend), port: port.number) }
+        let proto: String = "meta l4proto \(port.protocol.rawValue.lowercased())"
+        let source: String = node.filtersBridge ? "ip saddr != \(node.cluster.pods) " : ""
+        var rules: [String] = ["\(source)meta mark set meta mark | \(Self.masqueradeMark)"]
+        var choices: [String] = []
+        var total: Int = 0
+        for (backend, weight) in weighted {
+            var target: String = "\(backend.address) . \(backend.port)"
+            if let seconds = service.affinitySeconds {
+                let endpoint: String = "\(name)-\(backend.address)-\(backend.port)"
+                let clients: String = "clients-\(endpoint)"
+                ruleset.collections[clients] = Ruleset.Collection(
+                    keyword: "set", declaration: "type ipv4_addr; flags dynamic,timeout")
+                ruleset.chains[endpoint] = Ruleset.Chain(rules: [
+                    "update @\(clients) { ip saddr timeout \(max(1, seconds))s }",
+                    "\(proto) dnat to \(backend.address):\(backend.port)",
+                ])
+                rules.append("ip saddr @\(clients) goto \(endpoint)")
+                target = "goto \(endpoint)"
+            }
+            choices.append("\(total)\(weight > 1 ? "-\(total + weight - 1)" : "") : \(target)")
+            total += weight
+        }
+        let pick: String = "numgen random mod \(total)"
+        let table: String = "{ \(choices.joined(separator: ", ")) }"
+        rules.append(
+            service.affinitySeconds == nil
+                ? "\(proto) dnat ip to \(pick) map \(table)" : "\(pick) vmap \(table)")
+        ruleset.chains[name] = Ruleset.Chain(rules: rules)
+        return name
+    }
+
+    /// Splits each group's share evenly among its endpoints.
+    private static func weigh(
+        _ backends: [Backend], by shares: [String: Int]
+    ) -> [(backend: Backend, weight: Int)] {
+        guard !shares.isEmpty else { return backends.map { ($0, 1) } }
+        let sizes: [String: Int] = Dictionary(backends.map { ($0.group, 1) }, uniquingKeysWith: +)
+        let total: Double = sizes.keys.sorted().reduce(0) { $0 + Double(max(0, shares[$1] ?? 0)) }
+        return backends.compactMap { backend in
+            guard let share = shares[backend.group], share > 0, let size = sizes[backend.group]
+            else { return nil }
+            return (backend, max(1, Int(Double(share) / total * 1_000_000) / size))
+        }
+    }
+
+    private mutating func addBaseChains() {
+        let pods: IPv4Range = node.cluster.pods
+        let mark: String = Self.masqueradeMark
+        let key: String = "type ipv4_addr . inet_proto . inet_service : verdict"
+        ruleset.collections["service-ips"] = Self.map(key, addresses)
+        ruleset.collections["no-endpoints"] = Self.map(key, filtered)
+        ruleset.collections["node-ports"] = Self.map(
+            "type inet_proto . inet_service : verdict", nodePorts)
+        ruleset.collections["hairpins"] = Ruleset.Collection(
+            keyword: "set", declaration: "type ipv4_addr . ipv4_addr",
+            elements: endpoints.filter(node.subnet.contains).sorted().map { "\($0) . \($0)" })
+        ruleset.chains["services"] = Ruleset.Chain(rules: [
+            "\(Self.destination) vmap @service-ips",
+            "ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @node-ports",
+        ])
+        ruleset.chains["refuse"] = Ruleset.Chain(rules: [
+            "meta l4proto tcp reject with tcp reset", "reject",
+        ])
+        // What is still addressed to a Service after translation has no endpoint. A packet that
+        // conntrack finds invalid is not translated, and a reset would end its healthy connection.
+        ruleset.chains["untranslated"] = Ruleset.Chain(rules: [
+            "ip daddr \(node.cluster.services) ct state invalid drop",
+            "ip daddr \(node.cluster.services) goto refuse",
+            "ct state new \(Self.destination) vmap @no-endpoints",
+        ])
+        for hook in ["prerouting", "output"] {
+            ruleset.chains["nat-\(hook)"] = Ruleset.Chain(
+                hook: "type nat hook \(hook) priority -100", rules: ["jump services"])
+            ruleset.chains["filter-\(hook)"] = Ruleset.Chain(
+                hook: "type filter hook \(hook) priority 0", rules: ["jump untranslated"])
+        }
+        ruleset.chains["filter-forward"] = Ruleset.Chain(
+            hook: "type filter hook forward priority 0",
+            rules: ["ip saddr \(node.subnet) ct state invalid drop"])
+        // A pod of this node replies through this node anyway, so it may see the client's address.
+        let marked: String =
+            node.filtersBridge ? "ip daddr != \(node.subnet) " : ""
+        ruleset.chains["nat-postrouting"] = Ruleset.Chain(
+            hook: "type nat hook postrouting priority 100",
+            rules: [
+                "ct status dnat ip saddr . ip daddr @hairpins masquerade",
+                "meta mark & \(mark) != 0 \(marked)masquerade fully-random",
+                "ip saddr \(node.subnet) ip daddr != \(pods) ip daddr != 224.0.0.0/3 "
+                    + "masquerade fully-random",
+            ])
+    }
+
+    private static func map(_ type: String, _ verdicts: [String: String]) -> Ruleset.Collection {
+        Ruleset.Collection(
+            keyword: "map", declaration: type,
+            elements: verdicts.map { "\($0.key) : \($0.value)" }.sorted())
+    }
+}

@@ -1,0 +1,273 @@
+internal import Environment
+internal import HostNetwork
+internal import Logging
+internal import NIOCore
+internal import NameServer
+internal import Planning
+internal import Reconciliation
+internal import ResourceModel
+internal import ServiceModel
+internal import ServiceProxy
+internal import ServiceRules
+
+/// Keeps the machine's bridge, routes and nftables rules as the Nodes and Services want them.
+/// All of it stays in the kernel when the server stops, and is left alone until the next server
+/// has listed the cluster's state.
+actor PodNetworkAgent {
+    /// The DNS server's port on the bridge. Port 53 is often taken on all addresses.
+    private static let dnsPort: UInt16 = 10_053
+    private static let retryMilliseconds: Int64 = 1_000
+    private static let checkMilliseconds: Int64 = 10_000
+    /// Time for other nodes to remove an endpoint too, and for handshakes under way to finish.
+    private static let settleMilliseconds: Int64 = 1_000
+
+    private let settings: ServiceAgentSettings
+    private let host: PodNetworkHost
+    private let proxy: TrafficProxy
+    private let names: DNSServer?
+    private let clockwork: Clockwork
+    private let log: Logger
+    private let wakes: AsyncStream<Void>
+    private let wake: AsyncStream<Void>.Continuation
+
+    /// Nil until Services and EndpointSlices have been listed.
+    private var services: [ServiceKey: ServiceRecord]?
+    private var subnet: IPv4Range?
+    private var peers: [IPv4Range: IPv4Address] = [:]
+
+    /// What the machine has been given; nil where that is unknown.
+    private var prepared: NodeNetwork?
+    private var installed: ServiceRules?
+    private var routed: [IPv4Range: IPv4Address]?
+    private var listeningOn: IPv4Address?
+    private var relays: [ServiceKey: ServiceRecord] = [:]
+    /// When endpoints left the rules, for the last minute.
+    private var retired: [IPv4Address: MonotonicInstant] = [:]
+    private var isCheckDue: Bool = false
+    private var reported: Set<String> = []
+
+    init(
+        _ settings: ServiceAgentSettings, proxy: TrafficProxy, names: DNSServer?,
+        clockwork: Clockwork, log: Logger
+    ) {
+        self.settings = settings
+        host = PodNetworkHost(nodeDirectory: settings.nodeDirectory)
+        self.proxy = proxy
+        self.names = names
+        self.clockwork = clockwork
+        self.log = log
+        (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
+
+    var bridgeAddress: IPv4Address? { prepared?.gateway }
+
+    func serve(_ services: [ServiceKey: ServiceRecord]) {
+        self.services = services
+        wake.yield()
+    }
+
+    func follow(nodes: [Resource]) {
+        var own: IPv4Range?
+        var others: [IPv4Range: IPv4Address] = [:]
+        for node in nodes {
+            guard let range = IPv4Range(cidr: node.json["spec"]["podCIDR"].stringValue ?? "") else {
+                continue
+            }
+            let pods: IPv4Range = settings.network.pods
+            guard pods.contains(range.first), pods.contains(range.last) else {
+                report("the podCIDR \(range) of node \(node.name) is outside the pod range \(pods)")
+                continue
+            }
+            let entry: JSON? = node.json["status"]["addresses"].arrayValue?.first {
+                $0["type"] == "InternalIP"
+            }
+            if node.name == settings.nodeName {
+                own = range
+            } else if let address = IPv4Address(entry["address"].stringValue ?? ""),
+                !address.isLoopback
+            {
+                others[range] = address
+            }
+        }
+        // While its Node is deleted and registered again, the node keeps serving its pods.
+        guard own ?? subnet != subnet || others != peers else { return }
+        (subnet, peers) = (own ?? subnet, others)
+        wake.yield()
+    }
+
+    /// Runs until the task is cancelled. Changes that arrive during a sync go into the next one.
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.watchMachine() }
+            for await _ in wakes {
+                do {
+                    try await sync()
+                } catch {
+                    report("cannot set up the pod network: \(error)")
+                    await clockwork.pause(milliseconds: Self.retryMilliseconds)
+                    wake.yield()
+                }
+            }
+        }
+    }
+
+    /// Waits until no rule leads to an endpoint and its connections have ended.
+    func drain(_ address: IPv4Address, until deadline: MonotonicInstant) async {
+        func hasTime() -> Bool { clockwork.monotonic() < deadline && !Task.isCancelled }
+        while installed?.endpoints.contains(address) == true, hasTime() {
+            await clockwork.pause(milliseconds: 10)
+        }
+        guard let left = retired[address] else { return }
+        await clockwork.wait(min(deadline, left.adding(milliseconds: Self.settleMilliseconds)))
+        while hasTime(),
+            (try? await HostCommand.offload { [host] in host.hasConnections(to: address) }) == true
+        {
+            await clockwork.pause(milliseconds: 500)
+        }
+    }
+
+    /// Other software changes rules and routes too: a firewall reload flushes all tables.
+    private func watchMachine() async {
+        let network: ClusterNetwork = settings.network
+        var round: Int = 0
+        while !Task.isCancelled {
+            if round % 6 == 0 {
+                let warnings: [String]? = try? await HostCommand.offload {
+                    PodNetworkHost.warnings(for: network)
+                }
+                for warning in warnings ?? [] { report(warning) }
+                // The kernel drops routes when their link goes down.
+                routed = nil
+            }
+            round += 1
+            await clockwork.pause(milliseconds: Self.checkMilliseconds)
+            isCheckDue = true
+            wake.yield()
+        }
+    }
+
+    private func sync() async throws {
+        guard let subnet, let services else { return }
+        let host: PodNetworkHost = host
+        if isCheckDue, installed != nil, try await !HostCommand.offload({ host.hasRules() }) {
+            log.warning("the nftables rules were removed by another program; restoring them")
+            (prepared, installed) = (nil, nil)
+        }
+        isCheckDue = false
+        var next: NodeNetwork =
+            prepared
+            ?? NodeNetwork(cluster: settings.network, subnet: subnet, address: settings.nodeAddress)
+        next.subnet = subnet
+        let isNew: Bool = next != prepared
+        if isNew {
+            next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
+        }
+        let node: NodeNetwork = next
+        await listen(on: node.gateway)
+        try await install(ServiceRules(records(services, node), on: node))
+        // Only now may pods start: they find DNS and Services at once.
+        if isNew { try await HostCommand.offload { try host.publish(node) } }
+        prepared = node
+        await relay(services, node)
+        if routed != peers {
+            let peers: [IPv4Range: IPv4Address] = peers
+            for warning in try await HostCommand.offload({ try host.route(peers) }) {
+                report(warning)
+            }
+            routed = peers
+        }
+    }
+
+    private func install(_ rules: ServiceRules) async throws {
+        let old: ServiceRules? = installed
+        if old?.ruleset != rules.ruleset {
+            try await HostCommand.offload { [host] in
+                try host.install(rules.ruleset, replacing: old?.ruleset ?? host.installedRules())
+                host.resetFlows(from: old?.udpFlows ?? [], to: rules.udpFlows)
+            }
+        }
+        let now: MonotonicInstant = clockwork.monotonic()
+        retired = retired.filter { now < $0.value.adding(milliseconds: 60_000) }
+        for address in old?.endpoints.subtracting(rules.endpoints) ?? [] { retired[address] = now }
+        installed = rules
+    }
+
+    /// The Services, with the API and DNS addresses led to this machine's own servers.
+    private func records(
+        _ services: [ServiceKey: ServiceRecord], _ node: NodeNetwork
+    ) -> [ServiceRecord] {
+        let network: ClusterNetwork = settings.network
+        let isOnBridge: Bool = settings.apiHost.isLoopback || settings.apiHost.bits == 0
+        let api: Endpoint = Endpoint(
+            address: isOnBridge ? node.gateway : settings.apiHost, ports: ["": settings.apiPort])
+        var records: [ServiceRecord] = [
+            ServiceRecord(
+                namespace: "", name: "api", form: .virtual(network.apiAddress),
+                ports: [ServicePort(number: 443)], endpoints: [api])
+        ]
+        records += services.values.filter { $0.form != .virtual(network.apiAddress) }
+            .sorted { $0.key < $1.key }
+        // A Service that has taken the DNS address replaces the built-in server.
+        guard !records.contains(where: { $0.form == .virtual(network.dnsAddress) }) else {
+            return records
+        }
+        return records + [
+            ServiceRecord(
+                namespace: "", name: "dns", form: .virtual(network.dnsAddress),
+                ports: [ServicePort(number: 53), ServicePort(protocol: .udp, number: 53)],
+                endpoints: [Endpoint(address: node.gateway, ports: ["": Self.dnsPort])])
+        ]
+    }
+
+    private func listen(on gateway: IPv4Address) async {
+        guard listeningOn != gateway, let names else { return }
+        listeningOn = gateway
+        do {
+            _ = try await names.bind(host: "\(gateway)", port: Int(Self.dnsPort)).get()
+        } catch {
+            report("the DNS server cannot listen on \(gateway):\(Self.dnsPort) yet: \(error)")
+            _ = names.bindOnceFree(host: "\(gateway)", port: Int(Self.dnsPort))
+        }
+    }
+
+    /// The kernel does not translate from or to 127.0.0.1 unless `route_localnet` opens the
+    /// machine's loopback ports to its neighbours. So the proxy carries those two cases: pods to an
+    /// API server on localhost, and localhost to node ports.
+    private func relay(_ services: [ServiceKey: ServiceRecord], _ node: NodeNetwork) async {
+        var wanted: [ServiceKey: ServiceRecord] = [:]
+        if settings.apiHost.isLoopback {
+            let record: ServiceRecord = ServiceRecord(
+                namespace: "", name: "api", form: .virtual(node.gateway),
+                ports: [ServicePort(number: settings.apiPort)],
+                endpoints: [Endpoint(address: settings.apiHost, ports: ["": settings.apiPort])])
+            wanted[record.key] = record
+        }
+        for service in services.values where !service.exposure.nodePorts.isEmpty {
+            guard case .virtual(let address) = service.form, !service.endpoints.isEmpty else {
+                continue
+            }
+            var record: ServiceRecord = ServiceRecord(
+                namespace: service.namespace, name: service.name, form: .virtual(.localhost),
+                endpoints: [Endpoint(address: address)])
+            for port in service.ports where port.protocol == .tcp {
+                guard let nodePort = service.exposure.nodePorts[port.name] else { continue }
+                record.ports.append(ServicePort(name: port.name, number: nodePort))
+                record.endpoints[0].ports[port.name] = port.number
+            }
+            wanted[record.key] = record
+        }
+        for key in relays.keys where wanted[key] == nil { try? await proxy.remove(key).get() }
+        for (key, record) in wanted where relays[key] != record {
+            for problem in (try? await proxy.update(record).get()) ?? [] {
+                report("cannot serve a port of \(key) in user space: \(problem)")
+            }
+        }
+        relays = wanted
+    }
+
+    /// Logs each problem once, however often it is met.
+    private func report(_ problem: String) {
+        if reported.count > 1_000 { reported = [] }
+        if !Task.isCancelled, reported.insert(problem).inserted { log.warning("\(problem)") }
+    }
+}

@@ -1,0 +1,29 @@
+package import ServiceModel
+
+/// What a node needs to know to serve Services.
+package struct ServiceAgentSettings: Sendable {
+    package var network: ClusterNetwork
+    package var nodeName: String
+    /// The node's InternalIP.
+    package var nodeAddress: IPv4Address
+    /// DATA/node, as an absolute path.
+    package var nodeDirectory: String
+    /// Where this machine's API server is bound.
+    package var apiHost: IPv4Address
+    package var apiPort: UInt16
+    /// The file that names the upstream DNS servers.
+    package var resolvConf: String
+
+    package init(
+        network: ClusterNetwork, nodeName: String, nodeAddress: IPv4Address, nodeDirectory: String,
+        apiHost: IPv4Address, apiPort: UInt16, resolvConf: String
+    ) {
+        self.network = network
+        self.nodeName = nodeName
+        self.nodeAddress = nodeAddress
+        self.nodeDirectory = nodeDirectory
+        self.apiHost = apiHost
+        self.apiPort = apiPort
+        self.resolvConf = resolvConf
+    }
+}

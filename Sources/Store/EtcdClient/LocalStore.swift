@@ -1,0 +1,31 @@
+internal import Glibc
+
+// SAFETY: `open` and `fcntl` are given values that outlive the calls.
+
+/// Where store commands connect when no endpoint is given.
+package enum LocalStore {
+    package static let socketName: String = "store.sock"
+
+    /// The socket of the running server whose data directory holds the kubeconfig in use, or else
+    /// etcd's default address.
+    package static func endpoint(_ environment: [String: String]) -> String {
+        let usual: [String] = [
+            "default.keelson", (environment["HOME"] ?? "") + "/.keelson/server", "/var/lib/keelson",
+        ]
+        let named: [String] = (environment["KUBECONFIG"] ?? "").split(separator: ":").map { file in
+            file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
+        }
+        let directory: String? = (named.isEmpty ? usual : named).first(where: hasServer)
+        return directory.map { "unix://\($0)/\(socketName)" } ?? "127.0.0.1:2379"
+    }
+
+    /// A server that crashed leaves its socket behind, but not its lock.
+    private static func hasServer(_ directory: String) -> Bool {
+        let file: Int32 = unsafe open(directory + "/server.lock", O_RDONLY | O_CLOEXEC)
+        guard file >= 0 else { return false }
+        defer { close(file) }
+        var lock: flock = flock(
+            l_type: Int16(F_WRLCK), l_whence: Int16(SEEK_SET), l_start: 0, l_len: 0, l_pid: 0)
+        return unsafe fcntl(file, F_GETLK, &lock) == 0 && lock.l_type != Int16(F_UNLCK)
+    }
+}

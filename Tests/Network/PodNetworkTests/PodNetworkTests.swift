@@ -1,0 +1,34 @@
+import Foundation
+import TestSupport
+import TestThreads
+import Testing
+
+/// Runs the scripts in Scenarios. Each has network, mount and PID namespaces of its own, with no
+/// route out, so nothing of the machine changes and no process outlives it.
+enum Scenario {
+    static func run(_ name: String) throws {
+        let log = NSTemporaryDirectory() + "keelson-scenario-" + UUID().uuidString
+        _ = FileManager.default.createFile(atPath: log, contents: nil)
+        defer { try? FileManager.default.removeItem(atPath: log) }
+        let output = try FileHandle(forWritingTo: URL(fileURLWithPath: log))
+        let process = Process()
+        process.executableURL = URL(fileURLWithPath: "/bin/bash")
+        process.arguments = [
+            BuiltPrograms.root + "/Tests/Network/PodNetworkTests/Scenarios/\(name).sh",
+            BuiltPrograms.keelson,
+        ]
+        process.standardInput = FileHandle.nullDevice
+        process.standardOutput = output
+        process.standardError = output
+        try process.run()
+        process.waitUntilExit()
+        let text = try String(contentsOfFile: log, encoding: .utf8)
+        #expect(process.terminationStatus == 0 && text.contains("scenario passed"), "\(text)")
+    }
+}
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "the pod network needs root"))
+struct PodNetworkTests {
+    @Test(arguments: ["services", "lifecycle"])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+}

@@ -1,0 +1,85 @@
+# keelson up and down, and the move of a loopback-mode cluster to the pod network.
+. "$(dirname "$0")/common.sh"
+neighbour
+web_answers() { $CURL --max-time 5 --output /dev/null "http://$(field service/web .spec.clusterIP)/"; }
+leftovers() {
+    ps -e -o pid=,stat=,comm= | awk '$1 != 1 && $2 !~ /Z/ && $3 !~ /^(ps|awk|bash|grep)$/'
+    grep -E "$T|/run/(keelson|containerd|netns/cni)" /proc/mounts
+    ip -o link | grep -E 'kbr0|veth'
+    ip route | grep -E '^(unreachable )?10\.'
+    nft list ruleset | grep -E 'keelson|10\.2[45]'
+}
+
+step "wrong flags"
+must says 'expected an IPv4 range' k up --cluster-cidr 10.244.0.1/16
+must says 'needs --runtime containerd' k up --runtime process --service-cidr 10.96.0.0/16
+must says 'no server is running' k down --purge
+
+step "loopback mode, with no store port"
+must says 'is up at https://127.0.0.1:6443 \(runtime: process\)' k up --runtime process
+must says 'already running' k up
+must not says ':23(79|80) ' ss -ltn
+must k apply -f "$ROOT/manifests/quickstart/1-web.yaml"
+must k create service nodeport outer --tcp 80
+eventually web_answers
+eventually says 'NeedsPodNetwork.*type NodePort' k get events
+must says '^127.64.0.1$' field service/kubernetes .spec.clusterIP
+must $CURL --cacert "$DATA/pki/ca.crt" https://127.64.0.1/readyz
+must k get serviceaccount/default configmap/kube-root-ca.crt -n kube-public
+must says ' leader ' k status
+must says 'started, default' k member list
+must k endpoint health --command-timeout 60s
+must k snapshot save "$T/loopback.snapshot" --command-timeout 60s
+node_port=$(field service/outer '.spec.ports[0].nodePort')
+
+step "down ends the pods of a server that crashed"
+kill -9 "$(server_pid)"
+must k down
+eventually not says . leftovers
+
+step "a directory keeps its mode"
+must says 'uses loopback mode.*--migrate-network' k up --runtime containerd
+must says 'process runtime.*loopback mode' k up
+must says '^127\.' field service/web .spec.clusterIP
+must k down
+
+step "a range that collides is refused; a firewall is reported"
+ip route add 10.244.3.0/24 via 192.0.2.1
+must says 'overlaps .*10.244.3.0/24 on uplink.*--cluster-cidr' k up --migrate-network
+ip route delete 10.244.3.0/24
+nft 'add table inet wall; add chain inet wall pass { type filter hook forward priority 0; policy drop; }'
+must k up --migrate-network --cluster-cidr 10.250.0.0/16 --service-cidr 10.112.0.0/20
+remedy=$(sed -n 's/^warning: .*drops the pods.*Run: //p' "$T/said")
+must test -n "$remedy"
+must sh -c "$remedy"
+
+step "after the migration"
+must says '^10.112.0.1$' field service/kubernetes .spec.clusterIP
+must says '^10\.112\.' field service/web .spec.clusterIP
+must says "^$node_port\$" field service/outer '.spec.ports[0].nodePort'
+eventually says '^10\.250\.0\.[0-9]+ 10\.250\.0\.[0-9]+$' field pods '.items[*].status.podIP'
+eventually web_answers
+must says 'belongs to another data directory' k up --data-dir "$T/other" --runtime containerd
+must k down --purge --data-dir "$T/other"
+must web_answers
+address=$(field service/web .spec.clusterIP)
+must k down
+must says 'uses the pod network.*--runtime containerd' k server --data-dir "$DATA"
+must says 'Leave out the flags that differ' k up --service-cidr 10.96.0.0/16
+must k up
+must not grep warning "$T/heard" "$T/said"
+must says "^$address\$" field service/web .spec.clusterIP
+eventually web_answers
+must $CURL --cacert "$DATA/pki/ca.crt" https://10.112.0.1/readyz
+
+step "down --purge"
+must k down --purge
+eventually not says . leftovers
+
+step "a loopback-mode backup is restored into the pod network"
+rm -rf "$DATA"
+must k snapshot restore "$T/loopback.snapshot" --data-dir "$DATA"
+must k up --migrate-network
+must says '^10\.96\.' field service/web .spec.clusterIP
+eventually web_answers
+passed

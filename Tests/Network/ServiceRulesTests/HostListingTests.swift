@@ -1,0 +1,62 @@
+import ServiceModel
+import ServiceRules
+import Testing
+
+@Suite struct HostListingTests {
+    private static let own = """
+        default via 192.168.1.1 dev eth0
+        0.0.0.0/1 via 172.20.0.1 dev tun0
+        10.96.0.0/16 dev kbr0 proto 107 scope link src 10.244.0.1
+        unreachable 10.244.0.0/16 proto 107 metric 4096
+        10.244.0.0/24 dev kbr0 proto 2 scope link src 10.244.0.1
+
+        """
+
+    @Test(
+        arguments: [
+            ("", nil), ("10.0.0.0/8 via 192.168.1.9 dev eth0", "--cluster-cidr"),
+            ("10.96.3.4 dev wg0 scope link", "10.96.3.4/32 on wg0"),
+            ("blackhole 10.244.7.0/24", "10.244.7.0/24"),
+        ] as [(String, String?)])
+    func `only other routes collide`(route: String, expected: String?) {
+        let routes = HostListings.foreignRoutes(in: Self.own + route)
+        let collision = HostRoute.collision(of: .podDefault, with: routes)
+        #expect(expected.map { collision?.contains($0) == true } ?? (collision == nil))
+    }
+
+    @Test func `a dropping firewall is reported until it lets the bridge pass`() {
+        func docker(_ rule: String) -> [String] {
+            HostListings.droppingFirewalls(
+                in: """
+                    table ip filter {
+                    \tchain FORWARD {
+                    \t\ttype filter hook forward priority filter; policy drop;
+                    \t\t\(rule)
+                    \t}
+                    }
+                    """)
+        }
+        #expect(docker("").first?.contains("iptables -I FORWARD -o kbr0 -j ACCEPT") == true)
+        #expect(docker("oifname \"kbr0\" counter accept").isEmpty)
+        #expect(
+            HostListings.droppingLegacyFirewalls(in: "-P INPUT ACCEPT\n-P FORWARD DROP\n").count
+                == 1)
+    }
+
+    @Test(arguments: [
+        ("10.96.0.0/12", "10.96.0.0/16", "overlaps"), ("127.0.0.0/16", "10.96.0.0/16", "unicast"),
+        ("10.244.0.0/25", "10.96.0.0/16", "mask-size"),
+        ("10.244.0.0/16", "10.96.0.0/30", "12 to 27"),
+    ])
+    func `unusable ranges are refused`(pods: String, services: String, reason: String) {
+        var request = NetworkRequest(mode: .pod)
+        (request.pods, request.services) = (IPv4Range(cidr: pods), IPv4Range(cidr: services))
+        let error = #expect(throws: NetworkConflict.self) { try request.resolve(stored: nil) }
+        #expect(error?.description.contains(reason) == true)
+    }
+
+    @Test(arguments: ["10.244.0.1/16", "10.244.0.0", "10.244.0.0/33", "fd00::/64", "10.0.0.0/8/8"])
+    func `malformed ranges are not read`(text: String) {
+        #expect(IPv4Range(cidr: text) == nil)
+    }
+}

@@ -1,0 +1,82 @@
+import ServiceModel
+import ServiceRules
+import Testing
+
+@Suite struct ServiceRulesTests {
+    private let node = NodeNetwork(
+        cluster: .podDefault, subnet: IPv4Range(cidr: "10.244.0.0/24")!,
+        address: IPv4Address(192, 168, 1, 2))
+
+    private func web(_ endpoints: [String], _ proto: PortProtocol = .tcp) -> ServiceRecord {
+        ServiceRecord(
+            namespace: "default", name: "web", form: .virtual(IPv4Address(10, 96, 0, 20)),
+            ports: [ServicePort(protocol: proto, number: 80)],
+            endpoints: endpoints.map { Endpoint(address: IPv4Address($0)!, ports: ["": 8_080]) })
+    }
+
+    private func rules(_ services: ServiceRecord...) -> Ruleset {
+        ServiceRules(services, on: node).ruleset
+    }
+
+    @Test func `a change rewrites the chain of its Service and nothing else`() {
+        let old = rules(web(["10.244.1.2"]))
+        #expect(old.script(replacing: old).isEmpty)
+        let script = rules(web(["10.244.1.2", "10.244.1.3"])).script(replacing: old)
+        let lines = script.split(separator: "\n").dropFirst()
+        #expect(lines.allSatisfy { $0.contains("service-10.96.0.20-tcp-80") })
+        #expect(script.contains("mod 2 map { 0 : 10.244.1.2 . 8080, 1 : 10.244.1.3 . 8080 }"))
+    }
+
+    @Test func `shares are split among the endpoints of each group`() {
+        var service = web(["10.244.0.2", "10.244.0.3", "10.244.0.4", "10.244.0.5"])
+        for (index, group) in ["stable", "stable", "canary", "unnamed"].enumerated() {
+            service.endpoints[index].group = group
+        }
+        service.shares = ["stable": 75, "canary": 25, "empty": 50]
+        #expect(
+            rules(service).script(replacing: nil).contains(
+                "mod 1000000 map { 0-374999 : 10.244.0.2 . 8080, 375000-749999 : 10.244.0.3 . 8080, "
+                    + "750000-999999 : 10.244.0.4 . 8080 }"))
+    }
+
+    @Test func `no text of a user reaches nft`() {
+        var service = web(["10.244.0.2"])
+        let text = "x\"; flush ruleset #"
+        (service.name, service.namespace, service.ports[0].name) = (text, text, text)
+        service.endpoints[0].ports = [text: 80]
+        service.affinitySeconds = 5
+        let script = rules(service).script(replacing: nil)
+        #expect(script.contains("10.244.0.2:80") && !script.contains("flush ruleset"))
+    }
+
+    @Test func `a Local policy uses the endpoints of this node alone`() {
+        var service = web(["10.244.0.2", "10.244.1.2"])
+        service.exposure.nodePorts = ["": 30_080]
+        service.exposure.isExternalLocal = true
+        let ruleset = rules(service)
+        #expect(
+            ruleset.collections["node-ports"]?.elements
+                == ["tcp . 30080 : goto external-10.96.0.20-tcp-80"])
+        let pick = ruleset.chains["external-10.96.0.20-tcp-80"]?.rules.last ?? ""
+        #expect(pick.hasSuffix("{ 0 : 10.244.0.2 . 8080 }"))
+        #expect(ruleset.chains["service-10.96.0.20-tcp-80"]?.rules.last?.contains("mod 2") == true)
+    }
+
+    @Test func `loopback endpoints and addresses outside the range get no rule`() {
+        var foreign = web(["10.244.0.2"])
+        foreign.form = .virtual(IPv4Address(127, 64, 3, 3))
+        #expect(rules(foreign, web(["127.96.0.1"])) == rules())
+    }
+
+    @Test func `UDP flows name the node port too`() {
+        var service = web(["10.244.0.2"], .udp)
+        service.exposure.nodePorts = ["": 30_053]
+        #expect(Set(ServiceRules([service], on: node).udpFlows.map(\.port)) == [80, 30_053])
+        #expect(ServiceRules([web(["10.244.0.2"])], on: node).udpFlows.isEmpty)
+    }
+
+    @Test func `a path is escaped in the CNI configuration`() {
+        let text = node.conflist(ipamDirectory: "/a \"b\"\\\n", mtu: 1_460)
+        #expect(text.contains(#""dataDir": "/a \u0022b\u0022\u005c\u000a""#))
+    }
+}
