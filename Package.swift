@@ -262,6 +262,10 @@ let network: [Module] = [
     module(.network, "HostNetwork", .library, "ServiceModel ServiceRules", release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
     module(.network, "PodNetworkTests", .liveTests, exclude: ["Scenarios"]),
+    module(.network, "GatewayModel", .pure),
+    module(
+        .network, "Gateway", .library,
+        "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Transport"),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,

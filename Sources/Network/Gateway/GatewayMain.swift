@@ -1,0 +1,162 @@
+internal import Dispatch
+internal import FoundationEssentials
+internal import GatewayModel
+internal import Glibc
+internal import NIOCore
+internal import NIOPosix
+
+/// The gateway process. It serves the routes that it last stored, whether or not a node agent is
+/// connected, so requests go on while the server restarts.
+///
+/// SAFETY: `@unchecked Sendable` because after `init` it is used only on its event loop. Paths
+/// passed to the C library outlive the calls.
+package final class GatewayMain: @unchecked Sendable {
+    /// The hidden first argument of the program that makes it a gateway.
+    package static let verb: String = "model-gateway"
+
+    private static let routesFile: String = "routes.json"
+    /// How long a retiring gateway keeps listening, so that its successor can bind first.
+    private static let handOverTime: TimeAmount = .seconds(5)
+    private static let drainTime: TimeAmount = .minutes(10)
+
+    private let loop: any EventLoop
+    private let server: GatewayServer
+    private let lock: Int32
+    private let build: String = GatewayControl.build
+    /// Keeps disk writes off the path of requests.
+    private let disk: DispatchQueue = DispatchQueue(label: "keelson.gateway.disk")
+    private var control: (any Channel)?
+    private var agent: (any Channel)?
+    private var lastStatus: GatewayStatus?
+    private var isReportDue: Bool = false
+    private var isRetiring: Bool = false
+    private var exitDeadline: NIODeadline?
+
+    /// Runs the gateway if the program's arguments ask for one; then it does not return.
+    package static func runIfAsked(_ arguments: [String]) {
+        guard arguments.count == 3, arguments[1] == verb else { return }
+        _ = signal(SIGPIPE, SIG_IGN)
+        var limit: rlimit = rlimit()
+        let files: __rlimit_resource_t = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+        if unsafe getrlimit(files, &limit) == 0 {
+            limit.rlim_cur = limit.rlim_max
+            _ = unsafe setrlimit(files, &limit)
+        }
+        umask(0o077)
+        guard unsafe chdir(arguments[2]) == 0 else { exit(1) }
+        let lock: Int32 = unsafe open("pid", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        // Another gateway serves this directory.
+        guard lock >= 0, lockf(lock, F_TLOCK, 0) == 0 else { exit(0) }
+        let pid: String = "\(getpid())\n"
+        _ = ftruncate(lock, 0)
+        _ = unsafe pwrite(lock, pid, pid.utf8.count, 0)
+        MultiThreadedEventLoopGroup.withCurrentThreadAsEventLoop { loop in
+            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock)
+            loop.execute { gateway.start() }
+        }
+        exit(0)
+    }
+
+    private init(loop: any EventLoop, lock: Int32) {
+        self.loop = loop
+        self.lock = lock
+        server = GatewayServer(loop: loop)
+    }
+
+    private func start() {
+        server.onUrgentReport = { self.reportSoon() }
+        // Without a readable file there is nothing to serve until the agent sends the routes.
+        if let data = FileManager.default.contents(atPath: Self.routesFile),
+            let stored = try? JSONDecoder().decode(GatewayConfiguration.self, from: data)
+        {
+            server.apply(stored)
+        }
+        ServerBootstrap(group: loop)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try self.accept(channel) }
+            }
+            .bind(unixDomainSocketPath: GatewayControl.socketName, cleanupExistingSocketFile: true)
+            .whenComplete { result in
+                switch result {
+                case .success(let channel): self.control = channel
+                case .failure(let error):
+                    Self.log("cannot listen on \(GatewayControl.socketName): \(error)")
+                    exit(1)
+                }
+            }
+        loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in self.tick() }
+    }
+
+    private func accept(_ channel: any Channel) throws {
+        try channel.pipeline.syncOperations.addHandler(JSONLines<GatewayCommand> { self.obey($0) })
+        agent?.close(promise: nil)
+        (agent, lastStatus) = (channel, nil)
+    }
+
+    private func obey(_ command: GatewayCommand) {
+        switch command {
+        case .apply(let configuration):
+            if configuration != server.configuration { store(configuration) }
+            server.apply(configuration)
+            reportSoon()
+        case .retire:
+            guard !isRetiring else { return }
+            isRetiring = true
+            control?.close(promise: nil)
+            disk.sync {}
+            _ = lockf(lock, F_ULOCK, 0)
+            agent?.close(promise: nil)
+            loop.scheduleTask(in: Self.handOverTime) {
+                self.server.drain()
+                self.exitDeadline = .now() + Self.drainTime
+            }
+        }
+    }
+
+    private func store(_ configuration: GatewayConfiguration) {
+        disk.async {
+            do {
+                try JSONEncoder().encode(configuration)
+                    .write(to: URL(filePath: Self.routesFile), options: .atomic)
+            } catch {
+                Self.log("cannot write \(Self.routesFile): \(error)")
+            }
+        }
+    }
+
+    private func tick() {
+        var status: stat = stat()
+        // The data directory was removed: nothing will ever stop this process otherwise.
+        if unsafe fstat(lock, &status) == 0, status.st_nlink == 0 { exit(0) }
+        if let exitDeadline, server.isIdle || .now() > exitDeadline { exit(0) }
+        if server.configuration.listeners.isEmpty, agent?.isActive != true, server.isIdle,
+            lastStatus != nil
+        {
+            exit(0)
+        }
+        server.tick()
+        report()
+    }
+
+    private func reportSoon() {
+        guard !isReportDue else { return }
+        isReportDue = true
+        loop.execute {
+            self.isReportDue = false
+            self.report()
+        }
+    }
+
+    private func report() {
+        var status: GatewayStatus = server.status()
+        status.build = build
+        guard let agent, agent.isActive, agent.isWritable, status != lastStatus else { return }
+        lastStatus = status
+        agent.writeLine(status)
+    }
+
+    private static func log(_ text: String) {
+        let line: String = "keelson gateway: \(text)\n"
+        _ = unsafe write(STDERR_FILENO, line, line.utf8.count)
+    }
+}

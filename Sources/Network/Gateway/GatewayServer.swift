@@ -1,0 +1,242 @@
+internal import FoundationEssentials
+internal import GatewayModel
+internal import Glibc
+internal import NIOCore
+internal import NIOPosix
+internal import Transport
+
+/// The gateway's listeners and routes.
+///
+/// SAFETY: `@unchecked Sendable` because it is used only on the one event loop that it is given;
+/// NIO's bootstraps want closures that could leave it.
+final class GatewayServer: @unchecked Sendable {
+    /// On a model's Service its own metrics; on an OpenAI-style endpoint the namespace's.
+    private static let metricsPath: String = "/-/metrics"
+    private static let connectionsMax: Int = 30_000
+
+    private struct Port {
+        var listener: GatewayListener
+        var channel: (any Channel)?
+        var isBinding: Bool = false
+        var problem: String?
+    }
+
+    var onUrgentReport: () -> Void = {}
+    private(set) var configuration: GatewayConfiguration = GatewayConfiguration()
+
+    private let loop: any EventLoop
+    private let connections: ConnectionSet
+    private let pool: ReplicaPool
+    private var routes: [String: LiveRoute] = [:]
+    /// Routes that were removed while they had requests.
+    private var leaving: [LiveRoute] = []
+    private var ports: [String: Port] = [:]
+    private var contexts: [String: TLSContext] = [:]
+    private var isDraining: Bool = false
+
+    init(loop: any EventLoop) {
+        self.loop = loop
+        connections = ConnectionSet(loop: loop)
+        pool = ReplicaPool(connections)
+    }
+
+    func apply(_ new: GatewayConfiguration) {
+        if new.ingress?.certificates != configuration.ingress?.certificates { contexts = [:] }
+        configuration = new
+        for (key, live) in routes where new.routes[key] == nil {
+            var empty: Route = Route()
+            empty.name = live.balancer.route.name
+            live.update(empty)
+            leaving.append(live)
+            routes[key] = nil
+        }
+        for (key, route) in new.routes {
+            let live: LiveRoute =
+                routes[key]
+                ?? LiveRoute(pool: pool, loop: loop) { [unowned self] in onUrgentReport() }
+            routes[key] = live
+            live.update(route)
+        }
+        listen(on: new.listeners)
+    }
+
+    /// Called every second.
+    func tick() {
+        let now: NIODeadline = .now()
+        for live in routes.values { live.tick(at: now) }
+        for connection in Array(connections.all.values) { connection.sweep(at: now) }
+        pool.forgetClosed()
+        leaving.removeAll { $0.balancer.inFlight.isEmpty }
+        for place in ports.keys { bind(place) }
+    }
+
+    /// Stops accepting; requests under way go on.
+    func drain() {
+        isDraining = true
+        listen(on: [])
+        for connection in Array(connections.all.values) { connection.drain() }
+    }
+
+    var isIdle: Bool {
+        (routes.values + leaving).allSatisfy { $0.active == 0 && $0.balancer.inFlight.isEmpty }
+    }
+
+    func status() -> GatewayStatus {
+        var status: GatewayStatus = GatewayStatus()
+        let seconds: Int64 = Int64(Date().timeIntervalSince1970)
+        status.routes = routes.mapValues { $0.report(wallSeconds: seconds) }
+        for live in routes.values + leaving {
+            status.addressesInUse.formUnion(live.balancer.inFlight.keys)
+            status.addressesInUse.formUnion(live.balancer.route.replicas.map(\.address))
+        }
+        status.problems = ports.compactMapValues(\.problem)
+        return status
+    }
+
+    // MARK: Listening
+
+    private func listen(on listeners: [GatewayListener]) {
+        let places: Set<String> = Set(listeners.map(\.place))
+        for (place, port) in ports where !places.contains(place) {
+            port.channel?.close(promise: nil)
+            ports[place] = nil
+        }
+        for listener in listeners {
+            ports[listener.place, default: Port(listener: listener)].listener = listener
+            bind(listener.place)
+        }
+    }
+
+    private func bind(_ place: String) {
+        guard let port = ports[place], port.channel == nil, !port.isBinding,
+            let address = try? SocketAddress(
+                ipAddress: port.listener.address, port: port.listener.port)
+        else { return }
+        ports[place]?.isBinding = true
+        // SO_REUSEPORT lets a newer gateway listen before this one stops. IP_FREEBIND allows an
+        // address that the pod network has yet to create.
+        ServerBootstrap(group: loop)
+            .serverChannelOption(.backlog, value: 4_096)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .serverChannelOption(.socketOption(.init(rawValue: SO_REUSEPORT)), value: 1)
+            .serverChannelOption(.ipOption(.init(rawValue: IP_FREEBIND)), value: 1)
+            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .childChannelOption(.socketOption(.so_keepalive), value: 1)
+            .childChannelOption(.recvAllocator, value: ReplicaPool.allocator)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try self.accept(channel, at: place) }
+            }
+            .bind(to: address).whenComplete { result in
+                self.ports[place]?.isBinding = false
+                switch result {
+                case .success(let channel):
+                    guard self.ports[place] != nil, self.ports[place]?.channel == nil else {
+                        return channel.close(promise: nil)
+                    }
+                    self.ports[place]?.channel = channel
+                    self.ports[place]?.problem = nil
+                case .failure(let error): self.ports[place]?.problem = "\(error)"
+                }
+            }
+    }
+
+    private func accept(_ channel: any Channel, at place: String) throws {
+        guard let target = ports[place]?.listener.target, connections.all.count < Self.connectionsMax
+        else { return channel.close(promise: nil) }
+        let peer: String = channel.remoteAddress?.ipAddress ?? ""
+        let http: FirstBytes = FirstBytes { bytes, pipeline in
+            guard let wire = FirstBytes.wire(of: bytes) else { return false }
+            try self.speak(wire, on: pipeline) { self.serve($1, on: $0, at: target, from: peer) }
+            return true
+        }
+        guard target == .ingress(usesTLS: true) else {
+            return try channel.pipeline.syncOperations.addHandler(http)
+        }
+        try channel.pipeline.syncOperations.addHandler(
+            FirstBytes { bytes, pipeline in
+                guard let name = FirstBytes.serverName(in: bytes) else { return false }
+                try pipeline.addHandler(TLSHandler(server: try self.context(for: name)))
+                try pipeline.addHandler(http)
+                return true
+            })
+    }
+
+    private func speak(
+        _ wire: FirstBytes.Wire, on pipeline: ChannelPipeline.SynchronousOperations,
+        accept: @escaping (any MessageStream, MessageHead) -> Void
+    ) throws {
+        guard wire != .http2 else {
+            return try pipeline.addHandler(HTTP2Link(in: connections, accept: accept))
+        }
+        let link: HTTP1Link = HTTP1Link(.server(accept: accept), in: connections)
+        try pipeline.addHandler(link)
+        if isDraining { link.drain() }
+        guard wire == .other else { return }
+        link.becomeTunnel()
+        accept(link, MessageHead(isOpaque: true))
+    }
+
+    private func context(for host: String) throws -> TLSContext {
+        guard let path = configuration.ingress?.certificate(for: host) else {
+            throw ChannelError.operationUnsupported
+        }
+        if let known = contexts[path] { return known }
+        let context: TLSContext = try TLSContext(
+            server: TLSContext.Identity(certificate: path, key: path), protocols: ["h2", "http/1.1"])
+        contexts[path] = context
+        return context
+    }
+
+    // MARK: Routing
+
+    private func serve(
+        _ head: MessageHead, on client: any MessageStream, at entry: GatewayListener.Target,
+        from peer: String
+    ) {
+        var request: MessageHead = head
+        var target: GatewayListener.Target? = entry
+        var wantsMetrics: Bool = request.method == "GET" && request.path == Self.metricsPath
+        if case .ingress(let usesTLS) = entry {
+            // A backend may resolve `..` and so leave the path that the rule has opened.
+            let climbs: Bool = request.path.lowercased().replacing("%2e", with: ".")
+                .replacing("%2f", with: "/").split(separator: "/").contains("..")
+            guard !request.isOpaque, !climbs else {
+                return client.refuse(request, status: 400, "the path must not contain ..")
+            }
+            target = configuration.ingress?.target(host: request["host"] ?? "", path: request.path)
+            wantsMetrics = false
+            request.fields.removeAll { $0.name.hasPrefix("x-forwarded-") || $0.name == "forwarded" }
+            request.fields += [
+                HeaderField("x-forwarded-for", peer),
+                HeaderField("x-forwarded-host", request["host"] ?? ""),
+                HeaderField("x-forwarded-proto", usesTLS ? "https" : "http"),
+            ]
+        }
+        if !request.has("host") { request.fields.append(HeaderField("host", "localhost")) }
+        switch target {
+        case .route(let key, let port):
+            guard let live = routes[key] else {
+                return client.refuse(request, status: 503, "service \(key) does not exist")
+            }
+            guard !wantsMetrics else { return sendMetrics(of: [live], to: client) }
+            Exchange(request, from: client, to: live, port: port).begin()
+        case .openAI(let namespace):
+            guard !wantsMetrics else { return sendMetrics(of: models(in: namespace), to: client) }
+            OpenAIEndpoint { self.models(in: namespace) }.serve(request, on: client)
+        case .ingress, nil: client.refuse(request, status: 404, "no Ingress rule matches")
+        }
+    }
+
+    private func models(in namespace: String) -> [LiveRoute] {
+        routes.values
+            .filter { $0.balancer.route.namespace == namespace && $0.balancer.route.model != nil }
+            .sorted { $0.balancer.route.name < $1.balancer.route.name }
+    }
+
+    private func sendMetrics(of models: [LiveRoute], to client: any MessageStream) {
+        let seconds: Int64 = Int64(Date().timeIntervalSince1970)
+        client.respond(
+            status: 200, type: "text/plain; version=0.0.4",
+            GatewayMetrics.text(models.map { ($0.balancer.route, $0.report(wallSeconds: seconds)) }))
+    }
+}

@@ -1,0 +1,325 @@
+internal import NIOCore
+internal import NIOHTTP1
+
+/// An HTTP/1.1 connection from a client or to a replica. It carries one message at a time, so it
+/// is its own stream; pipelined requests wait in its input.
+final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundIn = ByteBuffer
+    typealias OutboundOut = ByteBuffer
+
+    enum Role {
+        case server(accept: (any MessageStream, MessageHead) -> Void)
+        /// `release` takes the connection back when it can carry another request.
+        case client(release: (HTTP1Link) -> Void)
+    }
+
+    private enum Framing {
+        case none
+        case plain
+        case chunked
+    }
+
+    /// Less than any common server's keep-alive timeout (gunicorn: 2 s). A POST that meets a
+    /// closing connection cannot be retried safely, so that race must not arise.
+    private static let replicaIdleTime: TimeAmount = .seconds(1)
+    private static let clientIdleTime: TimeAmount = .minutes(10)
+    private static let headTime: TimeAmount = .seconds(60)
+    private static let outputBytesMax: Int = 256 << 10
+
+    var onEvent: ((StreamEvent) -> Void)?
+    /// Whether it has carried a request before the present one.
+    private(set) var isReused: Bool = false
+
+    private let role: Role
+    private let connections: ConnectionSet
+    private var context: ChannelHandlerContext?
+    private var parser: HTTP1Parser
+    private var input: ByteBuffer = ByteBuffer()
+    private var output: ByteBuffer = ByteBuffer()
+    private var framing: Framing = .none
+    private var isHeadRequest: Bool = false
+    private var hasFinishedSending: Bool = false
+    private var closesAfterMessage: Bool = false
+    private var isClosing: Bool = false
+    private var isDirty: Bool = false
+    private var isReading: Bool = true
+    private var hasDeferredRead: Bool = false
+    private var wasBlocked: Bool = false
+    /// Nil while a message is under way.
+    private var idleSince: NIODeadline? = .now()
+
+    init(_ role: Role, in connections: ConnectionSet) {
+        self.role = role
+        self.connections = connections
+        if case .server = role {
+            parser = HTTP1Parser(readsRequests: true)
+        } else {
+            parser = HTTP1Parser(readsRequests: false)
+        }
+    }
+
+    var canBeReused: Bool {
+        context != nil && !isClosing && idleSince.map { .now() < $0 + Self.replicaIdleTime } == true
+    }
+
+    /// Passes all bytes through from now on.
+    func becomeTunnel() {
+        parser.state = .untilClose
+        framing = .plain
+        closesAfterMessage = true
+        idleSince = nil
+    }
+
+    // MARK: The channel
+
+    func handlerAdded(context: ChannelHandlerContext) {
+        self.context = context
+        connections.add(self)
+    }
+
+    func channelInactive(context: ChannelHandlerContext) {
+        self.context = nil
+        connections.remove(self)
+        let endsMessage: Bool = parser.state == .untilClose && !parser.readsRequests && !isClosing
+        tellLast(endsMessage ? .end(trailers: []) : .broken(wasRefused: false))
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        isClosing = true
+        context.close(promise: nil)
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        guard !isClosing else { return }
+        var bytes: ByteBuffer = unwrapInboundIn(data)
+        if input.readableBytes == 0 { input = bytes } else { input.writeBuffer(&bytes) }
+        // A replica that speaks unasked cannot be trusted with another request.
+        if !parser.readsRequests, idleSince != nil { return abort() }
+        parse()
+    }
+
+    func read(context: ChannelHandlerContext) {
+        hasDeferredRead = !wantsInput
+        if wantsInput { context.read() }
+    }
+
+    func channelWritabilityChanged(context: ChannelHandlerContext) {
+        if context.channel.isWritable { markDirty() }
+    }
+
+    /// A client that waits for its response is still read, to notice when it hangs up.
+    private var wantsInput: Bool { isReading && input.readableBytes <= HTTP1Parser.headBytesMax }
+
+    private func parse() {
+        do {
+            while !isClosing, mayBeginMessage, let event = try parser.next(&input) { handle(event) }
+            if input.readableBytes == 0 { input = ByteBuffer() }
+        } catch {
+            let canRespond: Bool = parser.readsRequests && framing == .none && !hasFinishedSending
+            tellLast(.broken(wasRefused: false))
+            closesAfterMessage = true
+            if canRespond { refuse(MessageHead(), status: error.status, error.message) }
+            closeOnceFlushed()
+        }
+    }
+
+    /// A client that pipelines without reading its responses must not fill memory.
+    private var mayBeginMessage: Bool {
+        !parser.readsRequests || parser.state != .head || context?.channel.isWritable == true
+    }
+
+    private func handle(_ event: StreamEvent) {
+        switch (event, role) {
+        case (.head(let head), .server(let accept)):
+            idleSince = nil
+            isHeadRequest = head.method == "HEAD"
+            if parser.expectsContinue {
+                output.writeStaticString("HTTP/1.1 100 Continue\r\n\r\n")
+                markDirty()
+            }
+            accept(self, head)
+        case (.head(let head), .client):
+            if head.status == 101 { becomeTunnel() }
+            onEvent?(event)
+        case (.end, .client(let release)):
+            let observer: ((StreamEvent) -> Void)? = onEvent
+            onEvent = nil
+            if hasFinishedSending, parser.keepsAlive, !closesAfterMessage, input.readableBytes == 0 {
+                reset()
+                release(self)
+            } else {
+                abort()
+            }
+            observer?(event)
+        case (.end, .server):
+            onEvent?(event)
+            if hasFinishedSending { markDirty() }
+        default: onEvent?(event)
+        }
+    }
+
+    private func tellLast(_ event: StreamEvent) {
+        let observer: ((StreamEvent) -> Void)? = onEvent
+        onEvent = nil
+        observer?(event)
+    }
+
+    private func reset() {
+        parser.state = .head
+        (framing, hasFinishedSending, isHeadRequest, isReused) = (.none, false, false, true)
+        idleSince = .now()
+        setReading(true)
+    }
+
+    // MARK: The stream
+
+    var isWritable: Bool {
+        let hasRoom: Bool =
+            output.readableBytes < Self.outputBytesMax && context?.channel.isWritable == true
+        if !hasRoom { wasBlocked = true }
+        return hasRoom
+    }
+
+    func send(head: MessageHead) {
+        idleSince = nil
+        guard !head.isOpaque else { return becomeTunnel() }
+        let hasLength: Bool = head.has("content-length")
+        framing = !head.hasBody || isHeadRequest ? .none : hasLength ? .plain : .chunked
+        output.reserveCapacity(minimumWritableBytes: 1_024)
+        let needsLength: Bool
+        if parser.readsRequests {
+            let reason: String = HTTPResponseStatus(statusCode: head.status).reasonPhrase
+            output.writeString("HTTP/1.1 \(head.status) \(reason)\r\n")
+            needsLength = !isHeadRequest && head.status != 204 && head.status != 304
+            if framing == .chunked, parser.isVersion10 {
+                (framing, closesAfterMessage) = (.plain, true)
+            }
+            if !parser.keepsAlive { closesAfterMessage = true }
+            if head.status == 101 {
+                becomeTunnel()
+            } else if closesAfterMessage {
+                output.writeStaticString("Connection: close\r\n")
+            } else if parser.isVersion10 {
+                output.writeStaticString("Connection: keep-alive\r\n")
+            }
+        } else {
+            output.writeString("\(head.method) \(head.target) HTTP/1.1\r\n")
+            needsLength = head.method == "POST" || head.method == "PUT" || head.method == "PATCH"
+            parser.expectsNoBody = head.method == "HEAD"
+        }
+        if let upgrade = head.upgrade, !parser.readsRequests || head.status == 101 {
+            output.writeString("Connection: Upgrade\r\nUpgrade: \(upgrade)\r\n")
+        }
+        if framing == .chunked { output.writeStaticString("Transfer-Encoding: chunked\r\n") }
+        if !head.hasBody, !hasLength, needsLength {
+            output.writeStaticString("Content-Length: 0\r\n")
+        }
+        write(head.fields)
+    }
+
+    private func write(_ fields: [HeaderField]) {
+        for field in fields {
+            if let spelling = field.spelling {
+                output.writeImmutableBuffer(spelling)
+            } else {
+                output.writeString(field.name)
+            }
+            output.writeStaticString(": ")
+            output.writeImmutableBuffer(field.value)
+            output.writeStaticString("\r\n")
+        }
+        output.writeStaticString("\r\n")
+        markDirty()
+    }
+
+    func send(body: ByteBuffer) {
+        guard framing != .none, body.readableBytes > 0, context != nil else { return }
+        if framing == .chunked { output.writeString(String(body.readableBytes, radix: 16) + "\r\n") }
+        output.writeImmutableBuffer(body)
+        if framing == .chunked { output.writeStaticString("\r\n") }
+        markDirty()
+    }
+
+    func finish(trailers: [HeaderField]) {
+        if framing == .chunked {
+            output.writeStaticString("0\r\n")
+            write(trailers)
+        }
+        hasFinishedSending = true
+        guard parser.readsRequests else { return }
+        // The rest of a request that was answered early is read and dropped: closing now could
+        // reset the connection before the client has read the response.
+        onEvent = nil
+        setReading(true)
+        markDirty()
+    }
+
+    func abort() {
+        onEvent = nil
+        isClosing = true
+        flushOutput()
+        context?.close(promise: nil)
+    }
+
+    func setReading(_ isReading: Bool) {
+        self.isReading = isReading
+        if isReading, hasDeferredRead { markDirty() }
+    }
+
+    // MARK: The connection
+
+    private func markDirty() {
+        guard !isDirty else { return }
+        isDirty = true
+        connections.scheduleFlush(of: self)
+    }
+
+    private func flushOutput() {
+        guard output.readableBytes > 0 else { return }
+        let bytes: ByteBuffer = output
+        output = ByteBuffer()
+        context?.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
+    }
+
+    private func closeOnceFlushed() {
+        guard !isClosing else { return }
+        isClosing = true
+        flushOutput()
+        context?.closeOnceWritten()
+    }
+
+    func flush() {
+        isDirty = false
+        flushOutput()
+        guard context != nil, !isClosing else { return }
+        if parser.readsRequests {
+            if hasFinishedSending, parser.state == .done || parser.state == .untilClose {
+                guard !closesAfterMessage else { return closeOnceFlushed() }
+                reset()
+            }
+            if input.readableBytes > 0 { parse() }
+        }
+        if wasBlocked, isWritable {
+            wasBlocked = false
+            onEvent?(.writable)
+        }
+        if hasDeferredRead, let context { read(context: context) }
+    }
+
+    func sweep(at now: NIODeadline) {
+        guard let idleSince else { return }
+        let isSilent: Bool = parser.isBetweenMessages && input.readableBytes == 0
+        if !parser.readsRequests {
+            if now > idleSince + Self.replicaIdleTime { abort() }
+        } else if now > idleSince + Self.clientIdleTime + (isSilent ? .zero : Self.headTime) {
+            abort()
+        }
+    }
+
+    /// An idle client connection is left open: closing it could race with a request. It is told
+    /// `Connection: close` with its next response.
+    func drain() {
+        closesAfterMessage = true
+    }
+}

@@ -1,0 +1,152 @@
+internal import NIOCore
+
+/// A header or trailer. Values stay bytes, so that they pass through unchanged.
+struct HeaderField {
+    /// In lower case.
+    var name: String
+    var value: ByteBuffer
+    /// The name as an HTTP/1.1 peer wrote it.
+    var spelling: ByteBuffer?
+
+    var text: String { String(buffer: value) }
+
+    /// The items of a comma-separated value, in lower case.
+    var tokens: [String] {
+        text.lowercased().split { $0 == "," || $0 == " " || $0 == "\t" }.map(String.init)
+    }
+}
+
+extension HeaderField {
+    init(_ name: String, _ text: String) {
+        self.init(name: name, value: ByteBuffer(string: text))
+    }
+}
+
+/// The head of a request or response of either HTTP version, without hop-by-hop headers.
+struct MessageHead {
+    var method: String = ""
+    var target: String = ""
+    var status: Int = 0
+    /// `:authority` is kept as `host`.
+    var fields: [HeaderField] = []
+    var hasBody: Bool = true
+    var isHTTP2: Bool = false
+    /// The protocol that an HTTP/1.1 peer asks to switch to, such as `websocket`.
+    var upgrade: String?
+    /// The connection does not speak HTTP: all its bytes are the body.
+    var isOpaque: Bool = false
+
+    subscript(name: String) -> String? { fields.first { $0.name == name }?.text }
+
+    func has(_ name: String) -> Bool { fields.contains { $0.name == name } }
+
+    var path: Substring { target.prefix { $0 != "?" } }
+
+    var isGRPC: Bool {
+        guard isHTTP2, let type = self["content-type"] else { return false }
+        return type.hasPrefix("application/grpc") && !type.hasPrefix("application/grpc-web")
+    }
+}
+
+enum StreamEvent {
+    case head(MessageHead)
+    case body(ByteBuffer)
+    case end(trailers: [HeaderField])
+    /// `isWritable` has become true again.
+    case writable
+    /// The stream ended early. `wasRefused` if the peer guarantees that it processed nothing.
+    case broken(wasRefused: Bool)
+}
+
+/// One request and its response, towards a client or a replica. Calls never report events before
+/// they return. Like everything in this module it belongs to the gateway's one event loop.
+protocol MessageStream: AnyObject {
+    var onEvent: ((StreamEvent) -> Void)? { get set }
+    /// A sender that sees false pauses its source until `.writable`.
+    var isWritable: Bool { get }
+    func send(head: MessageHead)
+    func send(body: ByteBuffer)
+    func finish(trailers: [HeaderField])
+    func abort()
+    /// Events for bytes that were already read still arrive after a pause.
+    func setReading(_ isReading: Bool)
+}
+
+extension MessageStream {
+    func respond(status: Int, type: String, _ text: String, fields: [HeaderField] = []) {
+        onEvent = nil
+        var head: MessageHead = MessageHead(status: status, fields: fields)
+        head.fields.append(HeaderField("content-type", type))
+        head.fields.append(HeaderField("content-length", String(text.utf8.count)))
+        send(head: head)
+        send(body: ByteBuffer(string: text))
+        finish(trailers: [])
+    }
+
+    /// An error of the gateway's own, in the form that the request's client understands.
+    func refuse(_ request: MessageHead, status: Int, _ message: String) {
+        onEvent = nil
+        guard !request.isOpaque else { return abort() }
+        guard request.isGRPC else {
+            return respond(
+                status: status, type: "application/json", "{\"error\":\(jsonString(message))}\n",
+                fields: status == 503 ? [HeaderField("retry-after", "1")] : [])
+        }
+        let fields: [HeaderField] =
+            [HeaderField("content-type", "application/grpc")] + grpcStatus(status, message)
+        send(head: MessageHead(status: 200, fields: fields, hasBody: false))
+        finish(trailers: [])
+    }
+}
+
+/// DEADLINE_EXCEEDED, UNIMPLEMENTED or UNAVAILABLE.
+func grpcStatus(_ status: Int, _ message: String) -> [HeaderField] {
+    [
+        HeaderField("grpc-status", status == 504 ? "4" : status == 404 ? "12" : "14"),
+        HeaderField("grpc-message", message),
+    ]
+}
+
+/// A connection of either HTTP version.
+protocol GatewayConnection: AnyObject {
+    func flush()
+    /// Called every second, to close what has been idle for too long.
+    func sweep(at now: NIODeadline)
+    /// Finishes what is under way, then closes.
+    func drain()
+}
+
+/// The open connections. Their output is written once for each turn of the loop, so that a head
+/// and its body share one system call.
+final class ConnectionSet {
+    let loop: any EventLoop
+    private(set) var all: [ObjectIdentifier: any GatewayConnection] = [:]
+    private var dirty: [any GatewayConnection] = []
+
+    init(loop: any EventLoop) {
+        self.loop = loop
+    }
+
+    func add(_ connection: any GatewayConnection) { all[ObjectIdentifier(connection)] = connection }
+
+    func remove(_ connection: any GatewayConnection) { all[ObjectIdentifier(connection)] = nil }
+
+    func scheduleFlush(of connection: any GatewayConnection) {
+        dirty.append(connection)
+        guard dirty.count == 1 else { return }
+        loop.assumeIsolated().execute {
+            let batch: [any GatewayConnection] = self.dirty
+            self.dirty = []
+            for connection in batch { connection.flush() }
+        }
+    }
+}
+
+extension ChannelHandlerContext {
+    /// A plain close would drop what the kernel has not taken yet.
+    func closeOnceWritten() {
+        writeAndFlush(NIOAny(ByteBuffer())).assumeIsolated().whenComplete { _ in
+            self.close(promise: nil)
+        }
+    }
+}

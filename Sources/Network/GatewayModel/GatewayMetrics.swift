@@ -1,0 +1,61 @@
+/// Reports in Prometheus' text format.
+package enum GatewayMetrics {
+    package static func text(_ routes: [(route: Route, report: RouteReport)]) -> String {
+        var lines: [String] = []
+        func family(_ name: String, _ type: String, _ help: String) {
+            lines += ["# HELP keelson_model_\(name) \(help)", "# TYPE keelson_model_\(name) \(type)"]
+        }
+        func sample(_ name: String, _ labels: String, _ value: some CustomStringConvertible) {
+            lines.append("keelson_model_\(name){\(labels)} \(value)")
+        }
+        let models: [(labels: String, route: Route, report: RouteReport)] = routes.map {
+            let labels: String =
+                "namespace=\(quoted($0.route.namespace)),deployment=\(quoted($0.route.name)),"
+                + "model=\(quoted($0.route.model ?? ""))"
+            return (labels, $0.route, $0.report)
+        }
+        var revisions: [(labels: String, share: Int, counts: RequestCounts)] = []
+        for (labels, route, report) in models {
+            for name in Set(route.shares.keys).union(report.revisions.keys).sorted() {
+                let counts: RequestCounts = report.revisions[name] ?? RequestCounts()
+                revisions.append(
+                    (labels + ",revision=\(quoted(name))", route.shares[name] ?? 0, counts))
+            }
+        }
+        family("requests_total", "counter", "Finished requests.")
+        for entry in revisions { sample("requests_total", entry.labels, entry.counts.requests) }
+        family("request_errors_total", "counter", "Server errors, timeouts and broken responses.")
+        for entry in revisions { sample("request_errors_total", entry.labels, entry.counts.errors) }
+        family("traffic_percent", "gauge", "Configured share of requests.")
+        for entry in revisions { sample("traffic_percent", entry.labels, entry.share) }
+        family("request_duration_seconds", "histogram", "Time until the response ended.")
+        for (labels, _, counts) in revisions {
+            var sum: Int = 0
+            for (bound, count) in zip(RequestCounts.boundsMicroseconds, counts.buckets) {
+                sum += count
+                sample(
+                    "request_duration_seconds_bucket", labels + ",le=\"\(Double(bound) / 1e6)\"",
+                    sum)
+            }
+            sample("request_duration_seconds_bucket", labels + ",le=\"+Inf\"", counts.requests)
+            sample("request_duration_seconds_sum", labels, Double(counts.microseconds) / 1e6)
+            sample("request_duration_seconds_count", labels, counts.requests)
+        }
+        family("requests_in_flight", "gauge", "Concurrent requests, averaged over a few seconds.")
+        for entry in models { sample("requests_in_flight", entry.labels, entry.report.inFlight) }
+        family("requests_queued", "gauge", "Requests that wait for a replica.")
+        for entry in models { sample("requests_queued", entry.labels, entry.report.queued) }
+        family("requests_refused_total", "counter", "Requests that no replica could take.")
+        for entry in models { sample("requests_refused_total", entry.labels, entry.report.refused) }
+        return lines.joined(separator: "\n") + "\n"
+    }
+
+    private static func quoted(_ text: String) -> String {
+        var result: String = "\""
+        for scalar in text.unicodeScalars {
+            if scalar == "\"" || scalar == "\\" || scalar == "\n" { result += "\\" }
+            result.unicodeScalars.append(scalar == "\n" ? "n" : scalar)
+        }
+        return result + "\""
+    }
+}
