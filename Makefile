@@ -54,6 +54,9 @@ PIP := /usr/bin/python3 -m pip install --quiet --disable-pip-version-check $\
 	--root-user-action=ignore
 # For the package and its tests.
 TEST_PACKAGES += dpkg-dev systemd xz-utils
+# Models: archives are unpacked with libarchive, and the gateway is tested with a stock gRPC.
+PACKAGES += libarchive13
+TEST_PACKAGES += python3-grpcio
 
 # Where `make install` puts things.
 PREFIX ?= /usr/local

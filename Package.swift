@@ -191,7 +191,7 @@ let api: [Module] = [
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment Primitives ResourceModel",
+        "Environment GatewayModel Primitives ResourceModel",
         release: "-Osize", hot: true),
     module(
         .controllers, "Reconciliation", .library,
@@ -209,7 +209,7 @@ let controllers: [Module] = [
         """),
     module(
         .controllers, "PlanningTests", .tests,
-        "Admission Environment Kinds Planning Primitives ResourceModel"),
+        "Admission Environment GatewayModel Kinds Planning Primitives ResourceModel"),
     module(
         .controllers, "ReconciliationTests", .liveTests,
         "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
@@ -234,9 +234,9 @@ let node: [Module] = [
     module(
         .node, "NodeAgent", .library,
         """
-        APIClient Environment HTTPClient Logging NIOCore NIOPosix NameServer NameService Planning
-        PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy
-        HostNetwork ServiceRules
+        APIClient Environment Gateway GatewayModel HTTPClient HostNetwork Logging NIOCore
+        NIOPosix NameServer NameService ObjectStorage Planning PodModel Primitives
+        Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy ServiceRules
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -266,6 +266,8 @@ let network: [Module] = [
     module(
         .network, "Gateway", .library,
         "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Transport"),
+    module(.network, "GatewayModelTests", .tests, "GatewayModel"),
+    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
@@ -295,10 +297,9 @@ let cli: [Module] = [
     module(
         .cli, "keelson", .executable,
         """
-        CBuildInfo Containerd
-        APIServer ArgumentParser Commands Console Controllers Environment EtcdServer HTTPClient
-        HostNetwork Logging NodeAgent Planning PodModel Reconciliation ResourceModel Runtimes
-        ServiceModel Storage StoreCommands
+        APIServer ArgumentParser CBuildInfo Commands Console Containerd Controllers Environment
+        EtcdServer Gateway HTTPClient HostNetwork Logging NodeAgent Planning PodModel
+        Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
         """,
         release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
@@ -319,8 +320,8 @@ let cli: [Module] = [
         .cli, "Commands", .library,
         """
         APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
-        HTTPClient Kinds Manifests NIOCore NIOPosix Patching Planning Primitives Printing
-        ResourceModel Transport Wire
+        GatewayModel HTTPClient Kinds Manifests NIOCore NIOPosix Patching Planning Primitives
+        Printing ResourceModel Transport Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

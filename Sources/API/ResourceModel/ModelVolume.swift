@@ -8,12 +8,22 @@ package struct ModelVolume: Sendable, Hashable {
     /// The file in the volume.
     package static let fileName = "model"
     /// How nodes can fetch.
-    package static let schemes = ["data", "file", "http", "https"]
+    package static let schemes = ["data", "file", "hf", "http", "https", "pvc", "s3"]
 
     /// Where the file is.
     package var uri: String
     /// Its SHA-256 in small hexadecimal digits; empty if any content will do.
     package var sha256: String
+    /// Keeps two versions that were published at one URI apart in the cache.
+    package var version: String = ""
+    /// The Secret with the source's credentials.
+    package var secretName: String = ""
+    /// Patterns that select files of a directory; none selects all.
+    package var include: [String] = []
+    /// Whether the file is an archive to unpack.
+    package var unpacks: Bool = false
+    /// The pod's namespace, where the source is known only within it.
+    package var namespace: String = ""
 
     /// Asks for a file.
     package init(uri: String, sha256: String = "") {
@@ -30,11 +40,40 @@ package struct ModelVolume: Sendable, Hashable {
         self.init(
             uri: attributes["uri"].stringValue ?? "",
             sha256: attributes["sha256"].stringValue ?? "")
+        version = attributes["version"].stringValue ?? ""
+        secretName = attributes["secretName"].stringValue ?? ""
+        include = (attributes["include"].stringValue ?? "").split(separator: ",").map(String.init)
+        unpacks = attributes["unpack"] == "true"
     }
 
-    /// Where the file is, for people: not all of an address that holds the file itself.
+    /// The URI for messages: without credentials, and not all of one that holds the file itself.
     package var shortURI: String {
-        uri.hasPrefix("data:") && uri.utf8.count > 48 ? uri.prefix(45) + "..." : uri
+        uri.hasPrefix("data:") && uri.utf8.count > 48 ? uri.prefix(45) + "..." : Self.redacted(uri)
+    }
+
+    /// Leaves out an HTTP URL's user information and query, where presigned URLs carry their key.
+    package static func redacted(_ uri: String) -> String {
+        guard uri.hasPrefix("http"), let start = uri.firstRange(of: "://")?.upperBound else {
+            return uri
+        }
+        let authority: Substring = uri[start...].prefix { $0 != "/" }
+        let host: String.Index = authority.lastIndex(of: "@").map(uri.index(after:)) ?? start
+        let rest: Substring = uri[host...].prefix { $0 != "?" }
+        return "\(uri[..<start])\(rest)\(rest.endIndex < uri.endIndex ? "?..." : "")"
+    }
+
+    /// The PersistentVolumeClaim of a `pvc://` URI.
+    package var claimName: String? {
+        uri.hasPrefix("pvc://") ? String(uri.dropFirst(6).prefix { $0 != "/" }) : nil
+    }
+
+    /// What the cache knows a model by if it has no digest.
+    package var cacheKey: String {
+        let scope: JSON = [
+            .string(namespace), .string(version), .string(secretName),
+            .string(include.joined(separator: ",")), .bool(unpacks),
+        ]
+        return scope == ["", "", "", "", false] ? uri : scope.encodedText + uri
     }
 
     /// Whether nodes fetch what is there; else it is up to the program that serves.
@@ -45,7 +84,11 @@ package struct ModelVolume: Sendable, Hashable {
     /// All that a pod asks for, by the names of its volumes, in their order.
     package static func all(of pod: JSON) -> [(name: String, volume: ModelVolume)] {
         (pod.value(at: "spec.volumes").arrayValue ?? []).compactMap { volume in
-            ModelVolume(of: volume).map { (volume["name"].stringValue ?? "", $0) }
+            guard var model = ModelVolume(of: volume) else { return nil }
+            if !model.version.isEmpty || !model.secretName.isEmpty || model.claimName != nil {
+                model.namespace = pod["metadata"]["namespace"].stringValue ?? ""
+            }
+            return (volume["name"].stringValue ?? "", model)
         }
     }
 
@@ -53,6 +96,10 @@ package struct ModelVolume: Sendable, Hashable {
     package var json: JSON {
         var attributes: JSON = ["uri": .string(uri)]
         if !sha256.isEmpty { attributes["sha256"] = .string(sha256) }
+        if !version.isEmpty { attributes["version"] = .string(version) }
+        if !secretName.isEmpty { attributes["secretName"] = .string(secretName) }
+        if !include.isEmpty { attributes["include"] = .string(include.joined(separator: ",")) }
+        if unpacks { attributes["unpack"] = "true" }
         return [
             "name": .string(Self.name),
             "csi": [

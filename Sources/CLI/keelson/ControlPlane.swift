@@ -31,8 +31,11 @@ struct ControlPlane: Sendable {
         let controllers = ControllerService(
             transport, instance: machine.instance, cluster: ClusterFacts(network),
             clockwork: Self.clockwork, log: log)
+        let gateway: GatewayAgent = GatewayAgent(
+            transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
+            program: ProcessInfo.processInfo.executable, clockwork: Self.clockwork, log: log)
         let services = ServiceAgent(
-            transport, settings: network, clockwork: Self.clockwork, log: log)
+            transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)
         let authority: ServerCAPublisher = ServerCAPublisher(
             transport, instance: machine.instance, certificate: transport.server.caCertificate,
             clockwork: Self.clockwork, log: log)
@@ -42,6 +45,7 @@ struct ControlPlane: Sendable {
             }
             if machine.roles.contains(.node) {
                 group.addTask { await services.run() }
+                group.addTask { await gateway.run(beside: services) }
                 group.addTask { await runNode(on: transport, services, settings.on(network)) }
             }
             if machine.roles.contains(.controllers) {
@@ -51,6 +55,7 @@ struct ControlPlane: Sendable {
             }
             group.cancelAll()
         }
+        if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/gateway") }
     }
 
     private func runNode(

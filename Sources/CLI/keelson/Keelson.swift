@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Commands
 internal import Console
 internal import EtcdServer
+internal import Gateway
 internal import Runtimes
 internal import StoreCommands
 
@@ -23,6 +24,7 @@ struct Keelson: ParsableCommand {
     /// Parses the arguments and runs what they ask for.
     static func main() {
         ContainerShim.runIfAsked(CommandLine.arguments)
+        GatewayMain.runIfAsked(CommandLine.arguments)
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(
             ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))

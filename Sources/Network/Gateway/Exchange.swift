@@ -82,7 +82,8 @@ final class Exchange {
         guard avoided.isEmpty, counts, route.enqueue(self) else {
             route.refused += 1
             let isFull: Bool = avoided.isEmpty && counts && settings.queueLimit > 0
-            return fail(503, isFull ? "too many requests wait for a replica" : "no replica is ready")
+            return fail(
+                503, isFull ? "too many requests wait for a replica" : "no replica is ready")
         }
         isQueued = true
         guard queueDeadline == nil || attempts > 0 else { return }
@@ -196,7 +197,11 @@ final class Exchange {
                 (upstream as? HTTP1Link)?.isReused == true
                 && ["GET", "HEAD", "OPTIONS"].contains(request.method)
             let message: String = "the model server closed the connection"
-            if wasRefused || isStale { retry(avoiding: false, or: message) } else { fail(502, message) }
+            if wasRefused || isStale {
+                retry(avoiding: false, or: message)
+            } else {
+                fail(502, message)
+            }
         }
     }
 

@@ -27,6 +27,7 @@ package enum GatewayCommand: Codable, Sendable {
 /// directory, which only the agent's user can enter.
 package struct GatewayControl: Sendable {
     static let socketName: String = "control.sock"
+    static let routesName: String = "routes.json"
 
     /// Ends when the gateway hangs up. A slow reader gets only the newest.
     package let statuses: AsyncStream<GatewayStatus>
@@ -51,6 +52,13 @@ package struct GatewayControl: Sendable {
             }
             .connect(unixDomainSocketPath: "/proc/self/fd/\(descriptor)/\(Self.socketName)").get()
         channel.closeFuture.whenComplete { _ in sink.finish() }
+    }
+
+    /// What the gateway of a directory serves, or served last.
+    package static func storedConfiguration(in directory: String) -> GatewayConfiguration? {
+        FileManager.default.contents(atPath: directory + "/" + routesName).flatMap {
+            try? JSONDecoder().decode(GatewayConfiguration.self, from: $0)
+        }
     }
 
     package func send(_ command: GatewayCommand) { channel.writeLine(command) }

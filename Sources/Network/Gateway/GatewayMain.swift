@@ -14,7 +14,6 @@ package final class GatewayMain: @unchecked Sendable {
     /// The hidden first argument of the program that makes it a gateway.
     package static let verb: String = "model-gateway"
 
-    private static let routesFile: String = "routes.json"
     /// How long a retiring gateway keeps listening, so that its successor can bind first.
     private static let handOverTime: TimeAmount = .seconds(5)
     private static let drainTime: TimeAmount = .minutes(10)
@@ -42,6 +41,9 @@ package final class GatewayMain: @unchecked Sendable {
             limit.rlim_cur = limit.rlim_max
             _ = unsafe setrlimit(files, &limit)
         }
+        var none: sigset_t = sigset_t()
+        unsafe sigemptyset(&none)
+        unsafe pthread_sigmask(SIG_SETMASK, &none, nil)
         umask(0o077)
         guard unsafe chdir(arguments[2]) == 0 else { exit(1) }
         let lock: Int32 = unsafe open("pid", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -66,11 +68,7 @@ package final class GatewayMain: @unchecked Sendable {
     private func start() {
         server.onUrgentReport = { self.reportSoon() }
         // Without a readable file there is nothing to serve until the agent sends the routes.
-        if let data = FileManager.default.contents(atPath: Self.routesFile),
-            let stored = try? JSONDecoder().decode(GatewayConfiguration.self, from: data)
-        {
-            server.apply(stored)
-        }
+        if let stored = GatewayControl.storedConfiguration(in: ".") { server.apply(stored) }
         ServerBootstrap(group: loop)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try self.accept(channel) }
@@ -84,7 +82,8 @@ package final class GatewayMain: @unchecked Sendable {
                     exit(1)
                 }
             }
-        loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in self.tick() }
+        loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in self.tick()
+        }
     }
 
     private func accept(_ channel: any Channel) throws {
@@ -117,9 +116,9 @@ package final class GatewayMain: @unchecked Sendable {
         disk.async {
             do {
                 try JSONEncoder().encode(configuration)
-                    .write(to: URL(filePath: Self.routesFile), options: .atomic)
+                    .write(to: URL(filePath: GatewayControl.routesName), options: .atomic)
             } catch {
-                Self.log("cannot write \(Self.routesFile): \(error)")
+                Self.log("cannot write \(GatewayControl.routesName): \(error)")
             }
         }
     }

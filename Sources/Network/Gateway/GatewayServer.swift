@@ -141,7 +141,8 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     private func accept(_ channel: any Channel, at place: String) throws {
-        guard let target = ports[place]?.listener.target, connections.all.count < Self.connectionsMax
+        guard let target = ports[place]?.listener.target,
+            connections.all.count < Self.connectionsMax
         else { return channel.close(promise: nil) }
         let peer: String = channel.remoteAddress?.ipAddress ?? ""
         let http: FirstBytes = FirstBytes { bytes, pipeline in
@@ -182,7 +183,8 @@ final class GatewayServer: @unchecked Sendable {
         }
         if let known = contexts[path] { return known }
         let context: TLSContext = try TLSContext(
-            server: TLSContext.Identity(certificate: path, key: path), protocols: ["h2", "http/1.1"])
+            server: TLSContext.Identity(certificate: path, key: path),
+            protocols: ["h2", "http/1.1"])
         contexts[path] = context
         return context
     }
@@ -237,6 +239,7 @@ final class GatewayServer: @unchecked Sendable {
         let seconds: Int64 = Int64(Date().timeIntervalSince1970)
         client.respond(
             status: 200, type: "text/plain; version=0.0.4",
-            GatewayMetrics.text(models.map { ($0.balancer.route, $0.report(wallSeconds: seconds)) }))
+            GatewayMetrics.text(models.map { ($0.balancer.route, $0.report(wallSeconds: seconds)) })
+        )
     }
 }

@@ -145,7 +145,8 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         case (.end, .client(let release)):
             let observer: ((StreamEvent) -> Void)? = onEvent
             onEvent = nil
-            if hasFinishedSending, parser.keepsAlive, !closesAfterMessage, input.readableBytes == 0 {
+            if hasFinishedSending, parser.keepsAlive, !closesAfterMessage, input.readableBytes == 0
+            {
                 reset()
                 release(self)
             } else {
@@ -235,7 +236,9 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     func send(body: ByteBuffer) {
         guard framing != .none, body.readableBytes > 0, context != nil else { return }
-        if framing == .chunked { output.writeString(String(body.readableBytes, radix: 16) + "\r\n") }
+        if framing == .chunked {
+            output.writeString(String(body.readableBytes, radix: 16) + "\r\n")
+        }
         output.writeImmutableBuffer(body)
         if framing == .chunked { output.writeStaticString("\r\n") }
         markDirty()

@@ -56,7 +56,8 @@ struct HTTP1Parser {
                 return .body(piece)
             case .chunk(let left):
                 guard let piece = Self.take(left, from: &input) else { return nil }
-                state = left == piece.readableBytes
+                state =
+                    left == piece.readableBytes
                     ? .chunkEnd : .chunk(left: left - piece.readableBytes)
                 return .body(piece)
             case .untilClose: return Self.take(.max, from: &input).map(StreamEvent.body)

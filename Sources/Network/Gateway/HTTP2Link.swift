@@ -170,7 +170,8 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
             ] + head.fields.filter { $0.name != "host" }
         let result: Int32 = unsafe withUnsafePointer(to: provider) { pointer in
             unsafe Self.withPairs(fields) { pairs, count in
-                let body: UnsafePointer<nghttp2_data_provider>? = unsafe head.hasBody ? pointer : nil
+                let body: UnsafePointer<nghttp2_data_provider>? =
+                    unsafe head.hasBody ? pointer : nil
                 guard accept == nil else {
                     return unsafe nghttp2_submit_response(session, stream.id, pairs, count, body)
                 }
@@ -239,7 +240,8 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
                 name: String(
                     decoding: UnsafeBufferPointer(start: name, count: nameLength), as: UTF8.self),
                 value: ByteBuffer(bytes: UnsafeRawBufferPointer(start: value, count: valueLength)))
-            let fits: Bool = unsafe HTTP2Link.link(user).header(field, on: frame!.pointee.hd.stream_id)
+            let fits: Bool = unsafe HTTP2Link.link(user).header(
+                field, on: frame!.pointee.hd.stream_id)
             return fits ? 0 : NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue
         }
         unsafe nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks) { _, frame, user in
@@ -257,7 +259,8 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
         }
         unsafe nghttp2_session_callbacks_set_on_stream_close_callback(callbacks) {
             _, id, code, user in
-            unsafe HTTP2Link.link(user).closed(id, wasRefused: code == NGHTTP2_REFUSED_STREAM.rawValue)
+            unsafe HTTP2Link.link(user).closed(
+                id, wasRefused: code == NGHTTP2_REFUSED_STREAM.rawValue)
             return 0
         }
     }
@@ -271,7 +274,8 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
         guard frame.type <= UInt8(NGHTTP2_HEADERS.rawValue), let stream = streams[frame.stream_id]
         else { return }
         let isLast: Bool = frame.flags & UInt8(NGHTTP2_FLAG_END_STREAM.rawValue) != 0
-        if frame.type == UInt8(NGHTTP2_HEADERS.rawValue), let head = stream.takeHead(isLast: isLast) {
+        if frame.type == UInt8(NGHTTP2_HEADERS.rawValue), let head = stream.takeHead(isLast: isLast)
+        {
             events.append((stream, .head(head)))
         }
         if isLast { events.append((stream, .end(trailers: stream.takeTrailers()))) }
@@ -292,7 +296,8 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
         var filled: Int = 0
         while filled < target.count, let piece = stream.nextOutput(atMost: target.count - filled) {
             unsafe piece.withUnsafeReadableBytes {
-                unsafe UnsafeMutableRawBufferPointer(rebasing: target[filled...]).copyMemory(from: $0)
+                unsafe UnsafeMutableRawBufferPointer(rebasing: target[filled...]).copyMemory(
+                    from: $0)
             }
             filled += piece.readableBytes
         }
@@ -303,7 +308,9 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
         unsafe flags?.pointee |= NGHTTP2_DATA_FLAG_EOF.rawValue
         if !trailers.isEmpty {
             unsafe flags?.pointee |= NGHTTP2_DATA_FLAG_NO_END_STREAM.rawValue
-            _ = unsafe Self.withPairs(trailers) { unsafe nghttp2_submit_trailer(session, id, $0, $1) }
+            _ = unsafe Self.withPairs(trailers) {
+                unsafe nghttp2_submit_trailer(session, id, $0, $1)
+            }
         }
         return filled
     }

@@ -48,19 +48,23 @@ struct OpenAIEndpoint {
             let list: String = models().map(entry).joined(separator: ",")
             client.respond(
                 status: 200, type: "application/json", "{\"object\":\"list\",\"data\":[\(list)]}\n")
-        } else if path.hasPrefix(prefix), let live = route(named: String(path.dropFirst(prefix.count))) {
+        } else if path.hasPrefix(prefix),
+            let live = route(named: String(path.dropFirst(prefix.count)))
+        {
             client.respond(status: 200, type: "application/json", entry(live) + "\n")
         } else {
             refuse(client, 404, "model_not_found", "not found; GET /v1/models lists the models")
         }
     }
 
-    private func forward(_ request: MessageHead, _ body: ByteBuffer, from client: any MessageStream) {
+    private func forward(_ request: MessageHead, _ body: ByteBuffer, from client: any MessageStream)
+    {
         guard let text = JSONMembers.value(of: "model", in: Array(body.readableBytesView)),
             let name = try? JSONDecoder().decode(String.self, from: Data(text))
         else {
             return refuse(
-                client, 400, "missing_model", "the body must be a JSON object with a \"model\" string")
+                client, 400, "missing_model",
+                "the body must be a JSON object with a \"model\" string")
         }
         guard let live = route(named: name) else {
             return refuse(
@@ -71,7 +75,8 @@ struct OpenAIEndpoint {
             .begin()
     }
 
-    private func refuse(_ client: any MessageStream, _ status: Int, _ code: String, _ text: String) {
+    private func refuse(_ client: any MessageStream, _ status: Int, _ code: String, _ text: String)
+    {
         client.respond(
             status: status, type: "application/json",
             "{\"error\":{\"message\":\(jsonString(text)),\"type\":\"invalid_request_error\","

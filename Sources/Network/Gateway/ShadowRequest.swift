@@ -66,7 +66,8 @@ final class ShadowRequest {
         if isComplete {
             route.balancer.recordComparison(
                 agrees: status == expected.status
-                    && JSONMembers.prediction(in: body) == JSONMembers.prediction(in: expected.body))
+                    && JSONMembers.prediction(in: body) == JSONMembers.prediction(in: expected.body)
+            )
         }
         let isCondemned: Bool = route.balancer.record(
             choice.revision, isError: isError || !isComplete,

@@ -3,7 +3,9 @@ package enum GatewayMetrics {
     package static func text(_ routes: [(route: Route, report: RouteReport)]) -> String {
         var lines: [String] = []
         func family(_ name: String, _ type: String, _ help: String) {
-            lines += ["# HELP keelson_model_\(name) \(help)", "# TYPE keelson_model_\(name) \(type)"]
+            lines += [
+                "# HELP keelson_model_\(name) \(help)", "# TYPE keelson_model_\(name) \(type)",
+            ]
         }
         func sample(_ name: String, _ labels: String, _ value: some CustomStringConvertible) {
             lines.append("keelson_model_\(name){\(labels)} \(value)")

@@ -72,7 +72,10 @@ package struct RouteReport: Codable, Equatable, Sendable {
         refused &+= other.refused
         lastActive = max(lastActive, other.lastActive)
         guard let theirs = other.trial else { return }
-        guard var ours = trial else { return trial = theirs }
+        guard var ours = trial else {
+            trial = theirs
+            return
+        }
         ours.candidate.add(theirs.candidate)
         ours.stable.add(theirs.stable)
         ours.compared &+= theirs.compared

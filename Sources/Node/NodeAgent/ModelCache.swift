@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 package import HTTPClient
 package import Logging
 package import PodModel
@@ -12,9 +13,9 @@ internal import Runtimes
 package actor ModelCache {
     /// A fetch that brings nothing for so long is given up.
     private static let stallMilliseconds: Int64 = 60_000
-    /// How long one from the web may take in all.
-    private static let downloadMax = Duration.seconds(4 * 3_600)
-    private static let redirectsMax = 5
+    /// The hub of `hf://` models whose Secret names none.
+    static let defaultHub: String =
+        ProcessInfo.processInfo.environment["HF_ENDPOINT"] ?? "https://huggingface.co"
 
     private let folder: ModelFolder
     private let bounds: ModelShelf.Bounds
@@ -26,6 +27,7 @@ package actor ModelCache {
     /// Told of changes, by the uids of their pods.
     private var wakes: [String: @Sendable () -> Void] = [:]
     private var draftCount = 0
+    private var accesses: [ModelVolume: ModelAccess] = [:]
     private let jobs: AsyncStream<ModelVolume>
     private let job: AsyncStream<ModelVolume>.Continuation
 
@@ -52,7 +54,7 @@ package actor ModelCache {
             let (stored, hashes) = try folder.open()
             shelf = ModelShelf(bounds, stored: stored, hashes: hashes)
         } catch {
-            log.warning("no models can be kept", metadata: ["reason": "\(error)"])
+            log.warning("failed to open the model cache", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -73,8 +75,18 @@ package actor ModelCache {
     /// A pod uses nothing any more.
     package func release(_ uid: String) {
         for sha256 in shelf.hashes(usedBy: uid) { folder.touch(sha256) }
+        let pending: [ModelVolume] = shelf.volumes(usedBy: uid).filter(shelf.isFetching)
         shelf.release(uid)
+        for volume in pending where !shelf.isFetching(volume) {
+            folder.removeResumableDraft(volume.sha256 + volume.cacheKey)
+        }
+        accesses = accesses.filter { shelf.isWanted($0.key) }
         wakes[uid] = nil
+    }
+
+    /// Gives the next attempt at a model what it needs from the API.
+    package func grant(_ access: ModelAccess, to volume: ModelVolume) {
+        accesses[volume] = access
     }
 
     /// How far the models of a pod are; what is missing is fetched.
@@ -87,7 +99,7 @@ package actor ModelCache {
         let states = volumes.map { volume in
             let state = shelf.look(at: volume, now: now)
             guard case .present(let model) = state, !folder.has(model) else { return state }
-            shelf.forget(model.sha256)
+            shelf.forget(model.name)
             return shelf.look(at: volume, now: now)
         }
         begin()
@@ -96,7 +108,7 @@ package actor ModelCache {
 
     /// The folder in which a file is, by the name `ModelVolume.fileName`.
     package nonisolated func folder(of model: StoredModel) -> String {
-        folder.folder(of: model.sha256)
+        folder.folder(of: model.name)
     }
 
     /// The clock of the shelf.
@@ -108,23 +120,32 @@ package actor ModelCache {
 
     private func fetch(_ volume: ModelVolume) async {
         draftCount += 1
-        let draft = folder.draft(String(draftCount))
+        let isRemote: Bool = ["http", "hf:", "s3:"].contains { volume.uri.hasPrefix($0) }
+        let draft: ModelDraft =
+            isRemote
+            ? folder.resumableDraft(volume.sha256 + volume.cacheKey) : folder.draft(String(draftCount))
         let result: Result<StoredModel, ModelFailure>
         do throws(ModelFailure) {
             try await transfer(volume, to: draft)
+            if volume.unpacks { try await unpack(volume, in: draft) }
             let model = try await draft.commit(expecting: volume.sha256)
             result = .success(model)
             log.info(
-                "fetched a model",
+                "downloaded a model",
                 metadata: [
                     "uri": "\(volume.shortURI)", "sha256": "\(model.sha256)",
                     "bytes": "\(model.sizeBytes)",
                 ])
         } catch {
-            await draft.discard()
+            let isTransient: Bool =
+                switch error {
+                case .unavailable, .answer: shelf.isWanted(volume)
+                default: Task.isCancelled
+                }
+            if !isRemote || !isTransient { await draft.discard() }
             result = .failure(error)
             log.warning(
-                "a model was not fetched",
+                "failed to download a model",
                 metadata: ["uri": "\(volume.shortURI)", "reason": "\(error)"])
         }
         shelf.finished(volume, result, now: now)
@@ -135,10 +156,10 @@ package actor ModelCache {
 
     private func note(_ model: StoredModel, _ volume: ModelVolume) {
         do {
-            try folder.note(model.sha256, from: volume.uri)
+            try folder.note(model.name, from: volume.cacheKey)
         } catch {
             // After a restart it is fetched again.
-            log.warning("a model's address is forgotten", metadata: ["reason": "\(error)"])
+            log.warning("failed to record a model's URI", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -155,7 +176,7 @@ package actor ModelCache {
                     return error
                 }
             }
-            group.addTask { await self.stall(of: volume) }
+            group.addTask { await self.stall(of: volume, draft) }
             let first = await group.next() ?? nil
             group.cancelAll()
             return first
@@ -164,13 +185,13 @@ package actor ModelCache {
     }
 
     /// Waits until nothing comes any more, or the task is cancelled.
-    private func stall(of volume: ModelVolume) async -> ModelFailure? {
+    private func stall(of volume: ModelVolume, _ draft: ModelDraft) async -> ModelFailure? {
         var before = shelf.receivedBytes(of: volume)
         while !Task.isCancelled {
             await clockwork.pause(milliseconds: Self.stallMilliseconds)
             guard shelf.isWanted(volume) else { return .unwanted }
             let present = shelf.receivedBytes(of: volume)
-            if present == before {
+            if present == before, !draft.isBusy {
                 return .unavailable("nothing came for \(Self.stallMilliseconds / 1_000) seconds")
             }
             before = present
@@ -179,56 +200,52 @@ package actor ModelCache {
     }
 
     private func receive(_ volume: ModelVolume, to draft: ModelDraft) async throws(ModelFailure) {
-        switch try ModelPlace(volume) {
-        case .inline(let bytes): try await keep(bytes, of: volume, in: draft)
-        case .file(let path):
-            let file = ModelFile(path)
-            try shelf.expect(try await file.open(), for: volume)
-            while let piece = try await file.next() {
-                try await keep(piece, of: volume, in: draft)
+        let access: ModelAccess = accesses[volume] ?? ModelAccess()
+        let pool: HTTPConnectionPool? = access.secret["ca.crt"].map {
+            HTTPConnectionPool(HTTPIdentity(authorities: Bytes($0.utf8)))
+        }
+        do {
+            try await ModelDownload(
+                volume: volume, access: access, draft: draft, web: pool ?? web, cache: self
+            ).run()
+        } catch let failure as ModelFailure {
+            throw failure
+        } catch {
+            // Servers quote what they were sent.
+            var text: String = "\(error)".replacing(volume.uri, with: volume.shortURI)
+            for key in access.secret.keys where !key.contains("ENDPOINT") && !key.contains("REGION") {
+                if let value = access[key], value.count > 5 { text.replace(value, with: "[\(key)]") }
             }
-        case .web(let address):
-            do {
-                try await download(address, volume, to: draft)
-            } catch let failure as HTTPFailure {
-                throw .unavailable(failure.description)
-            } catch {
-                throw error as? ModelFailure ?? .unavailable("\(error)")
-            }
+            throw .unavailable(text)
         }
     }
 
-    private func download(
-        _ address: String, _ volume: ModelVolume, to draft: ModelDraft
-    ) async throws {
-        let answer = try await web.send(
-            HTTPRequest(
-                "GET", address, headers: [HTTPHeader("User-Agent", "keelson")],
-                redirectsMax: Self.redirectsMax, timeout: Self.downloadMax))
-        guard answer.status == 200 else { throw ModelFailure.answer(status: answer.status) }
-        if let size = answer.header("content-length").flatMap({ Int64($0) }) {
-            try shelf.expect(size, for: volume)
-        }
-        while let piece = try await answer.next() {
-            try await keep(piece, of: volume, in: draft)
+    private func unpack(_ volume: ModelVolume, in draft: ModelDraft) async throws(ModelFailure) {
+        try await draft.beginUnpacking(expecting: volume.sha256)
+        // From here on the limits apply to what comes out of the archive.
+        try account(-Int(shelf.receivedBytes(of: volume)), for: volume)
+        while let piece = try await draft.nextUnpacked() {
+            try account(piece.count, for: volume)
+            try await draft.write(piece)
         }
     }
 
-    /// Writes a piece once there is room for it.
-    private func keep(
-        _ piece: Bytes, of volume: ModelVolume, in draft: ModelDraft
-    ) async throws(ModelFailure) {
+    func expect(_ sizeBytes: Int64, for volume: ModelVolume) throws(ModelFailure) {
+        try shelf.expect(sizeBytes, for: volume)
+    }
+
+    /// Makes room for so many more bytes of a model.
+    func account(_ count: Int, for volume: ModelVolume) throws(ModelFailure) {
         guard !Task.isCancelled else { throw .unwanted }
-        for sha256 in try shelf.receive(piece.count, for: volume) { giveUp(sha256) }
-        try await draft.write(piece)
+        for name in try shelf.receive(count, for: volume) { giveUp(name) }
     }
 
     private func giveUp(_ sha256: String) {
         do {
             try folder.remove(sha256)
-            log.info("gave up a model for lack of room", metadata: ["sha256": "\(sha256)"])
+            log.info("evicted a model from the cache", metadata: ["sha256": "\(sha256)"])
         } catch {
-            log.warning("a model stays", metadata: ["sha256": "\(sha256)", "reason": "\(error)"])
+            log.warning("failed to evict a model", metadata: ["sha256": "\(sha256)", "reason": "\(error)"])
         }
     }
 }

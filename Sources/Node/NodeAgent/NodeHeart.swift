@@ -79,8 +79,10 @@ struct NodeHeart {
             "memory": .string("\(settings.memoryBytes / 1024)Ki"),
             "pods": .string(String(settings.podsMax)),
         ]
-        status["capacity"] = amounts
-        status["allocatable"] = amounts
+        for list in ["capacity", "allocatable"] {
+            let extended = (status[list].objectValue?.members ?? []).filter { $0.name.contains("/") }
+            status[list] = extended.reduce(into: amounts) { $0[$1.name] = $1.value }
+        }
         status["addresses"] = [
             ["type": "InternalIP", "address": .string(settings.address)],
             ["type": "Hostname", "address": .string(settings.name)],

@@ -159,6 +159,7 @@ extension PodWorker {
         await tell(.normal, "Killing", message)
         if reason == .podEnds {
             // Its process hears of the end when nobody is led to it any more.
+            await services?.gateway?.drain(podAddress, atMostMilliseconds: graceSeconds * 900)
             let time = min(Self.drainMilliseconds, graceSeconds * 1_000 / 2)
             await services?.drain(podAddress, atMostMilliseconds: time)
         }

@@ -6,12 +6,22 @@ internal import Runtimes
 /// Models that are to be there before the containers.
 extension PodWorker {
     /// It is looked so often how much of a model has come.
-    private static let progressMilliseconds: Int64 = 5_000
+    private static let progressMilliseconds: Int64 = 2_000
 
     /// Has the models fetched, and tells how far they are.
     func tendModels() async {
         let wanted = ModelVolume.all(of: pod)
         guard !wanted.isEmpty else { return }
+        for (name, volume) in wanted where modelFolders[name] == nil {
+            do throws(ModelFailure) {
+                await models.grant(try await access(to: volume), to: volume)
+            } catch {
+                // A pod that has its model needs no credentials, also after a restart of the agent.
+                guard ModelReport(of: pod)?.isFetched != true else { continue }
+                modelReport = .failed("\(volume.shortURI): \(error)")
+                return lookAgain(inMilliseconds: Self.progressMilliseconds)
+            }
+        }
         let states = await models.look(at: wanted.map(\.volume), for: uid) { self.wake() }
         modelFolders = [:]
         for ((name, volume), state) in zip(wanted, states) {
@@ -24,6 +34,27 @@ extension PodWorker {
             await tell(volume, state)
         }
         modelReport = ModelReport(zip(wanted.map(\.volume), states).map { ($0, $1) })
+    }
+
+    private func access(to volume: ModelVolume) async throws(ModelFailure) -> ModelAccess {
+        var access: ModelAccess = ModelAccess()
+        let (secret, storage): (JSON?, VolumeContent?)
+        do throws(APIFailure) {
+            secret = volume.secretName.isEmpty ? nil : try await object("Secret", volume.secretName)
+            storage = volume.claimName == nil ? nil : try await self.storage(ofClaim: volume.claimName ?? "")
+        } catch {
+            throw .unavailable(error.message)
+        }
+        guard secret != nil || volume.secretName.isEmpty else {
+            throw .unavailable("Secret \(GoText.quoted(volume.secretName)) not found")
+        }
+        access.secret = (secret.map(VolumeSources.entries(ofSecret:)) ?? [:])
+            .mapValues { String(decoding: $0, as: UTF8.self) }
+        switch storage {
+        case .kept(let path)?, .host(let path, _)?: access.claimDirectory = path
+        default: break
+        }
+        return access
     }
 
     /// Tells of what is new.

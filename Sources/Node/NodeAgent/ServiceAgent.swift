@@ -18,6 +18,7 @@ package actor ServiceAgent {
     private let settings: ServiceAgentSettings
     private let clockwork: Clockwork
     private let log: Logger
+    nonisolated let gateway: GatewayAgent?
     private var services = ObjectCache()
     private var slices = ObjectCache()
     /// What the proxy and the zone have.
@@ -41,8 +42,9 @@ package actor ServiceAgent {
 
     package init(
         _ transport: any APITransport, settings: ServiceAgentSettings, clockwork: Clockwork,
-        log: Logger
+        log: Logger, gateway: GatewayAgent? = nil
     ) {
+        self.gateway = gateway
         client = ObjectClient(transport, manager: "kube-proxy")
         self.settings = settings
         self.clockwork = clockwork
@@ -213,7 +215,9 @@ package actor ServiceAgent {
 
     /// The service as it is to be served; nil while it has no address.
     private func record(of service: Resource) -> ServiceRecord? {
-        ServiceRecord(service: service, slices: slices)
+        ServiceRecord(service: service, slices: slices).map {
+            gateway?.redirect($0, of: service) ?? $0
+        }
     }
 }
 

@@ -157,7 +157,7 @@ import Testing
         #expect(
             found(["uri": "ftp://x/y", "format": ["name": "onnx"]]) == [
                 #"spec.model.uri: Invalid value: "ftp://x/y": its scheme must be one of file, "#
-                    + "https, http, s3, oci"
+                    + "https, http, hf, s3, pvc, oci"
             ])
     }
 

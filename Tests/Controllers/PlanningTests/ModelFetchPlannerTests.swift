@@ -9,7 +9,8 @@ import Testing
     private let model = ObjectReference(.model, "a", "iris-1")
 
     /// A model of one copy whose pods are not ready unless the test says so.
-    private func loop(uri: String = "file:///models/bad") throws -> ControlLoop {
+    private func loop(uri: String = "file:///models/bad", argument: JSON = "{{.Path}}")
+        throws -> ControlLoop {
         var loop = ControlLoop([
             ModelDeploymentPlanner(), ModelPlanner(), DeploymentPlanner(), ReplicaSetPlanner(),
             EndpointSlicePlanner(), GarbageCollector(),
@@ -28,7 +29,7 @@ import Testing
             "spec": [
                 "supportedModelFormats": [["name": "logreg", "autoSelect": true]],
                 "containers": [
-                    ["name": "server", "image": "python", "command": ["serve", "{{.Path}}"]]
+                    ["name": "server", "image": "python", "command": ["serve", argument]]
                 ],
             ],
         ])
@@ -79,7 +80,7 @@ import Testing
             .map { line in line.split(separator: " ")[3].description }
     }
 
-    @Test(arguments: ["data:,bad", "file:///bad", "http://m/bad", "https://m/bad"])
+    @Test(arguments: ["data:,bad", "file:///bad", "http://m/bad", "https://m/bad", "s3://b/bad"])
     func `nodes fetch what they can`(_ uri: String) throws {
         let loop = try loop(uri: uri)
         let pod = Resource(try #require(loop.cluster.objects[try pod(loop)]))
@@ -91,7 +92,7 @@ import Testing
 
     @Test(arguments: ["s3://bucket/bad", "oci://registry/bad"])
     func `what they cannot is left to the program that serves`(_ uri: String) throws {
-        let loop = try loop(uri: uri)
+        let loop = try loop(uri: uri, argument: "")
         let pod = try #require(loop.cluster.objects[try pod(loop)])
         #expect(ModelVolume.all(of: pod).isEmpty)
         #expect(pod.value(at: "spec.containers")[0]["command"] == ["serve", ""])
@@ -102,7 +103,8 @@ import Testing
         #expect(status(loop, "states.targetModelState") == "Loading")
         try report(.fetching("file:///models/bad: 1 of 2 bytes"), &loop)
         #expect(
-            condition(loop, "ModelLoaded", iris) == "Unknown Fetching A node fetches the model")
+            condition(loop, "ModelLoaded", iris)
+                == "Unknown Fetching Downloading file:///models/bad: 1 of 2 bytes")
         #expect(status(loop, "states.targetModelState") == "Loading")
         try report(.fetched(sha256: "ab", sizeBytes: 2), &loop)
         #expect(condition(loop, "ModelLoaded", iris).hasPrefix("Unknown Loading"))

@@ -82,7 +82,7 @@ import Testing
 
     @Test(arguments: [
         (ModelVolume(uri: "file:///none/at/all"), "no such file or directory"),
-        (ModelVolume(uri: "file:///etc"), "/etc is no file"),
+        (ModelVolume(uri: "file:///dev/null"), "/dev/null is not a regular file"),
         (ModelVolume(uri: "data:,abd", sha256: abc), "sha256 mismatch: expected \(abc), found"),
         (ModelVolume(uri: "oci://a/b"), "none of the schemes"),
     ])

@@ -115,7 +115,7 @@ import Testing
                 atPath: path, withIntermediateDirectories: true)
             mkfifo(path + "/pipe", 0o600)
             for (name, words) in [
-                ("none", "no such file"), ("", "is no file"), ("pipe", "is no file"),
+                ("none", "no such file"), ("", "not a regular file"), ("pipe", "not a regular file"),
             ] {
                 let failure = await #expect(throws: ModelFailure.self) {
                     try await ModelFile(path + "/" + name).open()

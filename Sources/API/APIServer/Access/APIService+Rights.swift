@@ -37,6 +37,7 @@ extension APIService {
     ) async throws(APIFailure) -> JSON {
         let object = try completed(given, old: old, call.resource)
         try await checkGrant(object, old: old, call)
+        try await checkModelFile(object, old: old, call)
         return object
     }
 

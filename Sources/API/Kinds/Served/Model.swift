@@ -19,7 +19,9 @@ extension KindDefinition {
                 let names = parents.compactMap(\.stringValue).joined(separator: ",")
                 return names.isEmpty ? "<none>" : names
             },
-            .text("URI", at: "spec.uri", priority: 1, "Where its files are."),
+            .shown("URI", priority: 1, "Where its files are.") {
+                ModelVolume.redacted($0.value(at: "spec.uri").stringValue ?? "")
+            },
             .shown("SHA256", priority: 1, "Their hash: as asked for, or as found.") { object in
                 let wanted = object.value(at: "spec.sha256").stringValue ?? ""
                 let found = object.value(at: "status.sha256").stringValue ?? "<none>"
@@ -42,7 +44,7 @@ extension KindDefinition {
 }
 
 /// How the files of a model may be fetched.
-let modelSchemes = ["file", "https", "http", "s3", "oci"]
+let modelSchemes = ["file", "https", "http", "hf", "s3", "pvc", "oci"]
 
 extension Findings {
     fileprivate mutating func modelSpec(_ spec: JSON?) {
@@ -50,8 +52,10 @@ extension Findings {
         if spec["version"].stringValue?.isEmpty ?? true { required("spec.version") }
         form("spec.version", spec["version"], .labelValue)
         form("spec.modelName", spec["modelName"], .dns1123Subdomain)
-        modelURI("spec.uri", spec["uri"])
-        modelHash("spec.sha256", spec["sha256"])
+        modelSource("spec", spec)
+        for (index, alias) in (spec["aliases"].arrayValue ?? []).enumerated() {
+            requiredForm("spec.aliases[\(index)]", alias, .labelValue)
+        }
         for member in spec["metrics"].objectValue?.members ?? []
         where Double(member.value.stringValue ?? "") == nil {
             invalid("spec.metrics[\(member.name)]", member.value, "must be a decimal number")
@@ -63,8 +67,39 @@ extension Findings {
         for path in ["spec.format", "spec.version", "spec.modelName"] {
             immutable(path, object.value(at: path), was: old.value(at: path))
         }
-        for path in ["spec.uri", "spec.sha256"] where old.value(at: "spec.sha256") != nil {
-            immutable(path, object.value(at: path), was: old.value(at: path))
+        let status: JSON? = old["status"]
+        let hasServed: Bool = status["firstServedTime"] != nil || status["phase"] == "Ready"
+        guard hasServed || old.value(at: "spec.sha256") != nil else { return }
+        for field in ["uri", "sha256", "include", "unpack"] {
+            let (new, before): (JSON?, JSON?) = (object["spec"][field], old["spec"][field])
+            // Pinning the digest that was found changes nothing.
+            if new == before || (field == "sha256" && before == nil && new == status["sha256"]) {
+                continue
+            }
+            if hasServed {
+                forbidden(
+                    "spec.\(field)", "field is immutable once the version has served; create a new version")
+            } else {
+                immutable("spec.\(field)", new, was: before)
+            }
+        }
+    }
+
+    /// The fields that say where a model's files are, in a Model or a ModelDeployment.
+    mutating func modelSource(_ path: String, _ source: JSON?) {
+        modelURI(path + ".uri", source["uri"])
+        modelHash(path + ".sha256", source["sha256"])
+        form(path + ".secretName", source["secretName"], .dns1123Subdomain)
+        let scheme: Substring = (source["uri"].stringValue ?? "").prefix { $0 != ":" }
+        for (field, schemes) in [
+            ("secretName", ["hf", "http", "https", "s3"]), ("include", ["file", "hf", "pvc", "s3"]),
+            ("unpack", ["data", "file", "http", "https", "pvc", "s3"]),
+        ] where source[field] != nil && source[field] != false && !schemes.contains(String(scheme)) {
+            forbidden("\(path).\(field)", "applies only to \(schemes.joined(separator: ", ")) URIs")
+        }
+        for (index, pattern) in (source["include"].arrayValue ?? []).enumerated()
+        where pattern.stringValue.map({ $0.isEmpty || $0.contains(",") }) ?? true {
+            invalid("\(path).include[\(index)]", pattern, "must be one pattern, without commas")
         }
     }
 
@@ -92,6 +127,14 @@ extension Findings {
         }
         if !modelSchemes.contains(String(parts[0])) {
             invalid(path, uri, "its scheme must be one of \(modelSchemes.joined(separator: ", "))")
+        }
+        let segments = parts[1].dropFirst(2).split(separator: "/", omittingEmptySubsequences: false)
+        let repository = parts[1].dropFirst(2).prefix { $0 != ":" }.split(separator: "/")
+        if parts[0] == "hf", repository.count != 2 {
+            invalid(path, uri, "must be hf://OWNER/NAME[:REVISION]; select files with `include`")
+        }
+        if parts[0] == "pvc", segments[0].isEmpty || segments.contains("..") {
+            invalid(path, uri, "must be pvc://CLAIM[/PATH], without `..`")
         }
     }
 }
@@ -122,7 +165,7 @@ extension ObjectSchema {
             Field(2, "version", .text, "Its version, as in `1` or `2026-05-01`.", isRequired: true),
             Field(
                 3, "uri", .text,
-                "Where its files are: `file`, `https`, `s3`, `oci`, or `data` for a small one.",
+                "A file, directory or archive: `hf`, `s3`, `pvc`, `https`, `file` or `data` URI.",
                 isRequired: true),
             Field(4, "sha256", .text, "The hash of its files, in hexadecimal."),
             Field(
@@ -134,7 +177,24 @@ extension ObjectSchema {
                 "Figures of its quality by name, as decimal numbers."),
             Field(8, "parameters", .map(of: .text), "Settings of its training by name."),
             Field(9, "lineage", .object(.modelLineage), "Where it comes from."),
-        ])
+            Field(
+                10, "aliases", .list(.text),
+                "Names such as `champion` by which deployments can select this version."),
+        ] + sourceFields(from: 11))
+
+    /// Shared by a Model and a ModelDeployment's inline model.
+    static func sourceFields(from number: Int) -> [Field] {
+        [
+            Field(number, "secretName", .text, "The Secret with the source's credentials."),
+            Field(
+                number + 1, "include", .list(.text),
+                "Shell patterns that select files of a directory, prefix or repository."),
+            Field(
+                number + 2, "unpack", .boolean,
+                "Unpack the file, a tar or zip archive. Defaults to the runtime's unpackArchives."
+            ).keepingZero,
+        ]
+    }
 
     static let modelFormat = ObjectSchema(
         "dev.keelson.models.v1alpha1.ModelFormat", "A format of model files.",
@@ -165,5 +225,8 @@ extension ObjectSchema {
                 5, "conditions", .list(.object(.condition), keys: ["type"], mergeKey: "type"),
                 "Its state in single aspects."),
             Field(6, "sha256", .text, "The hash of its files, as a node has found it."),
+            Field(
+                7, "firstServedTime", .time(isMicro: false),
+                "When a deployment first loaded it. Its source is immutable from then on."),
         ])
 }

@@ -19,8 +19,9 @@ extension KindDefinition {
             },
             .shown("Model", "The model that is served.") { object in
                 let model = object.value(at: "spec.model")
-                let name = model["name"].stringValue ?? model["uri"].stringValue ?? ""
-                return model["version"].stringValue.map { "\(name):\($0)" } ?? name
+                let name = model["name"].stringValue ?? ModelVolume.redacted(model["uri"].stringValue ?? "")
+                return model["version"].stringValue.map { "\(name):\($0)" }
+                    ?? model["alias"].stringValue.map { "\(name)@\($0)" } ?? name
             },
             .shown("Prev", "The share of requests that the version before gets.") {
                 $0.traffic(ofLatest: false)
@@ -56,12 +57,32 @@ extension Findings {
             required("spec.model.name", "a model is given by its name or by a uri")
         case (false, false):
             forbidden("spec.model.uri", "may not be specified when `name` is")
-        case (false, true): form("spec.model.name", model["name"], .dns1123Subdomain)
+        case (false, true):
+            form("spec.model.name", model["name"], .dns1123Subdomain)
+            for field in ["secretName", "include", "unpack"] where model[field] != nil {
+                forbidden("spec.model.\(field)", "belongs in the Model when `name` is specified")
+            }
         case (true, false):
-            modelURI("spec.model.uri", model["uri"])
+            modelSource("spec.model", model)
             modelFormat("spec.model.format", model["format"])
-            modelHash("spec.model.sha256", model["sha256"])
+            for field in ["alias", "stableVersion"] where model[field] != nil {
+                forbidden("spec.model.\(field)", "may be specified only with `name`")
+            }
         }
+        if model["alias"] != nil, model["version"] != nil {
+            forbidden("spec.model.alias", "may not be specified when `version` is")
+        }
+        if model["stableVersion"] != nil, spec["canaryTrafficPercent"] == nil {
+            forbidden("spec.model.stableVersion", "may be specified only with canaryTrafficPercent")
+        }
+        form("spec.model.alias", model["alias"], .labelValue)
+        form("spec.model.stableVersion", model["stableVersion"], .labelValue)
+        form("spec.serviceAccountName", spec["serviceAccountName"], .dns1123Subdomain)
+        notNegative("spec.terminationGracePeriodSeconds", spec["terminationGracePeriodSeconds"])
+        range("spec.scaleTarget", spec["scaleTarget"], 1...1_000_000)
+        range("spec.scaleDownDelaySeconds", spec["scaleDownDelaySeconds"], 1...2_147_483_647)
+        range("spec.maxQueuedRequests", spec["maxQueuedRequests"], 1...10_000)
+        modelRollout(spec)
         form("spec.model.version", model["version"], .labelValue)
         form("spec.runtime", spec["runtime"], .dns1123Subdomain)
         for name in ["replicas", "minReplicas", "maxReplicas", "timeoutSeconds"] {
@@ -99,27 +120,46 @@ extension ObjectSchema {
                 2, "runtime", .text,
                 "The serving runtime; chosen by the model's format if left out."),
             Field(
-                3, "replicas", .int32, "How many copies there are to be.", default: 1).keepingZero,
-            Field(4, "minReplicas", .int32, "The fewest copies when scaled by load.").keepingZero,
-            Field(5, "maxReplicas", .int32, "The most copies when scaled by load.").keepingZero,
+                3, "replicas", .int32, "The number of replicas. With autoscaling, a value above 1 is a floor.", default: 1).keepingZero,
+            Field(4, "minReplicas", .int32, "The fewest replicas; 0 scales an idle model to zero.").keepingZero,
+            Field(5, "maxReplicas", .int32, "Scale up to this by requests in flight.").keepingZero,
             Field(
                 6, "canaryTrafficPercent", .int64,
                 "The share of requests for a new version on trial.").keepingZero,
             Field(
                 7, "resources", .object(.resourceRequirements),
                 "What each copy needs and may use at most."),
-            Field(8, "timeoutSeconds", .int64, "How long a request may take."),
+            Field(8, "timeoutSeconds", .int64, "A request that takes longer ends with 504. No limit by default."),
             Field(
                 9, "env", .list(.object(.envVar), keys: ["name"], mergeKey: "name"),
                 "Variables of the runtime's environment."),
             Field(10, "nodeSelector", .map(of: .text), "Labels that nodes must have."),
             Field(
                 11, "tolerations", .list(.object(.toleration)),
-                "Taints of nodes that it puts up with."),
+                "Node taints that the pods tolerate."),
             Field(
                 12, "progressDeadlineSeconds", .int32,
                 "How long a new version may take to become ready before it is rolled back.",
                 default: 600).keepingZero,
+            Field(13, "rollout", .object(.modelRollout), "How a new revision gets its traffic."),
+            Field(14, "args", .list(.text), "Appended to the arguments of the runtime's server."),
+            Field(15, "serviceAccountName", .text, "The ServiceAccount of the pods."),
+            Field(
+                16, "terminationGracePeriodSeconds", .int64,
+                "How long a stopping replica has for its requests and its exit. Defaults to 30."
+            ).keepingZero,
+            Field(
+                17, "scaleTarget", .int32, "Requests in flight for each replica. Defaults to 4."
+            ).keepingZero,
+            Field(
+                18, "scaleDownDelaySeconds", .int32,
+                "How long load must stay lower before replicas are removed. Defaults to 60."
+            ).keepingZero,
+            Field(
+                19, "maxQueuedRequests", .int32,
+                "Requests that may wait on each node while no replica is ready. Defaults to 1000."
+            ).keepingZero,
+            Field(20, "restartedAt", .text, "Set by `rollout restart`; a change makes a new revision."),
         ])
 
     static let modelDeploymentModel = ObjectSchema(
@@ -132,5 +172,9 @@ extension ObjectSchema {
                 3, "uri", .text, "Where the files are, for a model without an object of its own."),
             Field(4, "format", .object(.modelFormat), "The format of those files."),
             Field(5, "sha256", .text, "The hash of those files, in hexadecimal."),
-        ])
+            Field(6, "alias", .text, "Selects the newest version that has this alias."),
+            Field(
+                7, "stableVersion", .text,
+                "The version that gets the requests that canaryTrafficPercent leaves."),
+        ] + sourceFields(from: 8))
 }

@@ -18,6 +18,8 @@ extension ObjectSchema {
                 "Which version gets which share of the requests."),
             Field(9, "latestReadyRevision", .text, "The newest version that was ready."),
             Field(10, "latestCreatedRevision", .text, "The newest version."),
+            Field(11, "rollout", .object(.modelRolloutStatus), "The rollout under way."),
+            Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
         ])
 
     static let modelCopiesStatus = ObjectSchema(
@@ -57,9 +59,9 @@ extension ObjectSchema {
         [
             Field(1, "location", .text, "Where it happened: a pod."),
             Field(
-                2, "reason", .oneOf("InvalidPredictorSpec", "ModelLoadFailed",
-                "NoSupportingRuntime", "RuntimeDisabled", "RuntimeNotRecognized",
-                "RuntimeUnhealthy"),
+                2, "reason", .oneOf("AnalysisFailed", "InvalidPredictorSpec", "ModelLoadFailed",
+                "NoSupportingRuntime", "RolloutAborted", "RuntimeDisabled", "RuntimeNotRecognized",
+                "RuntimeUnhealthy", "Unschedulable"),
                 "Why, in one word."),
             Field(3, "message", .text, "Why, for people."),
             Field(4, "modelRevisionName", .text, "The version that failed."),

@@ -90,6 +90,9 @@ extension ObjectSchema {
                 9, "volumes", .list(.object(.volume), keys: ["name"], mergeKey: "name",
                 retainsKeys: true),
                 "Storage that its containers may mount."),
+            Field(
+                10, "unpackArchives", .boolean,
+                "Unpack models whose URI ends in .tar, .tar.gz, .tgz or .zip."),
         ])
 
     static let supportedModelFormat = ObjectSchema(

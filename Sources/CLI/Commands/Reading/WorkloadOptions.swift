@@ -3,7 +3,7 @@ internal import ClusterAccess
 
 /// Which workloads a command about roll-outs means.
 struct WorkloadOptions: ParsableArguments {
-    private static let kinds = ["Deployment", "DaemonSet", "StatefulSet"]
+    private static let kinds = ["Deployment", "DaemonSet", "StatefulSet", ModelRollouts.kind]
 
     @Argument(
         help: "TYPE [NAME…] or TYPE/NAME….",

@@ -80,6 +80,9 @@ enum Rollout {
         _ place: ObjectPlace, _ spec: JSON, said: String, _ change: ChangeOptions,
         _ session: Session
     ) throws {
+        guard place.kind.kind != ModelRollouts.kind else {
+            throw CommandFailure("\(place.printed) cannot be \(said); set canaryTrafficPercent to hold a rollout")
+        }
         let outcome = try change.patch(
             place, ["spec": spec], type: .strategic, verb: "rollout", session)
         try change.say(said, place, outcome, session)

@@ -10,6 +10,7 @@ struct RolloutCommand: ParsableCommand {
         subcommands: [
             RolloutStatusCommand.self, RolloutHistoryCommand.self, RolloutUndoCommand.self,
             RolloutRestartCommand.self, RolloutPauseCommand.self, RolloutResumeCommand.self,
+            RolloutPromoteCommand.self, RolloutAbortCommand.self,
         ])
 }
 
@@ -44,7 +45,10 @@ struct RolloutStatusCommand: ClusterCommand {
             guard let object else { throw CommandFailure("object has been deleted") }
             problem = refusal(place.kind.naming(object))
             guard problem == nil else { return true }
-            switch Readiness.progress(place.kind.naming(object)) {
+            let isModel: Bool = place.kind.kind == ModelRollouts.kind
+            switch isModel
+                ? ModelRollouts.progress(object) : Readiness.progress(place.kind.naming(object))
+            {
             case .none: problem = "no status viewer has been implemented for \(place.kind.kind)"
             case .failed(let why): problem = why
             case .done(let text): line.end(text)
@@ -85,6 +89,10 @@ struct RolloutHistoryCommand: ClusterCommand {
             throw CommandFailure("revision must be a positive integer: \(revision)")
         }
         for place in try workloads.places(session, verb: "view the history of") {
+            guard place.kind.kind != ModelRollouts.kind else {
+                try ModelRollouts.showHistory(place, revision: revision, session)
+                continue
+            }
             let revisions = try Rollout.revisions(of: try session.get(place), place, session)
             guard revision == 0 else {
                 try show(revisions.first { $0.number == revision }, place)
@@ -133,6 +141,9 @@ struct RolloutUndoCommand: ClusterCommand {
     }
 
     private func undo(_ place: ObjectPlace, _ session: Session) throws {
+        guard place.kind.kind != ModelRollouts.kind else {
+            return try ModelRollouts.undo(place, to: toRevision, change, session)
+        }
         let object = try session.get(place)
         guard object["spec"]["paused"] != true else {
             throw CommandFailure(
@@ -178,6 +189,9 @@ struct RolloutRestartCommand: ClusterCommand {
     func run(_ session: Session) throws {
         for place in try workloads.places(session, verb: "restart") {
             session.attempt {
+                guard place.kind.kind != ModelRollouts.kind else {
+                    return try ModelRollouts.restart(place, change, session)
+                }
                 let spec = try session.get(place)["spec"]
                 guard spec["paused"] != true else {
                     throw CommandFailure(

@@ -42,6 +42,9 @@ package struct ModelPlanner: Planner {
         status["deployments"] =
             users.isEmpty ? nil : .array(users.map { JSON.string($0.name) })
         if let phase = phase(users) { status["phase"] = .string(phase) }
+        if status["phase"] == "Ready", status["firstServedTime"] == nil {
+            status["firstServedTime"] = now.json
+        }
         if let (sha256, sizeBytes) = fetched(model, observed) {
             status["sha256"] = .string(sha256)
             status["sizeBytes"] = .integer(sizeBytes)

@@ -19,15 +19,22 @@ struct ModelResolution {
     let object: String?
     /// The serving runtime.
     let runtime: Resource
+    /// The Model's spec, or the deployment's `spec.model`: both have the fields of a source.
+    private let source: JSON?
 
-    init(_ deployment: ModelDeployment, in observed: Observed) throws(Failure) {
+    /// - Parameter pinned: a version to take instead of the one that the spec selects.
+    init(
+        _ deployment: ModelDeployment, version pinned: String?, in observed: Observed
+    ) throws(Failure) {
         let wanted = deployment.json.value(at: "spec.model")
         let format: JSON?
         if let name = wanted["name"].stringValue, !name.isEmpty {
-            let version = wanted["version"].stringValue
             let model = try Self.model(
-                name, version, observed[.model].inNamespace(deployment.namespace))
+                name, pinned ?? wanted["version"].stringValue,
+                alias: pinned == nil ? wanted["alias"].stringValue : nil,
+                observed[.model].inNamespace(deployment.namespace))
             let spec = model.json["spec"]
+            source = spec
             self.name = name
             self.version = spec["version"].stringValue ?? ""
             uri = spec["uri"].stringValue ?? ""
@@ -40,16 +47,47 @@ struct ModelResolution {
             uri = wanted["uri"].stringValue ?? ""
             sha256 = wanted["sha256"].stringValue
             object = nil
+            source = wanted
             format = wanted["format"]
         }
         self.format = format["name"].stringValue ?? ""
         runtime = try Self.runtime(
             deployment.json.value(at: "spec.runtime").stringValue, for: format,
             observed[.servingRuntime].inNamespace(deployment.namespace))
+        guard !isFetched, sha256?.isEmpty == false else { return }
+        throw Failure(
+            reason: "InvalidPredictorSpec",
+            message: "sha256 cannot be verified, because runtime \(GoText.quoted(runtime.name)) "
+                + "downloads the model itself; remove sha256, or use a source that the node downloads")
     }
 
-    /// Whether the node fetches it; else the runtime does.
-    var isFetched: Bool { ModelVolume.isFetched(uri) }
+    /// Whether the node downloads it; otherwise the runtime gets the URI and does. Runtimes that
+    /// were written to fetch `s3://` themselves never ask for the model's path.
+    var isFetched: Bool {
+        guard uri.hasPrefix("s3:"), source["secretName"] == nil else {
+            return ModelVolume.isFetched(uri)
+        }
+        return (runtime.json["spec"]["containers"].arrayValue ?? []).contains { container in
+            let text: String = container.encodedText
+            return text.contains("MODEL_PATH") || text.contains("{{.Path}}")
+                || (container["volumeMounts"].arrayValue ?? []).contains {
+                    $0["name"].stringValue == ModelVolume.name
+                }
+        }
+    }
+
+    /// What pods ask of their node.
+    var volume: ModelVolume {
+        var volume: ModelVolume = ModelVolume(uri: uri, sha256: sha256 ?? "")
+        volume.secretName = source["secretName"].stringValue ?? ""
+        volume.include = (source["include"].arrayValue ?? []).compactMap(\.stringValue)
+        let path: String = uri.prefix { $0 != "?" }.lowercased()
+        let isArchive: Bool = [".tar", ".tar.gz", ".tgz", ".zip"].contains { path.hasSuffix($0) }
+        volume.unpacks =
+            source["unpack"].boolValue
+            ?? (isArchive && runtime.json["spec"]["unpackArchives"] == true)
+        return volume
+    }
 
     /// The name that all versions of a model share.
     static func sharedName(of model: Resource) -> String {
@@ -63,20 +101,30 @@ struct ModelResolution {
         guard let name = wanted["name"].stringValue, !name.isEmpty else { return nil }
         let models = observed[.model].inNamespace(deployment.namespace)
         // Why there is none is told by the deployment.
-        return try? model(name, wanted["version"].stringValue, models)
+        return try? model(
+            name, wanted["version"].stringValue, alias: wanted["alias"].stringValue, models)
     }
 
-    /// The version that is asked for, or the newest.
+    /// The version that is asked for, or the newest of those with the alias, or the newest.
     private static func model(
-        _ name: String, _ version: String?, _ models: [Resource]
+        _ name: String, _ version: String?, alias: String?, _ models: [Resource]
     ) throws(Failure) -> Resource {
+        func label(_ model: Resource) -> String { model.json["spec"]["version"].stringValue ?? "" }
         let candidates = models.filter { model in
-            sharedName(of: model) == name
-                && (version == nil || model.json.value(at: "spec.version").stringValue == version)
+            let aliases: [JSON] = model.json["spec"]["aliases"].arrayValue ?? []
+            return sharedName(of: model) == name && (version == nil || label(model) == version)
+                && (alias.map { aliases.contains(.string($0)) } ?? true)
         }
-        let newest = candidates.max { ($0.creation, $0.name) < ($1.creation, $1.name) }
+        let isOrdered: Bool = VersionOrder.canOrder(candidates.map(label))
+        let newest = candidates.max { left, right in
+            if isOrdered, VersionOrder.precedes(label(left), label(right)) { return true }
+            if isOrdered, VersionOrder.precedes(label(right), label(left)) { return false }
+            return (left.creation, left.name) < (right.creation, right.name)
+        }
         guard let newest else {
-            let detail = version.map { " of version \(GoText.quoted($0))" } ?? ""
+            let detail =
+                version.map { " of version \(GoText.quoted($0))" }
+                ?? alias.map { " with alias \(GoText.quoted($0))" } ?? ""
             throw Failure(
                 reason: "InvalidPredictorSpec",
                 message: "there is no model \(GoText.quoted(name))\(detail)")
@@ -155,6 +203,12 @@ struct ModelDeployment: ObjectView {
     var canaryPercent: Int? {
         integer("spec.canaryTrafficPercent").flatMap { $0 < 100 ? $0 : nil }
     }
+    /// The version that a canary is compared with, if the manifest names it.
+    var stableVersion: String? {
+        canaryPercent == nil ? nil : json.value(at: "spec.model.stableVersion").stringValue
+    }
+    /// Whether the old replicas stop before the new ones start.
+    var recreates: Bool { json.value(at: "spec.rollout.strategy") == "Recreate" }
     /// How long a version may take to become ready.
     var progressDeadlineSeconds: Int { integer("spec.progressDeadlineSeconds") ?? 600 }
     /// The newest revision that was ready.

@@ -15,17 +15,77 @@ struct ModelRevision {
     let owner: ModelDeployment
     /// The name of the revision and of its Deployment.
     let name: String
+    /// The fields of the spec that make this revision, with the version that was resolved.
+    let pinnedSpec: JSON
     private let template: JSON
 
-    init(of deployment: ModelDeployment, _ resolution: ModelResolution) {
+    /// - Parameter existing: the names of the revisions that have a Deployment.
+    init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: Set<String>) {
         owner = deployment
         var template = Self.template(of: deployment, resolution)
-        let hash = ChildNames.hash(template, collisions: 0)
-        name = ChildNames.name(of: deployment, hash)
+        let names: [String] = [template, Self.withoutEmptyResources(template)].map {
+            ChildNames.name(of: deployment, ChildNames.hash($0, collisions: 0))
+        }
+        name = existing.contains(names[0]) ? names[0] : names[1]
         for label in [Self.revisionLabel, EndpointSlicePlanner.groupLabel] {
             template["metadata"]["labels"][label] = .string(name)
         }
+        Self.complete(&template, resolution)
         self.template = template
+        var spec: JSON = .emptyObject
+        for field in ModelDeploymentPlanner.revisionFields {
+            spec[field] = deployment.json["spec"][field]
+        }
+        (spec["model"]["alias"], spec["model"]["stableVersion"]) = (nil, nil)
+        if resolution.object != nil { spec["model"]["version"] = .string(resolution.version) }
+        pinnedSpec = spec
+    }
+
+    /// Whether a runtime was stored with `resources: {}` or without depends on the release that
+    /// stored it, and must not make another revision.
+    private static func withoutEmptyResources(_ template: JSON) -> JSON {
+        var template: JSON = template
+        template["spec"]["containers"]?.withItems { containers in
+            for index in containers.indices where containers[index]["resources"] == .emptyObject {
+                containers[index]["resources"] = nil
+            }
+        }
+        return template
+    }
+
+    /// Adds what is not part of the revision's name. Anything that applies to existing manifests
+    /// belongs here: a changed name would restart every model server after an upgrade.
+    private static func complete(_ template: inout JSON, _ resolution: ModelResolution) {
+        let given: [JSON] = resolution.runtime.json["spec"]["containers"].arrayValue ?? []
+        template["spec"]["containers"]?.withItems { containers in
+            for (index, original) in given.enumerated() {
+                if original["image"] == nil { containers[index]["image"] = "host" }
+                containers[index]["terminationMessagePolicy"] = "FallbackToLogsOnError"
+            }
+        }
+        template["metadata"]["annotations"][uriAnnotation] = .string(
+            ModelVolume.redacted(resolution.uri))
+        guard resolution.isFetched, !resolution.version.isEmpty else { return }
+        var volume: ModelVolume = resolution.volume
+        volume.version = "\(resolution.name):\(resolution.version)"
+        template["spec"]["volumes"]?.withItems { $0[$0.count - 1] = volume.json }
+    }
+
+    /// Port 80 for the serving port, and each other named TCP port under its own number.
+    var servicePorts: [JSON] {
+        let ports: [JSON] = (template["spec"]["containers"].arrayValue ?? [])
+            .flatMap { $0["ports"].arrayValue ?? [] }
+            .filter { $0["name"] != nil && $0["protocol"].stringValue ?? "TCP" == "TCP" }
+        let http: JSON = .string(Self.portName)
+        let main: JSON = ports.contains { $0["name"] == http } ? http : ports.first["name"] ?? http
+        var result: [JSON] = [["name": http, "port": 80, "protocol": "TCP", "targetPort": main]]
+        for port in ports {
+            guard let name = port["name"], let number = port["containerPort"],
+                !result.contains(where: { $0["name"] == name || $0["port"] == number })
+            else { continue }
+            result.append(["name": name, "port": number, "protocol": "TCP", "targetPort": name])
+        }
+        return result
     }
 
     /// Its Deployment.
@@ -54,7 +114,10 @@ struct ModelRevision {
         let runtime = resolution.runtime.json["spec"]
         let spec = deployment.json["spec"]
         var pod = JSON.emptyObject
-        for name in ["nodeSelector", "tolerations", "volumes"] {
+        for name in [
+            "nodeSelector", "tolerations", "volumes", "serviceAccountName",
+            "terminationGracePeriodSeconds",
+        ] {
             pod[name] = spec[name] ?? runtime[name]
         }
         let containers = runtime["containers"].arrayValue ?? []
@@ -69,9 +132,15 @@ struct ModelRevision {
             annotations[sha256Annotation] = .string(hash)
         }
         annotations[modelAnnotation] = resolution.object.map(JSON.string)
+        annotations["kubectl.kubernetes.io/restartedAt"] = spec["restartedAt"]
         if resolution.isFetched {
-            let volume = ModelVolume(uri: resolution.uri, sha256: resolution.sha256 ?? "")
-            pod["volumes"] = .array((pod["volumes"].arrayValue ?? []) + [volume.json])
+            var added: [JSON] = [resolution.volume.json]
+            // Not mounted: it brings the pod to the node that has the claim's volume.
+            if let claim = resolution.volume.claimName {
+                let source: JSON = ["claimName": .string(claim), "readOnly": true]
+                added.insert(["name": "model-source", "persistentVolumeClaim": source], at: 0)
+            }
+            pod["volumes"] = .array((pod["volumes"].arrayValue ?? []) + added)
         }
         return [
             "metadata": [
@@ -93,6 +162,9 @@ struct ModelRevision {
             // Known to the node alone, which says it in this variable.
             "Path": resolution.isFetched ? "$(MODEL_PATH)" : "",
         ]
+        if isFirst, let extra = deployment.json["spec"]["args"].arrayValue, !extra.isEmpty {
+            container["args"] = .array((container["args"].arrayValue ?? []) + extra)
+        }
         for field in ["command", "args"] {
             container[field]?.withItems { items in
                 items = items.map { fill($0, words) }

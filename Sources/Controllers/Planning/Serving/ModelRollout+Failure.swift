@@ -3,40 +3,63 @@ import ResourceModel
 /// Why a revision does not serve, as its copies tell it.
 extension ModelRollout {
     /// What keeps a copy from serving.
-    private struct Trouble {
+    struct Trouble {
         /// A reason of `lastFailureInfo`.
         var reason = "ModelLoadFailed"
         var message: String
         var exitCode: Int64?
+        var pod: String?
     }
 
     /// Says at once what is wrong with a revision that is not ready yet; it is tried on.
-    mutating func noteTrouble(of revision: ModelRevision) {
-        let found = pods(of: revision.name).lazy.filter { $0.isActive && !$0.isReady }
-            .compactMap { pod in Self.trouble(of: pod).map { (pod.name, $0) } }.first
-        guard let (pod, trouble) = found else {
-            // What kept it from being ready in time is still what is known of it.
-            if !isBlocked { failure = nil }
-            return
+    mutating func noteTrouble(of revision: String) {
+        for pod in pods(of: revision) where pod.isActive && !pod.isReady {
+            guard var trouble = Self.trouble(of: pod) else { continue }
+            trouble.pod = pod.name
+            return note(trouble, of: revision)
         }
-        note(trouble, at: pod, of: revision.name)
+        // What kept it from being ready in time is still what is known of it.
+        if !isBlocked { failure = nil }
     }
 
     /// Says why a revision is waited for no longer.
-    mutating func noteFailure(of revision: ModelRevision) {
+    mutating func noteOverdue(_ revision: String) {
         isBlocked = true
         guard failure == nil else { return }
         var message = "not ready within \(deployment.progressDeadlineSeconds) seconds"
-        for pod in pods(of: revision.name) {
-            guard case .fetching(let progress) = ModelReport(of: pod.json) else { continue }
-            message += ", still fetching \(progress)"
-            break
+        if let progress = download(of: revision) { message += ", still fetching \(progress)" }
+        note(Trouble(message: message), of: revision)
+    }
+
+    /// How far a node is with the revision's model; nil if none is downloading it.
+    func download(of revision: String) -> String? {
+        for pod in pods(of: revision) where pod.isActive {
+            if case .fetching(let progress) = ModelReport(of: pod.json) { return progress }
         }
-        note(Trouble(message: message), at: nil, of: revision.name)
+        return nil
+    }
+
+    /// A container of the revision that has exited since it began to get requests.
+    func crash(of revision: String, after start: WallTime) -> Trouble? {
+        for pod in pods(of: revision) where !pod.isTerminating {
+            for status in pod.json.value(at: "status.containerStatuses").arrayValue ?? [] {
+                let last: JSON? = status["lastState"]["terminated"]
+                let isRecent: Bool =
+                    status["state"]["running"] == nil || WallTime(last["finishedAt"]) ?? start > start
+                guard let ended = status["state"]["terminated"] ?? (isRecent ? last : nil) else {
+                    continue
+                }
+                var trouble: Trouble = Self.trouble(of: status["name"].stringValue ?? "", ended)
+                (trouble.reason, trouble.pod) = ("RuntimeUnhealthy", pod.name)
+                trouble.message = "crashed after it was ready: " + trouble.message
+                return trouble
+            }
+        }
+        return nil
     }
 
     /// What is known already keeps its time and place.
-    private mutating func note(_ trouble: Trouble, at pod: String?, of revision: String) {
+    mutating func note(_ trouble: Trouble, of revision: String) {
         let isKnown =
             failure["message"].stringValue == trouble.message
             && failure["modelRevisionName"].stringValue == revision
@@ -45,13 +68,17 @@ extension ModelRollout {
             "reason": .string(trouble.reason), "message": .string(trouble.message),
             "modelRevisionName": .string(revision), "time": now.json,
         ]
-        info["location"] = pod.map(JSON.string)
+        info["location"] = trouble.pod.map(JSON.string)
         info["exitCode"] = trouble.exitCode.map(JSON.integer)
         failure = info
         tell(.warning, trouble.reason, "Revision \(revision): \(trouble.message)")
     }
 
     private static func trouble(of pod: Pod) -> Trouble? {
+        let scheduled: JSON? = Conditions(pod)["PodScheduled"]
+        if scheduled["status"] == "False", let message = scheduled["message"].stringValue {
+            return Trouble(reason: "Unschedulable", message: message)
+        }
         if case .failed(let message) = ModelReport(of: pod.json) {
             return Trouble(message: message)
         }

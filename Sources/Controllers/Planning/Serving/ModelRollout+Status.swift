@@ -14,16 +14,13 @@ extension ModelRollout {
         status["modelStatus"] = modelStatus
         status["conditions"] = conditions
         status["traffic"] = trafficTargets
+        status["rollout"] = progress
+        status["scaling"] = scaling.status
         status["latestReadyRevision"] = stable.map(JSON.string)
         status["latestCreatedRevision"] =
             targetName.map(JSON.string) ?? deployment.json.value(at: "status.latestCreatedRevision")
         tellOfInvalidSpec()
         plan.updateStatus(of: deployment, to: status)
-    }
-
-    private var targetName: String? {
-        // Why there is none is told elsewhere.
-        try? target.get().name
     }
 
     /// Says so once, when it begins.
@@ -48,11 +45,17 @@ extension ModelRollout {
     private var transition: String {
         guard case .success(let revision) = target else { return "InvalidSpec" }
         if isBlocked { return "BlockedByFailedLoad" }
-        return stable == revision.name && isLoaded(revision.name) ? "UpToDate" : "InProgress"
+        let isDone: Bool = stable == revision.name && !preparesStable
+        return isDone && (isLoaded(revision.name) || isAsleep(revision.name))
+            ? "UpToDate" : "InProgress"
     }
 
     private func isLoaded(_ revision: String) -> Bool {
         revisions[revision].map { $0.isReady && $0.available > 0 } ?? false
+    }
+
+    private func isAsleep(_ revision: String) -> Bool {
+        scaling.replicas == 0 && revisions[revision]?.replicas == 0
     }
 
     private var modelStatus: JSON {
@@ -60,7 +63,7 @@ extension ModelRollout {
         var states = JSON.emptyObject
         if let stable {
             let isServing = revisions[stable].map { $0.available > 0 } ?? false
-            states["activeModelState"] = isServing ? "Loaded" : "Loading"
+            states["activeModelState"] = isAsleep(stable) ? "Standby" : isServing ? "Loaded" : "Loading"
         }
         if let name = targetName { states["targetModelState"] = .string(state(of: name)) }
         status["states"] = states
@@ -78,14 +81,16 @@ extension ModelRollout {
     }
 
     private func state(of revision: String) -> String {
-        if failure["modelRevisionName"].stringValue == revision { return "FailedToLoad" }
+        if failure["modelRevisionName"].stringValue == revision {
+            if failure["reason"] == "Unschedulable" { return "Pending" }
+            if failure["reason"] == "RolloutAborted" { return "Standby" }
+            // One bad replica does not unload a stable revision.
+            if revision != stable || revisions[revision]?.available == 0 { return "FailedToLoad" }
+        }
         guard let present = revisions[revision] else { return "Pending" }
+        if isAsleep(revision) { return "Standby" }
         if present.available > 0 { return "Loaded" }
         return present.total > 0 ? "Loading" : "Pending"
-    }
-
-    private static func isFetching(_ pod: Pod) -> Bool {
-        pod.isActive && ModelReport(of: pod.json)?.reason == "Fetching"
     }
 
     private var conditions: JSON {
@@ -97,12 +102,14 @@ extension ModelRollout {
         case .failure(let problem): set("RuntimeReady", "False", problem.reason, problem.message)
         case .success: set("RuntimeReady", "True", "RuntimeFound", "A runtime serves the format")
         }
-        if let name = targetName, isLoaded(name) {
-            set("ModelLoaded", "True", "ModelLoaded", "All copies have loaded the model")
+        if let name = targetName, isLoaded(name), !isBlocked {
+            set("ModelLoaded", "True", "ModelLoaded", "All replicas have loaded the model")
         } else if let reason = failure["reason"].stringValue {
             set("ModelLoaded", "False", reason, failure["message"].stringValue ?? reason)
-        } else if let name = targetName, pods(of: name).contains(where: Self.isFetching) {
-            set("ModelLoaded", "Unknown", "Fetching", "A node fetches the model")
+        } else if let name = targetName, isAsleep(name) {
+            set("ModelLoaded", "False", "ScaledToZero", "The deployment is scaled to zero")
+        } else if let progress = targetName.flatMap(download(of:)) {
+            set("ModelLoaded", "Unknown", "Fetching", "Downloading \(progress)")
         } else {
             set("ModelLoaded", "Unknown", "Loading", "The model is being loaded")
         }
@@ -116,16 +123,21 @@ extension ModelRollout {
     /// Whether requests are served, and what there is to say about that.
     private var routes: (isServing: Bool, reason: String, message: String) {
         if isServiceNameTaken {
-            let message = "Service \(deployment.name) belongs to somebody else"
+            let message = "Service \(deployment.name) exists and is not owned by this ModelDeployment"
             return (false, "ServiceNameTaken", message)
         }
-        if service == nil { return (false, "ServiceMissing", "The service is being made") }
+        if service == nil { return (false, "ServiceMissing", "The Service is being created") }
+        if let stable, isAsleep(stable) {
+            return scaling.isStopped
+                ? (false, "ScaledToZero", "Scaled to zero; requests are refused")
+                : (true, "ScaledToZero", "Scaled to zero; a request starts a replica")
+        }
         let isServing = traffic.contains { name, share in
             share > 0 && (revisions[name].map { $0.available > 0 } ?? false)
         }
         let failure = failure["message"].stringValue
-        if !isServing { return (false, "NoReadyCopies", failure ?? "No copy is ready") }
-        let message = failure.map { "An earlier revision serves: \($0)" }
+        if !isServing { return (false, "NoReadyCopies", failure ?? "No replica is ready") }
+        let message = failure.map { stable == targetName ? $0 : "An earlier revision serves: \($0)" }
         return (true, "Serving", message ?? "The revision that is asked for serves")
     }
 }

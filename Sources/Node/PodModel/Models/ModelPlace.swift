@@ -9,6 +9,12 @@ package enum ModelPlace: Sendable, Equatable {
     case web(address: String)
     /// In the address itself.
     case inline(Bytes)
+    /// A repository of the Hugging Face hub, as `OWNER/NAME`.
+    case hub(repository: String, revision: String)
+    /// An S3 object or prefix.
+    case bucket(String, key: String)
+    /// A path within the volume of the pod's claim.
+    case claim(path: String)
 
     /// Reads what a volume asks for.
     /// - Throws: `.invalid` if it is no address of these kinds, or the hash is none.
@@ -27,9 +33,24 @@ package enum ModelPlace: Sendable, Equatable {
         case "file": self = .file(path: try Self.path(rest))
         case "http", "https":
             guard rest.hasPrefix("//"), rest.utf8.count > 2 else {
-                throw .invalid("\(GoText.quoted(uri)) names no host")
+                throw .invalid("\(GoText.quoted(volume.shortURI)) names no host")
             }
             self = .web(address: uri)
+        case "hf", "s3", "pvc":
+            let parts: [String] = rest.dropFirst(2)
+                .split(separator: scheme == "hf" ? ":" : "/", maxSplits: 1, omittingEmptySubsequences: false)
+                .map(String.init)
+            guard rest.hasPrefix("//"), !parts[0].isEmpty else {
+                throw .invalid("\(GoText.quoted(uri)) names no repository, bucket or claim")
+            }
+            let tail: String = parts.dropFirst().first ?? ""
+            switch scheme {
+            case "hf":
+                self = .hub(
+                    repository: try ModelFiles.relativePath(parts[0]), revision: tail.isEmpty ? "main" : tail)
+            case "s3": self = .bucket(parts[0], key: tail)
+            default: self = .claim(path: try ModelFiles.relativePath(tail))
+            }
         default:
             throw .invalid(
                 "\(GoText.quoted(uri)) is of none of the schemes "

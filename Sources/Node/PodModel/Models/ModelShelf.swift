@@ -1,17 +1,36 @@
 package import ResourceModel
 
-/// A file of a model that a node has.
+/// A model that a node has.
 package struct StoredModel: Sendable, Hashable {
-    /// Names it: its SHA-256 in small hexadecimal digits.
+    /// The raw value ends its name: the same digest may stand for each of them.
+    package enum Form: String, Sendable {
+        case file = ""
+        case directory = ".directory"
+        /// The files of the archive with that digest.
+        case unpacked = ".unpacked"
+    }
+
+    /// Its SHA-256 in lower-case hexadecimal digits.
     package var sha256: String
-    /// Its size.
     package var sizeBytes: Int64
+    package var form: Form = .file
 
     /// A file.
     package init(sha256: String, sizeBytes: Int64) {
         self.sha256 = sha256
         self.sizeBytes = sizeBytes
     }
+
+    /// Nil if the name is not that of a model.
+    package init?(name: String, sizeBytes: Int64) {
+        let digest: Substring = name.prefix { $0 != "." }
+        guard let form = Form(rawValue: String(name.dropFirst(digest.count))) else { return nil }
+        self.init(sha256: String(digest), sizeBytes: sizeBytes)
+        self.form = form
+    }
+
+    /// Its key in the cache, and the name of its directory.
+    package var name: String { sha256 + form.rawValue }
 }
 
 /// Which files of models a node has, fetches, and keeps: one fetch for all pods that ask for the
@@ -94,6 +113,12 @@ package struct ModelShelf: Sendable {
         for volume in volumes { touch(volume) }
     }
 
+    /// What a pod uses.
+    package func volumes(usedBy uid: String) -> [ModelVolume] { users[uid] ?? [] }
+
+    /// Whether a fetch of it is queued, runs, or waits for its next attempt.
+    package func isFetching(_ volume: ModelVolume) -> Bool { fetches[volume] != nil }
+
     /// A pod is gone. Fetches that nobody waits for any more are not begun, or come to nothing.
     package mutating func release(_ uid: String) {
         for volume in users.removeValue(forKey: uid) ?? [] {
@@ -127,8 +152,10 @@ package struct ModelShelf: Sendable {
 
     /// How far it is. What is not there, or has waited long enough, is queued.
     package mutating func look(at volume: ModelVolume, now: Duration) -> State {
-        if let sha256 = sha256(of: volume), let entry = entries[sha256] {
-            return .present(StoredModel(sha256: sha256, sizeBytes: entry.sizeBytes))
+        if let name = sha256(of: volume), let entry = entries[name],
+            let model = StoredModel(name: name, sizeBytes: entry.sizeBytes)
+        {
+            return .present(model)
         }
         var fetch = fetches[volume] ?? Fetch(backOff: RestartBackOff(bounds.pace))
         if let failedAt = fetch.failedAt, let failure = fetch.lastFailure {
@@ -200,7 +227,7 @@ package struct ModelShelf: Sendable {
         switch result {
         case .success(let model):
             enter(model)
-            if volume.sha256.isEmpty { hashes[volume.uri] = model.sha256 }
+            if volume.sha256.isEmpty { hashes[volume.cacheKey] = model.name }
             fetches[volume] = nil
         case .failure(let failure):
             guard failure != .unwanted, isWanted(volume) else { return fetches[volume] = nil }
@@ -221,12 +248,14 @@ package struct ModelShelf: Sendable {
     }
 
     private func sha256(of volume: ModelVolume) -> String? {
-        volume.sha256.isEmpty ? hashes[volume.uri] : volume.sha256
+        guard !volume.sha256.isEmpty else { return hashes[volume.cacheKey] }
+        let forms: [StoredModel.Form] = volume.unpacks ? [.unpacked] : [.file, .directory]
+        return forms.map { volume.sha256 + $0.rawValue }.first { entries[$0] != nil }
     }
 
     private mutating func enter(_ model: StoredModel) {
         uses += 1
-        entries[model.sha256] = Entry(sizeBytes: model.sizeBytes, lastUse: uses)
+        entries[model.name] = Entry(sizeBytes: model.sizeBytes, lastUse: uses)
     }
 
     private mutating func touch(_ volume: ModelVolume) {

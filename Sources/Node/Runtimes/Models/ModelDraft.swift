@@ -1,15 +1,49 @@
 internal import Glibc
 package import PodModel
 package import Primitives
+internal import Synchronization
 
-/// A model's file that is being written.
+/// A model that is being written: one file, or the files of a directory one after the other. What
+/// an earlier attempt left at the same path can be continued.
 package actor ModelDraft {
+    private struct Part {
+        /// Empty for a model that is one file.
+        var name: String
+        var path: String
+        var file: Descriptor
+        var hash: Digest = Digest()
+        var gitHash: Digest?
+        var gitHeader: Bytes?
+        var sizeBytes: Int64 = 0
+
+        mutating func reset() {
+            (hash, sizeBytes) = (Digest(), 0)
+            gitHash = gitHeader.map { header in
+                var digest: Digest = Digest(.sha1)
+                digest.update(header)
+                return digest
+            }
+        }
+
+        mutating func count(_ bytes: Bytes) {
+            hash.update(bytes)
+            gitHash?.update(bytes)
+            sizeBytes += Int64(bytes.count)
+        }
+    }
+
+    /// Unsynced bytes are trusted only within one boot.
+    private static let boot: String = HostFiles.text("/proc/sys/kernel/random/boot_id") ?? "\n"
+
     private let path: String
     private let shelf: String
-    private var file: Descriptor?
-    private var hash = Digest()
-    private var sizeBytes: Int64 = 0
+    private var part: Part?
+    /// By the path of their parts.
+    private var finished: [String: (name: String, sha256: String, sizeBytes: Int64)] = [:]
+    private var archive: (reader: ArchiveReader, sha256: String)?
+    private var entries: Int = 0
     private let executor = QueueExecutor(label: "keelson.model")
+    private let busy: Atomic<Bool> = Atomic(false)
 
     /// The queue on which it waits for the disk. SAFETY: the actor keeps its executor.
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -21,102 +55,165 @@ package actor ModelDraft {
         self.shelf = shelf
     }
 
-    /// Appends bytes.
-    package func write(_ bytes: Bytes) throws(ModelFailure) {
+    /// Whether it is syncing or hashing, so that a pause in the download is not the source's.
+    package nonisolated var isBusy: Bool { busy.load(ordering: .relaxed) }
+
+    /// Goes on to the next file.
+    /// - Parameters:
+    ///   - name: its path in the directory; empty for a model that is one file.
+    ///   - gitSize: the file's size, if its git hash is wanted.
+    /// - Returns: the bytes that an earlier attempt left, and the validator that it gave `restart`.
+    @discardableResult
+    package func open(
+        _ name: String, gitSize: Int64? = nil
+    ) throws(ModelFailure) -> (offset: Int64, validator: String) {
+        busy.store(true, ordering: .relaxed)
+        defer { busy.store(false, ordering: .relaxed) }
+        var hash: Digest = Digest()
+        hash.update(Bytes(((archive == nil ? "" : "/") + name).utf8))
+        let place: String = path + "/" + hash.text
+        let note: String = HostFiles.text(place + ".validator") ?? ""
+        let validator: String = note.hasPrefix(Self.boot) ? String(note.dropFirst(Self.boot.count)) : ""
         try disk { () throws(HostFailure) in
-            let file = try begun()
-            try HostFiles.write(bytes, to: file.number, path: path)
+            try finishPart()
+            try HostFiles.makeFolder(path)
+            if validator.isEmpty { try HostFiles.remove(place) }
+            var next: Part = Part(
+                name: name, path: place, file: try HostFiles.open(place, O_RDWR | O_CREAT | O_APPEND))
+            next.gitHeader = gitSize.map { Bytes("blob \($0)\0".utf8) }
+            next.reset()
+            while !validator.isEmpty {
+                let bytes: Bytes = try HostFiles.read(
+                    from: next.file.number, path: place, bytesMax: 1 << 20)
+                if bytes.isEmpty { break }
+                next.count(bytes)
+            }
+            part = next
         }
-        hash.update(bytes)
-        sizeBytes += Int64(bytes.count)
+        return (part?.sizeBytes ?? 0, validator)
     }
 
-    private var name: String { path + "/" + ModelFolder.fileName }
-
-    private func begun() throws(HostFailure) -> Descriptor {
-        if let file { return file }
-        // Whoever the containers run as may read it: where it is mounted for them.
-        try HostFiles.makeFolder(path, mode: 0o755)
-        let file = try HostFiles.open(name, O_WRONLY | O_CREAT | O_EXCL, mode: 0o444)
-        try HostCalls.check("chmod", name) { fchmod(file.number, 0o444) }
-        self.file = file
-        return file
+    /// Empties the present file.
+    /// - Parameter validator: identifies the content that follows; empty if it cannot be resumed.
+    package func restart(validator: String) throws(ModelFailure) {
+        guard let (file, place) = part.map({ ($0.file, $0.path) }) else { return }
+        try disk { () throws(HostFailure) in
+            try HostCalls.check("truncate", place) { ftruncate(file.number, 0) }
+            try HostFiles.replace(place + ".validator", with: Bytes((Self.boot + validator).utf8))
+        }
+        part?.reset()
     }
 
-    /// Makes the file one of those that are there, if it is the one that is asked for.
-    /// - Parameter sha256: the hash that it must have; empty if any will do.
+    package func write(_ bytes: Bytes) throws(ModelFailure) {
+        if part == nil { try open("") }
+        guard let file = part?.file else { return }
+        try disk { () throws(HostFailure) in try HostFiles.write(bytes, to: file.number, path: path) }
+        part?.count(bytes)
+    }
+
+    /// Of the present file: its git hash if `open` asked for that, otherwise its SHA-256.
+    package var digest: String { (part?.gitHash ?? part?.hash ?? Digest()).text }
+
+    private func finishPart() throws(HostFailure) {
+        guard let done = part else { return }
+        part = nil
+        // Else a power cut could leave its name and none of its bytes.
+        try HostCalls.check("fsync", done.path) { fsync(done.file.number) }
+        finished[done.path] = (done.name, done.hash.text, done.sizeBytes)
+    }
+
+    /// Treats the one file that was written as an archive, whose files `nextUnpacked` yields.
+    package func beginUnpacking(expecting sha256: String) throws(ModelFailure) {
+        if part == nil { try open("") }
+        guard let packed = part, packed.name.isEmpty else {
+            throw .invalid("cannot unpack a directory; `unpack` is for one archive file")
+        }
+        guard sha256.isEmpty || packed.hash.text == sha256 else {
+            throw .mismatch(expected: sha256, found: packed.hash.text)
+        }
+        archive = (try ArchiveReader(packed.path), packed.hash.text)
+        part = nil
+    }
+
+    /// The next bytes to `write`, after going on to the file that they belong to; nil at the end.
+    package func nextUnpacked() throws(ModelFailure) -> Bytes? {
+        guard let reader = archive?.reader else { return nil }
+        while true {
+            if part != nil {
+                let bytes: Bytes = try reader.read()
+                if !bytes.isEmpty { return bytes }
+            }
+            guard let entry = try reader.nextEntry() else { return nil }
+            entries += 1
+            guard entries <= ModelFiles.countMax else {
+                throw .invalid("the archive has more than \(ModelFiles.countMax) entries")
+            }
+            let name: String = try ModelFiles.relativePath(entry.name)
+            if entry.isDirectory || name.isEmpty {
+                try disk { () throws(HostFailure) in try finishPart() }
+            } else {
+                try open(name)
+            }
+        }
+    }
+
+    /// Makes the model one of those that are there, if it is the one that is asked for.
+    /// - Parameter sha256: the digest that it must have; empty if any will do.
     package func commit(expecting sha256: String) throws(ModelFailure) -> StoredModel {
-        let model = StoredModel(sha256: hash.text, sizeBytes: sizeBytes)
+        if part == nil, finished.isEmpty {
+            guard archive == nil else { throw .invalid("the archive has no files") }
+            try open("")
+        }
+        try disk { () throws(HostFailure) in try finishPart() }
+        let single: String? = finished.values.first { $0.name.isEmpty }?.sha256
+        var model: StoredModel = StoredModel(
+            sha256: archive?.sha256 ?? single
+                ?? ModelFiles.digest(of: finished.values.map { ($0.name, $0.sha256) }),
+            sizeBytes: finished.values.reduce(0) { $0 + $1.sizeBytes })
+        model.form = archive != nil ? .unpacked : single == nil ? .directory : .file
         guard sha256.isEmpty || model.sha256 == sha256 else {
             throw .mismatch(expected: sha256, found: model.sha256)
         }
-        try disk { () throws(HostFailure) in
-            let file = try begun()
-            // Else a power cut could leave its name and none of its bytes.
-            try HostCalls.check("fsync", name) { fsync(file.number) }
-            do throws(HostFailure) {
-                try HostFiles.rename(path, to: shelf + "/" + model.sha256)
-            } catch where error.code == ENOTEMPTY || error.code == EEXIST {
-                // The same file came from elsewhere meanwhile.
-                try HostFiles.removeTree(path)
-            }
-        }
-        file = nil
+        try disk { () throws(HostFailure) in try install(model) }
+        discard()
         return model
+    }
+
+    private func install(_ model: StoredModel) throws(HostFailure) {
+        let tree: String = path + "/tree"
+        let root: String = tree + "/" + ModelFolder.fileName
+        try HostFiles.removeTree(tree)
+        // Any user that a container runs as may read it where it is mounted.
+        try HostFiles.makeFolder(tree, mode: 0o755)
+        for (place, file) in finished {
+            let target: String = file.name.isEmpty ? root : root + "/" + file.name
+            let slash: String.Index = target.utf8.lastIndex(of: UInt8(ascii: "/")) ?? target.endIndex
+            try HostFiles.makeFolder(String(decoding: target.utf8[..<slash], as: UTF8.self), mode: 0o755)
+            try HostFiles.rename(place, to: target)
+            try HostCalls.check("chmod", target) { unsafe chmod(target, 0o444) }
+        }
+        if model.form != .file {
+            try HostFiles.write(
+                Bytes(String(model.sizeBytes).utf8), at: tree + "/" + ModelFolder.sizeName, mode: 0o444)
+            let directory: Descriptor = try HostFiles.open(tree, O_RDONLY)
+            try HostCalls.check("fsync", tree) { fsync(directory.number) }
+        }
+        do throws(HostFailure) {
+            try HostFiles.rename(tree, to: shelf + "/" + model.name)
+        } catch where error.code == ENOTEMPTY || error.code == EEXIST {
+            // The same model came from elsewhere meanwhile.
+        }
     }
 
     /// Removes what was written.
     package func discard() {
-        file = nil
-        // What stays is removed by the next start.
+        (part, archive) = (nil, nil)
+        // What stays is removed by a later start.
         try? HostFiles.removeTree(path)
     }
 }
 
-/// A file of this machine that is read in pieces.
-package actor ModelFile {
-    private static let pieceBytes = 1 << 20
-
-    private let path: String
-    private var file: Descriptor?
-    private let executor = QueueExecutor(label: "keelson.model.file")
-
-    /// The queue on which it waits for the disk. SAFETY: the actor keeps its executor.
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        unsafe executor.asUnownedSerialExecutor()
-    }
-
-    /// Nothing is opened yet.
-    package init(_ path: String) {
-        self.path = path
-    }
-
-    /// Opens it. - Returns: its size.
-    package func open() throws(ModelFailure) -> Int64 {
-        // Without waiting, should it be a pipe.
-        let file = try disk { () throws(HostFailure) in
-            try HostFiles.open(path, O_RDONLY | O_NONBLOCK)
-        }
-        guard let status = HostFiles.status(of: file.number), status.st_mode.kind == S_IFREG else {
-            throw .unavailable("\(path) is no file")
-        }
-        self.file = file
-        return Int64(status.st_size)
-    }
-
-    /// The next piece; nil at the end.
-    package func next() throws(ModelFailure) -> Bytes? {
-        guard let file else { return nil }
-        let piece = try disk { () throws(HostFailure) in
-            try HostFiles.read(from: file.number, path: path, bytesMax: Self.pieceBytes)
-        }
-        return piece.isEmpty ? nil : piece
-    }
-}
-
 /// Calls the operating system; what it refuses keeps a model from being there.
-private func disk<Result>(
-    _ body: () throws(HostFailure) -> Result
-) throws(ModelFailure) -> Result {
+func disk<Result>(_ body: () throws(HostFailure) -> Result) throws(ModelFailure) -> Result {
     do { return try body() } catch { throw .unavailable(error.description) }
 }

@@ -8,6 +8,10 @@ package struct ModelFolder: Sendable {
     private static let drafts = "drafts"
     private static let addresses = "addresses"
     static let fileName = "model"
+    /// Beside a directory, its size in bytes.
+    static let sizeName: String = ".size"
+    private static let partial: String = "partial"
+    private static let partialSecondsMax: Int64 = 24 * 3_600
 
     private let path: String
 
@@ -28,18 +32,24 @@ package struct ModelFolder: Sendable {
             try HostFiles.makeFolder(path + "/" + Self.drafts)
             try HostFiles.makeFolder(path + "/" + Self.addresses)
         }
+        for name in HostFiles.names(in: path + "/" + Self.partial) {
+            let place: String = "\(path)/\(Self.partial)/\(name)"
+            let changed: Int64 = Int64(HostFiles.status(place)?.st_mtim.tv_sec ?? 0)
+            guard HostClock.now() / 1_000_000_000 - changed > Self.partialSecondsMax else { continue }
+            try host { () throws(HostFailure) in try HostFiles.removeTree(place) }
+        }
         var stored: [(model: StoredModel, lastUse: Int)] = []
-        for name in HostFiles.names(in: path) where name.utf8.count == 64 {
-            guard let status = HostFiles.status(file(name)), status.st_mode.kind == S_IFREG else {
+        for name in HostFiles.names(in: path) where name.prefix(while: { $0 != "." }).utf8.count == 64 {
+            guard let status = HostFiles.status(file(name)), let size = size(of: name),
+                let model = StoredModel(name: name, sizeBytes: size)
+            else {
                 try remove(name)
                 continue
             }
-            stored.append(
-                (StoredModel(sha256: name, sizeBytes: Int64(status.st_size)), status.st_mtim.tv_sec)
-            )
+            stored.append((model, status.st_mtim.tv_sec))
         }
         stored.sort { ($0.lastUse, $0.model.sha256) < ($1.lastUse, $1.model.sha256) }
-        return (stored.map(\.model), try hashes(Set(stored.map(\.model.sha256))))
+        return (stored.map(\.model), try hashes(Set(stored.map(\.model.name))))
     }
 
     private func hashes(_ stored: Set<String>) throws(RuntimeFailure) -> [String: String] {
@@ -63,7 +73,13 @@ package struct ModelFolder: Sendable {
 
     /// Whether a file is still there.
     package func has(_ model: StoredModel) -> Bool {
-        HostFiles.status(file(model.sha256)).map { Int64($0.st_size) } == model.sizeBytes
+        size(of: model.name) == model.sizeBytes
+    }
+
+    private func size(of name: String) -> Int64? {
+        guard let status = HostFiles.status(file(name)) else { return nil }
+        if status.st_mode.kind == S_IFREG { return Int64(status.st_size) }
+        return HostFiles.text(folder(of: name) + "/" + Self.sizeName).flatMap { Int64($0) }
     }
 
     /// Remembers that a file is used now.
@@ -83,7 +99,27 @@ package struct ModelFolder: Sendable {
 
     /// Removes a file.
     package func remove(_ sha256: String) throws(RuntimeFailure) {
-        try host { () throws(HostFailure) in try HostFiles.removeTree(folder(of: sha256)) }
+        try host { () throws(HostFailure) in
+            // First what marks a directory as whole, should this be interrupted.
+            try HostFiles.remove(folder(of: sha256) + "/" + Self.sizeName)
+            try HostFiles.removeTree(folder(of: sha256))
+        }
+    }
+
+    /// A draft that a later attempt, or a later agent, finds again under the same key.
+    package func resumableDraft(_ key: String) -> ModelDraft {
+        ModelDraft(partialPath(key), in: path)
+    }
+
+    package func removeResumableDraft(_ key: String) {
+        // What stays is removed by a later start.
+        try? HostFiles.removeTree(partialPath(key))
+    }
+
+    private func partialPath(_ key: String) -> String {
+        var hash: Digest = Digest()
+        hash.update(Bytes(key.utf8))
+        return "\(path)/\(Self.partial)/\(hash.text)"
     }
 
     /// Begins a file. - Parameter id: its own among those that are being written.

@@ -281,13 +281,17 @@ extension Story {
                     try await stage.create([
                         "apiVersion": "models.keelson.dev/v1alpha1", "kind": "ModelDeployment",
                         "metadata": ["name": "iris"],
-                        "spec": ["model": ["name": "iris"], "replicas": 1],
+                        "spec": [
+                            "model": ["name": "iris"], "replicas": 1,
+                            "rollout": ["verifySeconds": 0],
+                        ],
                     ])
                 },
-                expected: ["Model"] + serving),
+                expected: ["Model", "ControllerRevision of ModelDeployment"] + serving),
             Step(
                 act: { try await $0.create(model("2")) },
-                expected: many(2, "Model") + serving),
+                expected: many(2, "Model") + many(2, "ControllerRevision of ModelDeployment")
+                    + serving),
             Step(
                 act: { stage in
                     try await stage.delete(.modelDeployment, "iris")

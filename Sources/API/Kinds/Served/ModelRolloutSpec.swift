@@ -1,0 +1,120 @@
+internal import ResourceModel
+
+extension Findings {
+    mutating func modelRollout(_ spec: JSON?) {
+        let rollout: JSON? = spec["rollout"]
+        let steps: [JSON] = rollout["steps"].arrayValue ?? []
+        var stages: [(path: String, json: JSON?)] = [("spec.rollout.shadow", rollout["shadow"])]
+        if steps.count > 100 { tooMany("spec.rollout.steps", steps.count, most: 100) }
+        for (index, step) in steps.enumerated() {
+            let path: String = "spec.rollout.steps[\(index)]"
+            range(path + ".percent", step["percent"] ?? 0, 1...100)
+            stages.append((path, step))
+        }
+        for (path, stage) in stages {
+            for field in ["minRequests", "minSeconds"] {
+                notNegative("\(path).\(field)", stage[field])
+            }
+        }
+        notNegative("spec.rollout.verifySeconds", rollout["verifySeconds"])
+        let analysis: JSON? = rollout["analysis"]
+        for field in ["maxErrorRateIncrease", "maxDisagreementPercent"] {
+            range("spec.rollout.analysis.\(field)", analysis[field], 0...100)
+        }
+        notNegative(
+            "spec.rollout.analysis.maxLatencyIncreasePercent", analysis["maxLatencyIncreasePercent"]
+        )
+        if analysis["maxDisagreementPercent"] != nil, rollout["shadow"] == nil {
+            forbidden("spec.rollout.analysis.maxDisagreementPercent", "needs spec.rollout.shadow")
+        }
+        let isCanary: Bool = spec["canaryTrafficPercent"].integerValue ?? 100 < 100
+        if isCanary, !steps.isEmpty {
+            forbidden("spec.rollout.steps", "may not be specified with canaryTrafficPercent")
+        }
+        if rollout["strategy"] == "Recreate", isCanary || !steps.isEmpty || rollout["shadow"] != nil
+        {
+            forbidden(
+                "spec.rollout.strategy",
+                "Recreate runs one revision at a time, so it allows no canary, steps or shadow")
+        }
+    }
+}
+
+extension ObjectSchema {
+    static let modelRollout: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelRollout", "How a new revision gets its traffic.",
+        [
+            Field(
+                1, "strategy", .oneOf("Progressive", "Recreate"),
+                "Progressive (the default) starts the new revision first; Recreate stops the old first."
+            ),
+            Field(
+                2, "steps", .list(.object(.modelRolloutStep)),
+                "Shares of requests that the new revision gets in turn, before it gets all."),
+            Field(
+                3, "shadow", .object(.modelShadow),
+                "First send it copies of live requests, and discard its responses."),
+            Field(4, "analysis", .object(.modelAnalysis), "When it is rolled back."),
+            Field(
+                5, "verifySeconds", .int32,
+                "How long the old revision is kept once the new has all requests. Defaults to 30."
+            ).keepingZero,
+        ])
+
+    private static let stageFields: [Field] = [
+        Field(
+            1, "minRequests", .int32, "Requests that the new revision must answer. Defaults to 20."
+        ).keepingZero,
+        Field(2, "minSeconds", .int32, "The least time that it lasts."),
+    ]
+
+    static let modelRolloutStep: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelRolloutStep", "One share of requests in a rollout.",
+        stageFields + [Field(3, "percent", .int32, "The share, 1 to 100.", isRequired: true)])
+
+    static let modelShadow: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelShadow", "How long requests are copied.", stageFields)
+
+    static let modelAnalysis: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelAnalysis",
+        "How much worse than the stable revision a new one may be.",
+        [
+            Field(
+                1, "maxErrorRateIncrease", .int32,
+                "Percentage points of failed requests. Defaults to 5; 100 disables the check."
+            ).keepingZero,
+            Field(
+                2, "maxLatencyIncreasePercent", .int32,
+                "Percent above the stable revision's p95 latency. Not checked by default."
+            ).keepingZero,
+            Field(
+                3, "maxDisagreementPercent", .int32,
+                "Percent of shadowed responses that may differ. Not checked by default."
+            ).keepingZero,
+        ])
+
+    static let modelRolloutStatus: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelRolloutStatus", "The progress of a rollout.",
+        [
+            Field(1, "id", .text, "Identifies this attempt."),
+            Field(2, "revision", .text, "The revision that is being tried."),
+            Field(
+                3, "phase",
+                .oneOf("Loading", "Paused", "Progressing", "RolledBack", "Shadowing", "Verifying"),
+                "Paused is a canary that waits for promotion."),
+            Field(4, "step", .int32, "The stage, counted from 0.").keepingZero,
+            Field(5, "percent", .int32, "The revision's share of requests.").keepingZero,
+            Field(6, "startTime", .time(isMicro: false), "When the revision first was ready."),
+            Field(7, "stepStartTime", .time(isMicro: false), "When the stage began."),
+            Field(8, "stepStartRequests", .int64, "Its requests before the stage.").keepingZero,
+            Field(9, "progressDeadlineSeconds", .int32, "The deadline of this attempt."),
+            Field(10, "message", .text, "Requests, errors and latency so far."),
+        ])
+
+    static let modelScalingStatus: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelScalingStatus", "The autoscaler's state.",
+        [
+            Field(1, "desiredReplicas", .int32, "The replicas that the load needs.").keepingZero,
+            Field(2, "lastNeededTime", .time(isMicro: false), "When all of them were last needed."),
+        ])
+}

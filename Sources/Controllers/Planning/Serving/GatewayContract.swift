@@ -1,0 +1,159 @@
+package import GatewayModel
+package import ResourceModel
+
+/// How the controller and the gateways talk through the API. Settings go down in annotations of
+/// the model's Service. Counts come back in one Lease for each deployment and node.
+package enum GatewayContract {
+    package static let settingsAnnotation: String = "keelson.dev/gateway"
+    /// With the value `openai`, makes a Service the OpenAI-style endpoint of its namespace.
+    package static let endpointAnnotation: String = "models.keelson.dev/endpoint"
+    package static let reportAnnotation: String = "models.keelson.dev/report"
+    package static let deploymentLabel: String = "models.keelson.dev/deployment"
+
+    /// A gateway with requests in flight writes more often than this; an older load is stale.
+    private static let loadSeconds: Int64 = 30
+
+    /// The route of a model's Service, without replicas; nil for any other Service.
+    package static func route(of service: Resource) -> Route? {
+        guard let settings = parsed(service.annotation(settingsAnnotation)) else { return nil }
+        var route: Route = Route()
+        (route.namespace, route.name) = (service.namespace, service.name)
+        route.model = settings["model"].stringValue ?? service.name
+        route.timeoutSeconds = number(settings["timeoutSeconds"])
+        route.queueLimit = number(settings["queueLimit"]) ?? 0
+        route.queueSeconds = number(settings["queueSeconds"]) ?? 0
+        let shares: JSON? = parsed(service.annotation(ModelDeploymentPlanner.trafficAnnotation))
+        for member in shares.objectValue?.members ?? [] {
+            route.shares[member.name] = number(member.value)
+        }
+        guard let json = settings["trial"] else { return route }
+        var trial: Trial = Trial(
+            id: json["id"].stringValue ?? "", candidate: json["candidate"].stringValue ?? "",
+            stable: json["stable"].stringValue ?? "")
+        trial.shadows = json["shadows"] == true
+        trial.margins = margins(json["analysis"])
+        route.trial = trial
+        return route
+    }
+
+    /// Reads `spec.rollout.analysis`.
+    static func margins(_ json: JSON?) -> RolloutMargins {
+        var margins: RolloutMargins = RolloutMargins()
+        margins.errorPercent = number(json["maxErrorRateIncrease"]) ?? margins.errorPercent
+        margins.latencyPercent = number(json["maxLatencyIncreasePercent"])
+        margins.disagreementPercent = number(json["maxDisagreementPercent"])
+        return margins
+    }
+
+    /// The Lease in which a node reports on the ModelDeployment that owns a Service.
+    package static func lease(
+        _ report: RouteReport, of service: Resource, on node: String, at now: WallTime
+    ) -> JSON? {
+        guard var owner = service.controller?.json else { return nil }
+        owner["blockOwnerDeletion"] = nil
+        let suffix: String = "gateway-" + ChildNames.hash(.string(node), collisions: 0)
+        return [
+            "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+            "metadata": [
+                "name": .string("\(service.name)-\(suffix)"),
+                "namespace": .string(service.namespace),
+                "labels": [deploymentLabel: .string(service.name)],
+                "annotations": [reportAnnotation: .string(json(report).encodedText)],
+                "ownerReferences": [owner],
+            ],
+            "spec": [
+                "holderIdentity": .string(node),
+                "renewTime": .string(Timestamp.text(microseconds: now.seconds * 1_000_000)),
+            ],
+        ]
+    }
+
+    /// The sum of the nodes' reports. Counts of another trial than `trial` are left out.
+    package static func total(of leases: [Resource], trial: String?, at now: WallTime)
+        -> RouteReport
+    {
+        var total: RouteReport = RouteReport()
+        for lease in leases {
+            guard var report = parsed(lease.annotation(reportAnnotation)).map(report) else {
+                continue
+            }
+            if report.trial?.id != trial { report.trial = nil }
+            if now.seconds > report.lastActive + loadSeconds {
+                (report.inFlight, report.queued) = (0, 0)
+            }
+            total.add(report)
+        }
+        return total
+    }
+
+    private static func json(_ report: RouteReport) -> JSON {
+        var result: JSON = [
+            "inFlight": .number(report.inFlight), "queued": JSON(count: report.queued),
+            "refused": JSON(count: report.refused), "lastActive": .integer(report.lastActive),
+        ]
+        for (name, counts) in report.revisions.sorted(by: { $0.key < $1.key }) {
+            result["revisions"][name] = json(counts)
+        }
+        guard let trial = report.trial else { return result }
+        result["trial"] = [
+            "id": .string(trial.id), "candidate": json(trial.candidate),
+            "stable": json(trial.stable), "compared": JSON(count: trial.compared),
+            "disagreements": JSON(count: trial.disagreements),
+        ]
+        result["trial"]["verdict"] = trial.verdict.map(JSON.string)
+        return result
+    }
+
+    private static func json(_ counts: RequestCounts) -> JSON {
+        [
+            "requests": JSON(count: counts.requests), "errors": JSON(count: counts.errors),
+            "microseconds": JSON(count: counts.microseconds),
+            "buckets": .array(counts.buckets.map { JSON(count: $0) }),
+        ]
+    }
+
+    private static func report(_ json: JSON) -> RouteReport {
+        var report: RouteReport = RouteReport()
+        report.inFlight = min(max(0, json["inFlight"].numberValue ?? 0), 1e9)
+        report.queued = number(json["queued"]) ?? 0
+        report.refused = number(json["refused"]) ?? 0
+        report.lastActive = Int64(count(json["lastActive"]))
+        for member in json["revisions"].objectValue?.members ?? [] {
+            report.revisions[member.name] = counts(member.value)
+        }
+        guard let given = json["trial"] else { return report }
+        var trial: TrialReport = TrialReport(id: given["id"].stringValue ?? "")
+        (trial.candidate, trial.stable) = (counts(given["candidate"]), counts(given["stable"]))
+        (trial.compared, trial.disagreements) = (
+            count(given["compared"]), count(given["disagreements"])
+        )
+        trial.verdict = given["verdict"].stringValue
+        report.trial = trial
+        return report
+    }
+
+    private static func counts(_ json: JSON?) -> RequestCounts {
+        var counts: RequestCounts = RequestCounts()
+        (counts.requests, counts.errors) = (count(json["requests"]), count(json["errors"]))
+        counts.microseconds = count(json["microseconds"])
+        for index in counts.buckets.indices {
+            counts.buckets[index] = count(json["buckets"][index])
+        }
+        return counts
+    }
+
+    /// Annotations can be edited by hand, so numbers are clamped to where sums cannot overflow.
+    private static func count(_ json: JSON?) -> Int {
+        Int(min(max(0, json.integerValue ?? 0), 1 << 52))
+    }
+
+    private static func number(_ json: JSON?) -> Int? {
+        json.integerValue.map { Int(min(max(0, $0), Int64(Int32.max))) }
+    }
+
+    private static func parsed(_ text: String?) -> JSON? { text.flatMap { try? JSON(parsing: $0) } }
+}
+
+extension JSON {
+    init(count: Int) { self = .integer(Int64(count)) }
+}

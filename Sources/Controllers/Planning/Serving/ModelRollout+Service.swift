@@ -1,0 +1,85 @@
+internal import ResourceModel
+
+/// The Service of a ModelDeployment, whose annotations configure the gateways.
+extension ModelRollout {
+    /// The Service of the deployment's name, if it is ours.
+    var service: Resource? {
+        let found: Resource? = observed[.service][deployment.key]
+        return found?.controller?.uid == deployment.uid ? found : nil
+    }
+
+    var isServiceNameTaken: Bool { service == nil && observed[.service][deployment.key] != nil }
+
+    mutating func prepareService() {
+        guard !isServiceNameTaken else { return }
+        var shares: JSON = .emptyObject
+        for (name, share) in traffic.sorted(by: { $0.key < $1.key }) {
+            shares[name] = JSON(count: share)
+        }
+        let annotations: JSON = [
+            ModelDeploymentPlanner.trafficAnnotation: .string(shares.encodedText),
+            GatewayContract.settingsAnnotation: .string(gatewaySettings.encodedText),
+        ]
+        let wanted: [JSON] = (try? target.get())?.servicePorts ?? []
+        guard let service else {
+            if !wanted.isEmpty { plan.append(.create(newService(annotations, ports: wanted))) }
+            return
+        }
+        var patch: JSON = .emptyObject
+        for member in annotations.objectValue?.members ?? []
+        where service.metadata["annotations"][member.name] != member.value {
+            patch["metadata"]["annotations"][member.name] = member.value
+        }
+        // Ports that a user added or changed are left alone.
+        let present: [JSON] = service.json["spec"]["ports"].arrayValue ?? []
+        let missing: [JSON] = wanted.filter { port in
+            !present.contains { $0["name"] == port["name"] || $0["port"] == port["port"] }
+        }
+        if !missing.isEmpty {
+            patch["spec"]["ports"] = .array(present + missing)
+            patch["metadata"]["resourceVersion"] = .string(service.resourceVersion)
+        }
+        guard patch != .emptyObject else { return }
+        plan.append(.patch(service.reference, patch))
+        if patch["metadata"]["annotations"][ModelDeploymentPlanner.trafficAnnotation] != nil {
+            tell(.normal, "TrafficChanged", "Requests go by \(shares.encodedText)")
+        }
+    }
+
+    private var gatewaySettings: JSON {
+        var settings: JSON = [
+            "model": deployment.json["spec"]["model"]["name"] ?? .string(deployment.name)
+        ]
+        settings["timeoutSeconds"] = deployment.json["spec"]["timeoutSeconds"]
+        // Requests wait for a replica that is on its way, not for one that is known to fail.
+        let isFailing: Bool =
+            failure["reason"] != "Unschedulable" && !deployment.recreates
+            && failure["modelRevisionName"].stringValue.map { traffic[$0] == 100 } == true
+        if !scaling.isStopped, !isFailing {
+            settings["queueLimit"] = deployment.json["spec"]["maxQueuedRequests"] ?? 1_000
+            settings["queueSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
+        }
+        guard let stable, let id = progress["id"], progress["percent"] != nil else {
+            return settings
+        }
+        settings["trial"] = [
+            "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable),
+            "shadows": .bool(progress["phase"] == "Shadowing"),
+        ]
+        settings["trial"]["analysis"] = deployment.json.value(at: "spec.rollout.analysis")
+        return settings
+    }
+
+    private func newService(_ annotations: JSON, ports: [JSON]) -> JSON {
+        let labels: JSON = [ModelRevision.deploymentLabel: .string(deployment.name)]
+        return [
+            "apiVersion": "v1", "kind": "Service",
+            "metadata": [
+                "name": .string(deployment.name), "namespace": .string(deployment.namespace),
+                "labels": labels, "annotations": annotations,
+                "ownerReferences": [deployment.controllerReference],
+            ],
+            "spec": ["type": "ClusterIP", "selector": labels, "ports": .array(ports)],
+        ]
+    }
+}

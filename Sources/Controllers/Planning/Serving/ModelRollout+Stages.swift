@@ -1,0 +1,211 @@
+internal import GatewayModel
+internal import ResourceModel
+
+/// A period of a rollout during which the candidate has a fixed share of the requests.
+private struct RolloutStage {
+    /// As in `status.rollout.phase`. A `Paused` stage, the manual canary, never ends by itself.
+    var phase: String
+    var percent: Int
+    var requests: Int = 0
+    var seconds: Int = 0
+
+    static func all(of deployment: ModelDeployment, isPlain: Bool) -> [RolloutStage] {
+        func held(_ phase: String, _ json: JSON) -> RolloutStage {
+            let stage: Resource = Resource(json)
+            return RolloutStage(
+                phase: phase, percent: stage.integer("percent") ?? 0,
+                requests: stage.integer("minRequests") ?? RolloutAnalysis.samplesMin,
+                seconds: stage.integer("minSeconds") ?? 0)
+        }
+        let rollout: JSON? = deployment.json["spec"]["rollout"]
+        let last: RolloutStage = RolloutStage(
+            phase: "Verifying", percent: 100,
+            seconds: deployment.integer("spec.rollout.verifySeconds") ?? 30)
+        guard !isPlain else { return [last] }
+        let shadow: [RolloutStage] = rollout["shadow"].map { [held("Shadowing", $0)] } ?? []
+        if let percent = deployment.canaryPercent {
+            return shadow + [RolloutStage(phase: "Paused", percent: percent)]
+        }
+        return shadow + (rollout["steps"].arrayValue ?? []).map { held("Progressing", $0) } + [last]
+    }
+}
+
+/// Leading a candidate through its stages to promotion or rollback.
+extension ModelRollout {
+    mutating func roll(from stable: String, to revision: ModelRevision) {
+        let name: String = revision.name
+        let present: Revision? = revisions[name]
+        traffic = [stable: 100]
+        // A candidate's Deployment is new for each attempt, so its UID identifies the rollout.
+        if progress["revision"].stringValue != name
+            || progress["id"].stringValue != present?.resource.uid
+        {
+            progress = ["revision": .string(name), "phase": isBlocked ? "RolledBack" : "Loading"]
+            progress["id"] = present.map { .string($0.resource.uid) }
+            progress["progressDeadlineSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
+        }
+        guard !isBlocked else { return stayRolledBack(from: name, to: stable) }
+        let stages: [RolloutStage] = RolloutStage.all(
+            of: deployment, isPlain: preparesStable || scaling.isStopped)
+        let index: Int = min(max(0, progressNumber("step") ?? 0), stages.count - 1)
+        let isForced: Bool = isRequested(ModelDeploymentPlanner.promoteAnnotation)
+        let stage: RolloutStage = stages[index]
+        let hasBegun: Bool = progress["startTime"] != nil
+        var wanted: Int = replicas(atPercent: isForced ? 100 : stage.percent)
+        // A model that sleeps is still loaded once, to prove that it can be.
+        if !hasBegun, !scaling.isStopped { wanted = max(1, wanted) }
+        if let trouble = objection(to: name) {
+            return rollBack(from: name, to: stable, because: trouble)
+        }
+        noteTrouble(of: name)
+        // With Recreate nothing serves meanwhile, so the deadline is not waited out.
+        if deployment.recreates, failure != nil, failure["reason"] != "Unschedulable" {
+            return rollBack(from: name, to: stable, because: nil)
+        }
+        if present?.isOverdue == true {
+            noteOverdue(name)
+            return rollBack(from: name, to: stable, because: nil)
+        }
+        scale(stable, to: deployment.recreates ? 0 : scaling.replicas)
+        if deployment.recreates {
+            traffic = [name: 100]
+            if hasPods(stable) { return scale(name, to: 0) }
+        }
+        guard let present else { return create(revision, replicas: wanted) }
+        scale(name, to: wanted)
+        followDeadline(of: present)
+        let isReady: Bool = present.isReady && present.replicas == wanted
+        if isReady, isForced || scaling.isStopped && stage.phase != "Paused" {
+            return promote(name)
+        }
+        let isEntered: Bool =
+            progress["phase"].stringValue == stage.phase
+            && progressNumber("percent") == stage.percent
+        // A manual canary that serves takes a new share at once, while its replicas follow.
+        if !isEntered, isReady || (hasBegun && stage.phase == "Paused" && present.available > 0) {
+            enter(stage, index)
+        }
+        guard let percent = progressNumber("percent") else { return }
+        traffic = percent == 100 ? [name: 100] : [stable: 100 - percent, name: percent]
+        describe(stage)
+        if progress["phase"].stringValue == stage.phase, percent == stage.percent {
+            advance(from: stage, index, isLast: index == stages.count - 1, name)
+        }
+    }
+
+    private func replicas(atPercent percent: Int) -> Int {
+        scaling.replicas == 0 ? 0 : max(1, (percent * scaling.replicas + 99) / 100)
+    }
+
+    private func progressNumber(_ name: String) -> Int? {
+        progress[name].integerValue.map { Int($0) }
+    }
+
+    private func isRequested(_ annotation: String) -> Bool {
+        progress["id"] != nil && deployment.annotation(annotation) == progress["id"].stringValue
+    }
+
+    private func hasPods(_ name: String) -> Bool {
+        revisions[name]?.replicas ?? 0 > 0 || pods(of: name).contains { !$0.isFinished }
+    }
+
+    private var trialReport: TrialReport? {
+        load.trial?.id == progress["id"].stringValue ? load.trial : nil
+    }
+
+    private var candidateRequests: Int { trialReport?.candidate.requests ?? 0 }
+
+    private mutating func enter(_ stage: RolloutStage, _ index: Int) {
+        progress["phase"] = .string(stage.phase)
+        progress["step"] = JSON(count: index)
+        progress["percent"] = JSON(count: stage.percent)
+        progress["startTime"] = progress["startTime"] ?? now.json
+        progress["stepStartTime"] = now.json
+        progress["stepStartRequests"] = JSON(count: candidateRequests)
+    }
+
+    private mutating func advance(
+        from stage: RolloutStage, _ index: Int, isLast: Bool, _ name: String
+    ) {
+        guard stage.phase != "Paused" else { return }
+        // A gateway that was restarted counts from zero again.
+        let start: Int = min(progressNumber("stepStartRequests") ?? 0, candidateRequests)
+        progress["stepStartRequests"] = JSON(count: start)
+        let since: WallTime = WallTime(progress["stepStartTime"]) ?? now
+        let left: Int64 = Int64(stage.seconds) - now.seconds(since: since)
+        guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
+        guard candidateRequests - start >= stage.requests else { return }
+        guard !isLast else {
+            if scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 { promote(name) }
+            return
+        }
+        // The next stage is entered even if it has the same share.
+        progress["step"] = JSON(count: index + 1)
+        progress["phase"] = "Loading"
+    }
+
+    private mutating func describe(_ stage: RolloutStage) {
+        let report: TrialReport = trialReport ?? TrialReport(id: "")
+        var text: String =
+            progress["phase"] == "Shadowing"
+            ? "gets copies of requests" : "gets \(progressNumber("percent") ?? 0)% of requests"
+        text += "; \(report.candidate.errors) of \(report.candidate.requests) failed"
+        if let p95 = report.candidate.milliseconds(atQuantile: 0.95) {
+            text += "; p95 \(Int(p95)) ms"
+            if let usual = report.stable.milliseconds(atQuantile: 0.95) {
+                text += " (stable: \(Int(usual)) ms)"
+            }
+        }
+        if report.compared > 0 {
+            text += "; \(report.disagreements) of \(report.compared) shadowed responses differ"
+        }
+        if stage.requests > 0 { text += "; this step needs \(stage.requests) requests" }
+        progress["message"] = .string(text)
+    }
+
+    /// Why the candidate must go now; nil if nothing speaks against it.
+    func objection(to name: String) -> Trouble? {
+        if isRequested(ModelDeploymentPlanner.abortAnnotation) {
+            return Trouble(reason: "RolloutAborted", message: "the rollout was aborted")
+        }
+        guard let start = WallTime(progress["startTime"]) else { return nil }
+        if let crash = crash(of: name, after: start) { return crash }
+        let margins: RolloutMargins = GatewayContract.margins(
+            deployment.json.value(at: "spec.rollout.analysis"))
+        return trialReport.flatMap { $0.verdict ?? RolloutAnalysis.verdict(on: $0, margins) }
+            .map { Trouble(reason: "AnalysisFailed", message: $0) }
+    }
+
+    /// - Parameter trouble: nil if the failure is noted already.
+    private mutating func rollBack(from name: String, to stable: String, because trouble: Trouble?)
+    {
+        if let trouble { note(trouble, of: name) }
+        isBlocked = true
+        progress["phase"] = "RolledBack"
+        progress["percent"] = nil
+        stayRolledBack(from: name, to: stable)
+        let what: String =
+            trouble == nil && !deployment.recreates
+            ? "did not become ready in time" : "was rolled back"
+        tell(.warning, "RolledBack", "Revision \(name) \(what); \(stable) goes on serving")
+    }
+
+    private mutating func stayRolledBack(from name: String, to stable: String) {
+        traffic = [stable: 100]
+        scale(stable, to: deployment.recreates && hasPods(name) ? 0 : scaling.replicas)
+        // A longer deadline asks for another attempt at a revision that never became ready.
+        guard let present = revisions[name], progress["startTime"] == nil,
+            deployment.progressDeadlineSeconds > progressNumber("progressDeadlineSeconds") ?? .max
+        else { return scale(name, to: 0) }
+        plan.append(.delete(present.resource.reference, uid: present.resource.uid, .background))
+        (failure, progress, isBlocked) = (nil, nil, false)
+    }
+
+    private mutating func followDeadline(of present: Revision) {
+        let seconds: JSON = JSON(count: deployment.progressDeadlineSeconds)
+        guard progress["progressDeadlineSeconds"] != seconds else { return }
+        progress["progressDeadlineSeconds"] = seconds
+        plan.append(
+            .patch(present.resource.reference, ["spec": ["progressDeadlineSeconds": seconds]]))
+    }
+}

@@ -1,0 +1,189 @@
+internal import GatewayModel
+internal import ResourceModel
+
+/// One reconciliation of a ModelDeployment.
+struct ModelRollout {
+    /// The Deployment of a revision.
+    struct Revision {
+        let json: JSON
+        var resource: Resource { Resource(json) }
+        var replicas: Int { resource.integer("spec.replicas") ?? 1 }
+        var total: Int { resource.integer("status.replicas") ?? 0 }
+        var ready: Int { resource.integer("status.readyReplicas") ?? 0 }
+        var available: Int { resource.integer("status.availableReplicas") ?? 0 }
+        var version: String? { resource.annotation(ModelRevision.versionAnnotation) }
+
+        var isReady: Bool {
+            available >= replicas
+                && resource.integer("status.observedGeneration") ?? 0 >= Int(resource.generation)
+        }
+
+        var isOverdue: Bool {
+            Conditions(resource)["Progressing"]["reason"] == "ProgressDeadlineExceeded"
+        }
+    }
+
+    let deployment: ModelDeployment
+    let observed: Observed
+    let now: WallTime
+    /// By name.
+    let revisions: [String: Revision]
+    /// The sum of the gateways' reports.
+    let load: RouteReport
+    let scaling: ModelScaling
+    var plan: Plan = Plan()
+    /// The revision to roll to, or why there is none.
+    var target: Result<ModelRevision, ModelResolution.Failure>
+    /// The target is the canary's stable version; the canary itself comes next.
+    var preparesStable: Bool = false
+    /// Percent of requests by revision.
+    var traffic: [String: Int] = [:]
+    /// The revision that was promoted last.
+    var stable: String?
+    /// `lastFailureInfo`.
+    var failure: JSON?
+    /// The target was given up, and is not tried again until the spec changes.
+    var isBlocked: Bool
+    /// `status.rollout`; nil unless a revision is being tried or was rolled back.
+    var progress: JSON?
+
+    init(of deployment: ModelDeployment, in observed: Observed, at now: WallTime) {
+        self.deployment = deployment
+        self.observed = observed
+        self.now = now
+        let owned: [Resource] = observed[.deployment].owned(by: deployment.uid)
+        let revisions: [String: Revision] = Dictionary(
+            uniqueKeysWithValues: owned.filter { !$0.isTerminating }
+                .map { ($0.name, Revision(json: $0.json)) })
+        self.revisions = revisions
+        stable = deployment.latestReadyRevision.flatMap { revisions[$0] == nil ? nil : $0 }
+        let status: JSON? = deployment.json["status"]
+        failure = status["modelStatus"]["lastFailureInfo"]
+        isBlocked = status["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad"
+        progress = status["rollout"]
+        load = GatewayContract.total(
+            of: observed[.leaseResource].owned(by: deployment.uid),
+            trial: status["rollout"]["id"].stringValue, at: now)
+        scaling = ModelScaling(deployment, load: load, at: now)
+        target = Self.revision(of: deployment, version: nil, among: revisions, in: observed)
+        if let version = deployment.stableVersion, case .success = target,
+            stable.flatMap({ revisions[$0] })?.version != version
+        {
+            preparesStable = true
+            target = Self.revision(of: deployment, version: version, among: revisions, in: observed)
+        }
+    }
+
+    private static func revision(
+        of deployment: ModelDeployment, version: String?, among known: [String: Revision],
+        in observed: Observed
+    ) -> Result<ModelRevision, ModelResolution.Failure> {
+        do {
+            let resolution: ModelResolution = try ModelResolution(
+                deployment, version: version, in: observed)
+            return .success(ModelRevision(of: deployment, resolution, existing: Set(known.keys)))
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    var targetName: String? {
+        // Why there is none is reported in the status.
+        try? target.get().name
+    }
+
+    mutating func step() {
+        settleSupersededTrial()
+        switch target {
+        case .failure(let problem):
+            failure = [
+                "reason": .string(problem.reason), "message": .string(problem.message),
+                "time": failure["message"].stringValue == problem.message
+                    ? failure["time"] ?? now.json : now.json,
+            ]
+            progress = nil
+            if let stable {
+                traffic = [stable: 100]
+                scale(stable, to: scaling.replicas)
+                prepareService()
+            }
+        case .success(let revision):
+            if failure["modelRevisionName"].stringValue != revision.name {
+                failure = nil
+                isBlocked = false
+            }
+            if let stable, stable != revision.name {
+                roll(from: stable, to: revision)
+            } else {
+                serveAlone(revision)
+            }
+            prepareService()
+            forgetOthers(than: revision)
+            recordHistory(of: revision)
+        }
+        if let seconds = scaling.recheckSeconds { plan.append(.requeue(afterSeconds: seconds)) }
+        writeStatus()
+    }
+
+    /// A candidate that has all the traffic, and has done nothing wrong, keeps it when a third
+    /// revision is asked for. Otherwise clients would see the old version again.
+    private mutating func settleSupersededTrial() {
+        guard progress["phase"] == "Verifying", let name = progress["revision"].stringValue,
+            name != targetName, stable != targetName, revisions[name]?.available ?? 0 > 0,
+            objection(to: name) == nil
+        else { return }
+        promote(name)
+    }
+
+    /// There is no other revision that could serve.
+    private mutating func serveAlone(_ revision: ModelRevision) {
+        traffic = [revision.name: 100]
+        progress = nil
+        guard let present = revisions[revision.name] else {
+            return create(revision, replicas: scaling.replicas)
+        }
+        scale(revision.name, to: scaling.replicas)
+        if stable == revision.name {
+            isBlocked = false
+            if present.isReady { failure = nil } else { noteTrouble(of: revision.name) }
+        } else if present.isReady || present.available > 0 {
+            // As soon as it serves: from then on a newer one must not take it away.
+            promote(revision.name)
+        } else {
+            noteTrouble(of: revision.name)
+            if present.isOverdue { noteOverdue(revision.name) }
+        }
+    }
+
+    mutating func promote(_ name: String) {
+        traffic = [name: 100]
+        stable = name
+        (failure, progress, isBlocked) = (nil, nil, false)
+        tell(.normal, "Promoted", "Revision \(name) serves all requests")
+    }
+
+    mutating func create(_ revision: ModelRevision, replicas: Int) {
+        plan.append(.create(revision.deployment(replicas: replicas)))
+        tell(.normal, "RevisionCreated", "Created revision \(revision.name)")
+    }
+
+    mutating func scale(_ name: String, to count: Int) {
+        guard let revision = revisions[name], revision.replicas != count else { return }
+        plan.append(
+            .scale(
+                revision.resource.reference, from: revision.replicas, to: count,
+                resourceVersion: revision.resource.resourceVersion))
+    }
+
+    private mutating func forgetOthers(than revision: ModelRevision) {
+        // A promotion counts once it is in the status, which is written last.
+        let kept: [String?] = [revision.name, stable, deployment.latestReadyRevision]
+        for (name, other) in revisions.sorted(by: { $0.key < $1.key }) where !kept.contains(name) {
+            plan.append(.delete(other.resource.reference, uid: other.resource.uid, .background))
+        }
+    }
+
+    mutating func tell(_ type: EventNote.Kind, _ reason: String, _ message: String) {
+        plan.emit(type, reason, message, about: deployment, by: ModelDeploymentPlanner.name)
+    }
+}

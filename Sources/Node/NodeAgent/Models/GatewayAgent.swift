@@ -1,0 +1,264 @@
+package import APIClient
+internal import Environment
+internal import Gateway
+internal import GatewayModel
+package import Logging
+internal import Planning
+package import Reconciliation
+internal import ResourceModel
+internal import Runtimes
+internal import ServiceModel
+internal import Synchronization
+
+/// The node's side of its gateway: keeps the process running while there is something to serve,
+/// sends it the routes, and writes what it reports to the API.
+package actor GatewayAgent {
+    private static let publishMilliseconds: Int64 = 2_000
+
+    private let client: ObjectClient
+    private let node: String
+    private let directory: String
+    private let program: String
+    private let clockwork: Clockwork
+    private let log: Logger
+
+    private var caches: [GroupVersionKind: ObjectCache] = [:]
+    private var bridge: String?
+    private var configuration: GatewayConfiguration
+    private var control: GatewayControl?
+    private var status: GatewayStatus?
+    private var children: [Int32] = []
+    private var published: [String: (report: RouteReport, next: MonotonicInstant)] = [:]
+    private let fronts: Mutex<[ObjectKey: Endpoint]> = Mutex([:])
+    private let changes: Signal = Signal()
+    private let reports: Signal = Signal()
+
+    private static let watched: [GroupVersionKind] = [.service, .endpointSlice]
+
+    /// - Parameter program: the executable that becomes the gateway.
+    package init(
+        _ transport: any APITransport, node: String, directory: String, program: String,
+        clockwork: Clockwork, log: Logger
+    ) {
+        client = ObjectClient(transport, manager: "keelson-gateway")
+        (self.node, self.directory, self.program) = (node, directory, program)
+        (self.clockwork, self.log) = (clockwork, log)
+        configuration = GatewayControl.storedConfiguration(in: directory) ?? GatewayConfiguration()
+    }
+
+    /// Runs until the task is cancelled; the gateway goes on after that.
+    package func run(beside services: ServiceAgent) async {
+        await withDiscardingTaskGroup { group in
+            for kind in Self.watched {
+                let informer: Informer = Informer(client, kind, clockwork: clockwork, log: log)
+                group.addTask { await informer.run { await self.learn($0, of: kind, services) } }
+            }
+            group.addTask { await self.supervise() }
+            group.addTask { for await _ in self.reports.stream { await self.publish() } }
+            while !Task.isCancelled {
+                await clockwork.pause(milliseconds: 1_000)
+                await tick(services)
+            }
+        }
+    }
+
+    /// Makes a model's Service lead to the gateway. On loopback the gateway listens on the
+    /// Service's own address, which the proxy leaves free when there are no endpoints.
+    nonisolated func redirect(_ record: ServiceRecord, of service: Resource) -> ServiceRecord {
+        let front: Endpoint? = fronts.withLock { $0[service.key] }
+        guard GatewayRoutes.isGateway(service), front != nil || GatewayRoutes.isOnLoopback(service)
+        else { return record }
+        var record: ServiceRecord = record
+        record.endpoints = front.map { [$0] } ?? []
+        record.shares = [:]
+        return record
+    }
+
+    /// Waits until the gateway has no requests at an address and sends it no more.
+    func drain(_ address: String, atMostMilliseconds: Int64) async {
+        let deadline: MonotonicInstant = clockwork.monotonic().adding(
+            milliseconds: atMostMilliseconds)
+        while isInUse(address), clockwork.monotonic() < deadline, !Task.isCancelled {
+            await clockwork.pause(milliseconds: 20)
+        }
+    }
+
+    private func isInUse(_ address: String) -> Bool {
+        status?.addressesInUse.contains(address) == true
+            || configuration.routes.values.contains {
+                $0.replicas.contains { $0.address == address }
+            }
+    }
+
+    // MARK: Routes
+
+    private var isListed: Bool { caches.count == Self.watched.count }
+
+    private func learn(_ news: Informer.News, of kind: GroupVersionKind, _ services: ServiceAgent)
+        async
+    {
+        let isFirst: Bool = caches[kind] == nil
+        let changed: [ObjectCache.Change] = caches[kind, default: ObjectCache()].take(news)
+        if isFirst || changed.contains(where: matters) { await refresh(services) }
+    }
+
+    /// Most Services and EndpointSlices have nothing to do with the gateway.
+    private func matters(_ change: ObjectCache.Change) -> Bool {
+        let object: Resource
+        switch change {
+        case .added(let one), .removed(let one), .changed(_, let one): object = one
+        case .stale: return false
+        }
+        guard object.kind == .endpointSlice else {
+            return GatewayRoutes.isGateway(object) || !configuration.listeners.isEmpty
+        }
+        let service: String = object.labels["kubernetes.io/service-name"].stringValue ?? ""
+        return configuration.routes["\(object.namespace)/\(service)"] != nil
+    }
+
+    private func tick(_ services: ServiceAgent) async {
+        children.removeAll(where: GatewayProcess.hasEnded)
+        reports.send()
+        let address: String? = await services.bridgeAddress?.description
+        if address != bridge || status?.problems.isEmpty == false { await refresh(services) }
+    }
+
+    private func refresh(_ services: ServiceAgent) async {
+        bridge = await services.bridgeAddress?.description
+        guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
+            return
+        }
+        let served: [Resource] = all.all(where: GatewayRoutes.isGateway)
+        // Until the pod network is up, a running gateway keeps the listeners that it has.
+        guard
+            bridge != nil
+                || served.allSatisfy({
+                    $0.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
+                })
+        else { return }
+        var routes: GatewayRoutes = GatewayRoutes(
+            slices: slices, bridge: bridge, previous: configuration,
+            taken: Set((status?.problems ?? [:]).keys))
+        for service in served { routes.listen(for: service) }
+        if routes.configuration != configuration {
+            configuration = routes.configuration
+            control?.send(.apply(configuration))
+        }
+        changes.send()
+        guard let address = bridge.flatMap({ IPv4Address($0) }) else { return }
+        let new: [ObjectKey: Endpoint] = routes.fronts.mapValues {
+            Endpoint(address: address, ports: $0.mapValues { UInt16(clamping: $0) })
+        }
+        let old: [ObjectKey: Endpoint] = fronts.withLock { known in
+            defer { known = new }
+            return known
+        }
+        for (key, endpoint) in new where old[key] != endpoint {
+            await services.refresh(ServiceKey(namespace: key.namespace, name: key.name))
+        }
+    }
+
+    // MARK: The process
+
+    private func supervise() async {
+        var failures: Int = 0
+        for await _ in changes.stream {
+            repeat {
+                if let connected = try? await GatewayControl(directory: directory) {
+                    failures = 0
+                    await follow(connected)
+                } else if !configuration.listeners.isEmpty {
+                    // A new process gets a second to listen before another is started.
+                    if failures % 50 == 0 { start(isRepeated: failures >= 500) }
+                    failures += 1
+                    await clockwork.pause(milliseconds: 20)
+                }
+            } while !configuration.listeners.isEmpty && !Task.isCancelled
+        }
+    }
+
+    private func start(isRepeated: Bool) {
+        if isRepeated {
+            log.warning("the gateway does not start", metadata: ["log": "\(directory)/log"])
+        }
+        do {
+            children.append(
+                try GatewayProcess.start(
+                    program: program, verb: GatewayMain.verb, directory: directory))
+        } catch {
+            log.warning("failed to start the gateway", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    private func follow(_ connected: GatewayControl) async {
+        control = connected
+        connected.send(.apply(configuration))
+        for await new in connected.statuses {
+            for (place, problem) in new.problems where status?.problems[place] == nil {
+                log.warning(
+                    "the gateway cannot listen",
+                    metadata: ["address": "\(place)", "reason": "\(problem)"])
+            }
+            status = new
+            reports.send()
+            if new.build != GatewayControl.build { connected.send(.retire) }
+            // A gateway with nothing to serve exits when its agent hangs up.
+            if configuration.listeners.isEmpty, new.addressesInUse.isEmpty { break }
+        }
+        connected.close()
+        (control, status) = (nil, nil)
+    }
+
+    // MARK: Reports
+
+    private func publish() async {
+        published = published.filter { configuration.routes[$0.key] != nil }
+        for (key, report) in status?.routes ?? [:] {
+            let before: RouteReport = published[key]?.report ?? RouteReport()
+            let isUrgent: Bool =
+                (report.queued > 0 && before.queued == 0)
+                || report.trial?.verdict != before.trial?.verdict
+            let isDue: Bool = published[key].map { $0.next <= clockwork.monotonic() } ?? true
+            guard report != before, isUrgent || isDue, let route = configuration.routes[key],
+                route.model != nil,
+                let service = caches[.service]?[ObjectKey(route.namespace, route.name)],
+                let lease = GatewayContract.lease(
+                    report, of: service, on: node, at: clockwork.wall())
+            else { continue }
+            do throws(APIFailure) {
+                try await write(Resource(lease))
+                published[key] = (
+                    report, clockwork.monotonic().adding(milliseconds: Self.publishMilliseconds)
+                )
+            } catch {
+                guard !Task.isCancelled else { return }
+                log.warning(
+                    "failed to report model traffic",
+                    metadata: ["service": "\(key)", "reason": "\(error.message)"])
+            }
+        }
+    }
+
+    private func write(_ lease: Resource) async throws(APIFailure) {
+        do throws(APIFailure) {
+            _ = try await client.patch(
+                ObjectClient.Address(.leaseResource, namespace: lease.namespace, name: lease.name),
+                lease.json)
+        } catch  where error.reason == .notFound {
+            _ = try await client.create(
+                lease.json, at: ObjectClient.Address(.leaseResource, namespace: lease.namespace))
+        }
+    }
+}
+
+/// One wake-up stands for any number of them.
+private struct Signal: Sendable {
+    let stream: AsyncStream<Void>
+    private let continuation: AsyncStream<Void>.Continuation
+
+    init() {
+        (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
+
+    func send() { continuation.yield() }
+}

@@ -1,0 +1,115 @@
+internal import GatewayModel
+internal import Planning
+internal import ResourceModel
+
+/// Computes a gateway's configuration from Services and their EndpointSlices.
+struct GatewayRoutes {
+    /// Below the NodePort range and the kernel's ephemeral ports.
+    private static let bridgePorts: Range<Int> = 20_000..<30_000
+
+    let slices: ObjectCache
+    /// The node's address in the pod network; nil in loopback mode.
+    let bridge: String?
+    /// Keeps the bridge ports that clients are connected to.
+    let previous: GatewayConfiguration
+    /// Places that another program holds.
+    let taken: Set<String>
+
+    private(set) var configuration: GatewayConfiguration = GatewayConfiguration()
+    /// In the pod network, the bridge ports behind each Service's ports.
+    private(set) var fronts: [ObjectKey: [String: Int]] = [:]
+
+    init(slices: ObjectCache, bridge: String?, previous: GatewayConfiguration, taken: Set<String>) {
+        (self.slices, self.bridge, self.previous, self.taken) = (slices, bridge, previous, taken)
+    }
+
+    static func isGateway(_ service: Resource) -> Bool {
+        let address: String = service.json["spec"]["clusterIP"].stringValue ?? ""
+        return address.first?.isNumber == true
+            && (service.annotation(GatewayContract.settingsAnnotation) != nil || isOpenAI(service))
+    }
+
+    static func isOnLoopback(_ service: Resource) -> Bool {
+        service.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
+    }
+
+    private static func isOpenAI(_ service: Resource) -> Bool {
+        service.annotation(GatewayContract.endpointAnnotation) == "openai"
+    }
+
+    private static func ports(of service: Resource) -> [JSON] {
+        (service.json["spec"]["ports"].arrayValue ?? []).filter {
+            $0["protocol"].stringValue ?? "TCP" == "TCP"
+        }
+    }
+
+    mutating func listen(for service: Resource) {
+        let address: String = service.json["spec"]["clusterIP"].stringValue ?? ""
+        for port in Self.ports(of: service) {
+            let name: String = port["name"].stringValue ?? ""
+            let target: GatewayListener.Target = self.target(of: service, port: name)
+            var listener: GatewayListener = GatewayListener(
+                address: address, port: Int(port["port"].integerValue ?? 0), target: target)
+            if !address.hasPrefix("127.") {
+                guard let bridge, let number = bridgePort(for: target, at: bridge) else { continue }
+                (listener.address, listener.port) = (bridge, number)
+                fronts[service.key, default: [:]][name] = number
+            }
+            if !configuration.listeners.contains(listener) {
+                configuration.listeners.append(listener)
+            }
+        }
+    }
+
+    private func bridgePort(for target: GatewayListener.Target, at bridge: String) -> Int? {
+        let known: [GatewayListener] = (configuration.listeners + previous.listeners).filter {
+            $0.address == bridge
+        }
+        if let own = known.first(where: { $0.target == target && !taken.contains($0.place) }) {
+            return own.port
+        }
+        // Going on from the highest, so that a port is not reused while rules still lead to it.
+        let used: Set<Int> = Set(known.map(\.port))
+        let start: Int = used.max() ?? Self.bridgePorts.lowerBound
+        return Self.bridgePorts.first { $0 >= start && !used.contains($0) }
+            ?? Self.bridgePorts.first { !used.contains($0) }
+    }
+
+    /// Where requests to a port of a Service go; adds its route if that is missing.
+    mutating func target(of service: Resource, port: String) -> GatewayListener.Target {
+        guard !Self.isOpenAI(service) else { return .openAI(namespace: service.namespace) }
+        let key: String = service.key.description
+        guard configuration.routes[key] == nil else { return .route(key: key, port: port) }
+        var route: Route = GatewayContract.route(of: service) ?? Route()
+        (route.namespace, route.name) = (service.namespace, service.name)
+        route.replicas = replicas(of: service)
+        route.http2Ports = Self.ports(of: service).filter {
+            $0["appProtocol"] == "kubernetes.io/h2c" || $0["targetPort"] == "h2c"
+        }.map { $0["name"].stringValue ?? "" }
+        configuration.routes[key] = route
+        return .route(key: key, port: port)
+    }
+
+    private func replicas(of service: Resource) -> [Replica] {
+        let selector: LabelSelector = LabelSelector([
+            .init("kubernetes.io/service-name", .equals, [service.name])
+        ])
+        var found: [String: Replica] = [:]
+        for slice in slices.matching(selector, in: service.namespace) {
+            let revision: String = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
+            for endpoint in slice.json["endpoints"].arrayValue ?? []
+            where endpoint["conditions"]["ready"] != false {
+                guard let address = endpoint["addresses"][0].stringValue else { continue }
+                var replica: Replica =
+                    found[address] ?? Replica(address: address, revision: revision, ports: [:])
+                for port in slice.json["ports"].arrayValue ?? [] {
+                    replica.ports[port["name"].stringValue ?? ""] = port["port"].integerValue.map {
+                        Int($0)
+                    }
+                }
+                found[address] = replica
+            }
+        }
+        return found.values.sorted { $0.address < $1.address }
+    }
+}

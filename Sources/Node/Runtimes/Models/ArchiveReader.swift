@@ -1,0 +1,95 @@
+internal import Glibc
+internal import PodModel
+internal import Primitives
+
+/// Reads tar and zip archives with libarchive, which is loaded at first use. Only the entries'
+/// names and bytes are taken from it: it never touches the file system.
+///
+/// SAFETY: the library is never unloaded, and the signatures are those of archive.h. The handle is
+/// freed once, in `deinit`. Entries and strings that the library returns are copied at once.
+@safe
+final class ArchiveReader {
+    private typealias Call = @convention(c) (OpaquePointer?) -> Int32
+    private typealias Text = @convention(c) (OpaquePointer?) -> UnsafePointer<CChar>?
+    private typealias Make = @convention(c) () -> OpaquePointer?
+    private typealias Open = @convention(c) (OpaquePointer?, UnsafePointer<CChar>, Int) -> Int32
+    private typealias Next =
+        @convention(c) (OpaquePointer?, UnsafeMutablePointer<OpaquePointer?>) -> Int32
+    private typealias Read = @convention(c) (OpaquePointer?, UnsafeMutableRawPointer, Int) -> Int
+
+    private static let endOfArchive: Int32 = 1
+    private static let warning: Int32 = -20
+
+    private let library: UnsafeMutableRawPointer
+    private var archive: OpaquePointer?
+
+    init(_ path: String) throws(ModelFailure) {
+        guard let loaded = unsafe dlopen("libarchive.so.13", RTLD_NOW) else {
+            throw .unavailable("cannot unpack: libarchive.so.13 is missing; install libarchive13")
+        }
+        unsafe library = loaded
+        unsafe archive = function("archive_read_new", Make.self)()
+        // Named one by one: `filter_all` would also run external programs.
+        for name in ["filter_gzip", "filter_xz", "filter_zstd", "format_tar", "format_zip"] {
+            _ = unsafe function("archive_read_support_" + name, Call.self)(archive)
+        }
+        guard unsafe function("archive_read_open_filename", Open.self)(archive, path, 1 << 20) == 0
+        else { throw failure }
+    }
+
+    deinit {
+        _ = unsafe function("archive_read_free", Call.self)(archive)
+    }
+
+    private func function<Signature>(_ name: String, _ type: Signature.Type) -> Signature {
+        unsafe unsafeBitCast(dlsym(library, name), to: type)
+    }
+
+    private func text(_ name: String, of object: OpaquePointer?) -> String? {
+        guard let pointer = unsafe function(name, Text.self)(object) else { return nil }
+        return unsafe String(cString: pointer)
+    }
+
+    private var failure: ModelFailure {
+        let reason: String? = unsafe text("archive_error_string", of: archive)
+        return .invalid("cannot unpack the archive: \(reason ?? "it is damaged")")
+    }
+
+    /// Nil at the end.
+    /// - Throws: for links and devices, which could lead outside the model's directory.
+    func nextEntry() throws(ModelFailure) -> (name: String, isDirectory: Bool)? {
+        // In the C locale libarchive drops names that are not ASCII.
+        let utf8: locale_t? = unsafe newlocale(1 << LC_CTYPE, "C.UTF-8", nil)
+        let before: locale_t? = unsafe uselocale(utf8)
+        defer {
+            unsafe uselocale(before)
+            if let utf8 = unsafe utf8 { unsafe freelocale(utf8) }
+        }
+        var entry: OpaquePointer?
+        let code: Int32 = unsafe function("archive_read_next_header", Next.self)(archive, &entry)
+        if code == Self.endOfArchive { return nil }
+        guard code >= Self.warning, let name = unsafe text("archive_entry_pathname", of: entry)
+        else {
+            throw failure
+        }
+        let kind: mode_t = mode_t(
+            truncatingIfNeeded: unsafe function("archive_entry_filetype", Call.self)(entry))
+        guard kind == S_IFDIR || kind == S_IFREG,
+            unsafe text("archive_entry_hardlink", of: entry) == nil
+        else {
+            throw .invalid(
+                "archive entry \(name.debugDescription) is a link or a device; pack with "
+                    + "tar --dereference --hard-dereference")
+        }
+        return (name, kind == S_IFDIR)
+    }
+
+    /// The next bytes of the entry; none at its end.
+    func read() throws(ModelFailure) -> Bytes {
+        var bytes: Bytes = Bytes(repeating: 0, count: 1 << 20)
+        let count: Int = unsafe function("archive_read_data", Read.self)(archive, &bytes, 1 << 20)
+        guard count >= 0 else { throw failure }
+        bytes.removeLast(bytes.count - count)
+        return bytes
+    }
+}

@@ -1,0 +1,419 @@
+"""Runs `$KEELSON model-gateway` as a node agent does, and sends it requests."""
+
+import concurrent.futures
+import hashlib
+import http.client
+import http.server
+import json
+import os
+import socket
+import subprocess
+import tempfile
+import threading
+import time
+import unittest
+
+import grpc
+
+socket.setdefaulttimeout(120)
+
+
+def until(condition):
+    deadline = time.monotonic() + 120
+    while not (value := condition()):
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.02)
+    return value
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def log_message(self, *_):
+        pass
+
+    def pieces(self):
+        if "Transfer-Encoding" in self.headers:
+            while size := int(self.rfile.readline(), 16):
+                yield self.rfile.read(size + 2)[:-2]
+            self.rfile.readline()
+        left = int(self.headers.get("Content-Length", 0))
+        while left and (piece := self.rfile.read(min(left, 1 << 20))):
+            left -= len(piece)
+            yield piece
+
+    def say(self, status, text):
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(text)))
+        self.end_headers()
+        if self.command != "HEAD":
+            self.wfile.write(text.encode())
+
+    def do_POST(self):
+        server = self.server
+        server.seen.append(self.path)
+        if self.path == "/held":
+            server.go.wait()
+        digest = hashlib.sha256()
+        for piece in self.pieces():
+            digest.update(piece)
+        if self.path in ("/digest", "/held"):
+            self.say(200, digest.hexdigest())
+        elif self.path == "/headers":
+            self.say(200, str(self.headers))
+        elif self.path == "/crash":
+            self.close_connection = True
+        elif self.path in ("/events", "/flood"):
+            self.close_connection = True
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\ndata: 1\n")
+            for _ in range(200 if self.path == "/flood" else 0):
+                self.wfile.write(bytes(1 << 20))
+                server.sent += 1
+            server.go.wait()
+            self.wfile.write(b"data: 2\n")
+        elif self.path == "/socket":
+            self.close_connection = True
+            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+            self.wfile.write(self.rfile.readline().upper())
+        else:
+            self.say(500 if server.name == "bad" else 200, server.name)
+
+    do_GET = do_HEAD = do_POST
+
+
+class Server(http.server.ThreadingHTTPServer):
+    request_queue_size = 128
+
+    def handle_error(self, *_):
+        pass
+
+
+class Methods(grpc.GenericRpcHandler):
+    def __init__(self, name):
+        self.name = name
+
+    def service(self, call):
+        if call.method == "/t/Echo":
+            return grpc.stream_stream_rpc_method_handler(lambda requests, _: requests)
+        if call.method == "/t/Name":
+            return grpc.unary_unary_rpc_method_handler(lambda *_: self.name.encode())
+        return None
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.directory = scratch.name
+        self.port, self.openai = free_port(), free_port()
+        self.servers, self.replicas, self.control = {}, {}, None
+        self.start()
+
+    def start(self):
+        self.process = subprocess.Popen([os.environ["KEELSON"], "model-gateway", self.directory])
+        self.addCleanup(self.process.wait)
+        self.addCleanup(self.process.kill)
+        self.control = socket.socket(socket.AF_UNIX)
+        self.addCleanup(self.control.close)
+        until(lambda: self.control.connect_ex(self.directory + "/control.sock") == 0)
+        self.statuses = self.control.makefile()
+        self.addCleanup(self.statuses.close)
+
+    def replica(self, name):
+        if name not in self.replicas:
+            address = "127.0.0.%d" % (2 + len(self.replicas))
+            if name == "dead":
+                port = free_port()
+            elif name.startswith("grpc"):
+                server = grpc.server(concurrent.futures.ThreadPoolExecutor(4), [Methods(name)])
+                port = server.add_insecure_port(address + ":0")
+                server.start()
+                self.addCleanup(server.stop, 0)
+            else:
+                server = self.servers[name] = Server((address, 0), Handler)
+                server.name, server.seen, server.sent, server.go = name, [], 0, threading.Event()
+                threading.Thread(target=server.serve_forever, daemon=True).start()
+                port = server.server_address[1]
+            self.replicas[name] = {"address": address, "revision": name, "ports": {"http": port}}
+        return self.replicas[name]
+
+    def route(self, shares, ingress=None, listeners=(), **settings):
+        route = {
+            "namespace": "n", "name": "m", "model": "llm", "mainPort": "http", "http2Ports": [],
+            "shares": shares, "replicas": [self.replica(name) for name in shares],
+            "queueLimit": 0, "queueSeconds": 120, **settings,
+        }
+        targets = [
+            (self.port, {"route": {"key": "n/m", "port": "http"}}),
+            (self.openai, {"openAI": {"namespace": "n"}}), *listeners,
+        ]
+        self.configuration = {
+            "routes": {"n/m": route},
+            "listeners": [{"address": "127.0.0.1", "port": p, "target": t} for p, t in targets],
+            **({"ingress": ingress} if ingress else {}),
+        }
+        self.control.sendall(json.dumps({"apply": {"_0": self.configuration}}).encode() + b"\n")
+        until(lambda: self.stored() == self.configuration)
+
+    def stored(self):
+        try:
+            with open(self.directory + "/routes.json") as file:
+                return json.load(file)
+        except FileNotFoundError:
+            return None
+
+    def report(self, condition):
+        while not condition(status := json.loads(self.statuses.readline())):
+            pass
+        return status
+
+    def client(self, port=None):
+        client = http.client.HTTPConnection("127.0.0.1", port or self.port)
+        self.addCleanup(client.close)
+        return client
+
+    def ask(self, path="/", body=b"x", client=None, method="POST"):
+        client = client or self.client()
+        client.request(method, path, body)
+        response = client.getresponse()
+        return response.status, response.read().decode()
+
+    def raw(self, data):
+        with socket.create_connection(("127.0.0.1", self.port)) as connection:
+            connection.sendall(data)
+            return b"".join(iter(lambda: connection.recv(65536), b""))
+
+    def curl(self, *words, data=None):
+        return subprocess.run(["curl", "-sS", *words], input=data, capture_output=True).stdout.decode()
+
+    def peak_megabytes(self):
+        with open("/proc/%d/status" % self.process.pid) as file:
+            return int(file.read().split("VmHWM:")[1].split()[0]) >> 10
+
+
+def trial(candidate, shadows=False):
+    return {"id": "1", "candidate": candidate, "stable": "a", "shadows": shadows,
+            "margins": {"errorPercent": 5}}
+
+
+class Splitting(Case):
+    def test_one_keep_alive_connection_is_split_and_counted(self):
+        self.route({"a": 80, "b": 20})
+        client = self.client()
+        names = [self.ask(client=client)[1] for _ in range(100)]
+        self.assertEqual((names.count("a"), names.count("b")), (80, 20))
+        self.assertIn(
+            'keelson_model_requests_total{namespace="n",deployment="m",model="llm",revision="b"} 20\n',
+            self.ask("/-/metrics", None, method="GET")[1])
+
+    def test_one_grpc_channel_is_split(self):
+        self.route({"grpc1": 80, "grpc2": 20})
+        with grpc.insecure_channel("127.0.0.1:%d" % self.port) as channel:
+            names = [channel.unary_unary("/t/Name")(b"", timeout=120) for _ in range(100)]
+            self.assertEqual(names.count(b"grpc2"), 20)
+            messages = [os.urandom(700_000) for _ in range(4)]
+            self.assertTrue(list(channel.stream_stream("/t/Echo")(iter(messages), timeout=120)) == messages)
+            with self.assertRaises(grpc.RpcError) as caught:
+                channel.unary_unary("/t/None")(b"", timeout=120)
+            self.assertEqual(caught.exception.code(), grpc.StatusCode.UNIMPLEMENTED)
+            self.route({})
+            with self.assertRaises(grpc.RpcError) as caught:
+                channel.unary_unary("/t/Name")(b"", timeout=120)
+            self.assertEqual(caught.exception.details(), "m: no replica is ready")
+
+    def test_a_shadow_gets_copies_and_no_client_sees_it(self):
+        self.route({"a": 100, "b": 0}, trial=trial("b", shadows=True))
+        self.assertEqual([self.ask() for _ in range(5)], [(200, "a")] * 5)
+        self.report(lambda status: status["routes"]["n/m"]["trial"]["disagreements"] == 5)
+
+
+class Streaming(Case):
+    def test_an_event_arrives_before_the_response_ends(self):
+        self.route({"a": 100})
+        client = self.client()
+        client.request("GET", "/events")
+        response = client.getresponse()
+        self.assertEqual(response.readline(), b"data: 1\n")
+        self.servers["a"].go.set()
+        self.assertEqual(response.read(), b"data: 2\n")
+
+    def test_a_slow_reader_slows_the_writer(self):
+        self.route({"a": 100})
+        self.ask()
+        before = self.peak_megabytes()
+        client = self.client()
+        client.request("GET", "/flood")
+        response = client.getresponse()
+        time.sleep(1)
+        self.assertLess(self.servers["a"].sent, 100)
+        self.servers["a"].go.set()
+        self.assertEqual(sum(map(len, iter(lambda: response.read(1 << 20), b""))), (200 << 20) + 16)
+        self.assertLess(self.peak_megabytes() - before, 40)
+
+    def test_large_uploads_pass_in_bounded_memory(self):
+        self.route({"a": 100})
+        self.ask()
+        before, body = self.peak_megabytes(), os.urandom(1 << 20) * 80
+        url = "http://127.0.0.1:%d/held" % self.port
+        for flags in (["--http2-prior-knowledge"], ["-H", "Transfer-Encoding: chunked"]):
+            self.servers["a"].go.clear()
+            threading.Timer(1, self.servers["a"].go.set).start()
+            self.assertEqual(
+                self.curl(*flags, "--data-binary", "@-", url, data=body), hashlib.sha256(body).hexdigest())
+        self.assertLess(self.peak_megabytes() - before, 40)
+
+    def test_an_upgraded_connection_carries_bytes(self):
+        self.route({"a": 100})
+        with socket.create_connection(("127.0.0.1", self.port)) as connection:
+            connection.sendall(b"GET /socket HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+            self.assertIn(b" 101 ", connection.recv(1000))
+            connection.sendall(b"hello\n")
+            self.assertEqual(connection.recv(1000), b"HELLO\n")
+
+
+class Failures(Case):
+    def test_a_refused_connection_is_retried_and_a_sent_request_is_not(self):
+        self.route({"dead": 90, "a": 10})
+        self.assertEqual([self.ask() for _ in range(5)], [(200, "a")] * 5)
+        self.route({"a": 50, "b": 50})
+        self.assertEqual(self.ask("/crash")[0], 502)
+        self.assertEqual((self.servers["a"].seen + self.servers["b"].seen).count("/crash"), 1)
+
+    def test_a_slow_request_times_out(self):
+        self.route({"a": 100}, timeoutSeconds=1)
+        self.assertEqual(self.ask("/held"), (504, '{"error":"m: the request exceeded timeoutSeconds (1)"}\n'))
+
+    def test_a_failing_candidate_is_cut_off_without_the_controller(self):
+        self.route({"a": 0, "bad": 100}, trial=trial("bad"))
+        self.assertEqual([self.ask()[0] for _ in range(12)], [500] * 5 + [200] * 7)
+        self.report(lambda status: "verdict" in status["routes"]["n/m"]["trial"])
+
+    def test_requests_wait_in_a_bounded_queue(self):
+        self.route({}, queueLimit=3)
+        body = os.urandom(3 << 20)
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            waiting = [pool.submit(self.ask, "/digest", body) for _ in range(3)]
+            self.report(lambda status: status["routes"]["n/m"]["queued"] == 3)
+            self.assertEqual(self.ask()[0], 503)
+            self.route({"a": 100})
+            self.assertEqual([w.result() for w in waiting], [(200, hashlib.sha256(body).hexdigest())] * 3)
+        self.route({}, queueLimit=3, queueSeconds=1)
+        self.assertIn("no replica became ready", self.ask()[1])
+
+
+class Framing(Case):
+    def test_ambiguous_requests_are_refused(self):
+        self.route({"a": 100})
+        for rest in (
+            b"Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n", b"Content-Length: +1\r\n\r\nx",
+            b"Content-Length: 1\r\nContent-Length: 2\r\n\r\nxx", b"Content-Length : 1\r\n\r\nx",
+            b"Transfer-Encoding: gzip\r\n\r\n", b"A: b\rC: d\r\n\r\n",
+        ):
+            self.assertIn(b"HTTP/1.1 400 ", self.raw(b"POST / HTTP/1.1\r\n" + rest), rest)
+        self.assertEqual(self.servers["a"].seen, [])
+
+    def test_pipelined_head_and_http_10_requests(self):
+        self.route({"a": 100})
+        answer = self.raw(b"HEAD / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\nGET / HTTP/1.0\r\n\r\n")
+        self.assertEqual([part[-1:] for part in answer.split(b"HTTP/1.1 200 ")[1:]], [b"\n", b"a", b"a"])
+
+    def test_hop_by_hop_headers_stay_behind(self):
+        self.route({"a": 100})
+        url = "http://127.0.0.1:%d/headers" % self.port
+        seen = self.curl("--http2", "-H", "X-Kept: Yes", url)
+        self.assertIn("X-Kept: Yes", seen)
+        self.assertNotIn("h2c", seen)
+
+    def test_other_protocols_pass_through(self):
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            replica = {"address": "127.0.0.1", "revision": "", "ports": {"http": server.getsockname()[1]}}
+            self.route({}, replicas=[replica])
+            with concurrent.futures.ThreadPoolExecutor(1) as pool:
+                answer = pool.submit(self.raw, b"\x16\x03hello")
+                with server.accept()[0] as connection:
+                    connection.sendall(connection.recv(100).upper())
+                self.assertEqual(answer.result(), b"\x16\x03HELLO")
+
+
+class OpenAI(Case):
+    def test_requests_are_routed_by_their_model(self):
+        self.route({"a": 100})
+        client = self.client(self.openai)
+        listed = json.loads(self.ask("/v1/models", None, client, "GET")[1])
+        self.assertEqual([model["id"] for model in listed["data"]], ["m"])
+        for name in ("m", "llm"):
+            body = json.dumps({"input": "x" * 2_000_000, "model": name}).encode()
+            self.assertEqual(self.ask("/digest", body, client), (200, hashlib.sha256(body).hexdigest()))
+        status, text = self.ask("/v1/embeddings", b'{"model": "\\"other"}', client)
+        self.assertEqual((status, json.loads(text)["error"]["code"]), (404, "model_not_found"))
+        self.assertEqual(self.ask("/v1/embeddings", b"{", client)[0], 400)
+
+
+class Lifecycle(Case):
+    def test_routes_outlive_the_process(self):
+        self.route({"a": 100})
+        self.process.kill()
+        self.process.wait()
+        self.start()
+        self.assertEqual(self.ask(), (200, "a"))
+
+    def test_a_replica_that_left_is_in_use_until_its_request_ends(self):
+        self.route({"a": 100})
+        address = self.replica("a")["address"]
+        client = self.client()
+        client.request("POST", "/held", b"")
+        until(lambda: self.servers["a"].seen)
+        self.route({"b": 100})
+        status = self.report(lambda status: self.replica("b")["address"] in status["addressesInUse"])
+        self.assertIn(address, status["addressesInUse"])
+        self.servers["a"].go.set()
+        self.assertEqual(client.getresponse().status, 200)
+        self.report(lambda status: address not in status["addressesInUse"])
+
+    def test_a_successor_takes_over_while_a_request_finishes(self):
+        self.route({"a": 100})
+        client, old = self.client(), self.process
+        client.request("POST", "/held", b"")
+        until(lambda: self.servers["a"].seen)
+        self.control.sendall(b'{"retire":{}}\n')
+        self.statuses.read()
+        self.start()
+        self.servers["a"].go.set()
+        self.assertEqual(client.getresponse().status, 200)
+        self.assertEqual(old.wait(120), 0)
+        self.assertEqual(self.ask(), (200, "a"))
+
+
+class Ingress(Case):
+    def test_hosts_paths_and_certificates(self):
+        files = {}
+        for host in ("a.test", "b.test"):
+            files[host] = "%s/%s.pem" % (self.directory, host)
+            subprocess.run(
+                ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                 "-subj", "/CN=" + host, "-keyout", files[host], "-out", files[host]],
+                check=True, capture_output=True)
+        port, target = free_port(), {"route": {"key": "n/m", "port": "http"}}
+        rule = {"host": "b.test", "path": "/headers", "isExact": False, "target": target}
+        self.route({"a": 100}, {"rules": [rule], "certificates": files}, [(port, {"ingress": {"usesTLS": True}})])
+
+        def get(host, path, *flags):
+            return self.curl(
+                "--cacert", files[host], "--resolve", "%s:%d:127.0.0.1" % (host, port), "--path-as-is",
+                *flags, "https://%s:%d%s" % (host, port, path))
+
+        for version in ("--http1.1", "--http2"):
+            seen = get("b.test", "/headers", version, "-H", "X-Forwarded-For: 192.0.2.1")
+            self.assertIn("x-forwarded-proto: https", seen)
+            self.assertNotIn("192.0.2.1", seen)
+        self.assertIn("no Ingress rule", get("a.test", "/headers"))
+        self.assertIn("must not contain ..", get("b.test", "/headers/../x"))
+
+
+unittest.main()
