@@ -213,12 +213,12 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 
 # The tests drive the release binary, so its command modules are not compiled again.
 test-build: test-deps ## Builds the tests of `make test`
-	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier' $(BUILD) $(WHOLE) --build-tests
+	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier websites' $(BUILD) $(WHOLE) --build-tests
 
 check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|backup|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA) $(if $(filter $(BINARY_USERS) EndToEndTests,$(AREA)),keelson) \
-	    $(if $(filter cli EndToEndTests,$(AREA)),copier))
+	    $(if $(filter cli EndToEndTests,$(AREA)),copier websites))
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)')
 
 test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/STYLE.md included
@@ -233,11 +233,11 @@ test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pa
 	    --skip '$(FULL_TESTS)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
-	@$(call build_only,EndToEndTests keelson copier)
+	@$(call build_only,EndToEndTests keelson copier websites)
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
 
 test-heavy: tools ## Runs the suites named Full... (FILTER=pattern)
-	@$(call build_only,tests keelson copier)
+	@$(call build_only,tests keelson copier websites)
 	$(TEST) --no-parallel --filter '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))'
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
@@ -291,6 +291,14 @@ benchmark-api: ## Measures the API server over the wire (ONLY=name)
 	$(BUILD) $(RELEASE) --product keelson
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark api $(if $(ONLY),--only '$(ONLY)')
+
+OBJECTS ?= 1000 10000
+benchmark-operator: ## Measures the example operator beside one written with kopf (OBJECTS=counts)
+	@[ -d $(TOOLS)/kopf ] || $(PIP) --target $(TOOLS)/kopf 'kopf~=1.38'
+	$(BUILD) $(RELEASE) --product keelson
+	$(BUILD) $(RELEASE) --product websites
+	/usr/bin/python3 Sources/Tools/websites/Benchmark/compare.py --keelson .build/release/keelson \
+	    --websites .build/release/websites --kopf $(TOOLS)/kopf $(OBJECTS)
 
 benchmark-backup: ## Measures what backups cost those who write
 	$(BUILD) $(RELEASE) --product keelson

@@ -164,6 +164,13 @@ let api: [Module] = [
     module(.api, "Kinds", .pure, "ResourceModel", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
+    module(
+        .api, "ClusterConnection", .library,
+        "APIClient Console HTTPClient Manifests Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .api, "ClusterConnectionTests", .liveTests,
+        "ClusterConnection HTTPClient Primitives ResourceModel"),
     module(.api, "Manifests", .library, "CYAML Primitives ResourceModel"),
     module(
         .api, "APIServer", .library,
@@ -205,6 +212,22 @@ let controllers: [Module] = [
         .controllers, "ControllerHost", .library,
         """
         APIClient Environment NIOCore NIOHTTP1 NIOPosix Planning Primitives Reconciliation
+        ResourceModel
+        """),
+    module(
+        .controllers, "Operators", .library,
+        "APIClient Logging Planning Primitives Reconciliation ResourceModel"),
+    module(
+        .controllers, "KeelsonOperator", .library,
+        """
+        APIClient ArgumentParser ClusterConnection Console ControllerHost Environment Logging
+        Manifests NIOCore NIOHTTP1 NIOPosix Operators Planning Reconciliation ResourceModel
+        """,
+        release: "-Osize"),
+    module(
+        .controllers, "KeelsonOperatorTesting", .library,
+        """
+        APIClient Environment Kinds Logging Operators Patching Planning Primitives Reconciliation
         ResourceModel
         """),
     module(
@@ -307,7 +330,7 @@ let cli: [Module] = [
     module(.cli, "Drafting", .pure, "Primitives ResourceModel", release: "-Onone"),
     module(
         .cli, "ClusterAccess", .library,
-        "APIClient HTTPClient Kinds Manifests Primitives ResourceModel",
+        "APIClient ClusterConnection HTTPClient Kinds Primitives ResourceModel",
         release: "-Osize"),
     module(
         .cli, "StoreCommands", .library,
@@ -356,6 +379,10 @@ let tools: [Module] = [
         .tools, "copier", .executable,
         "APIClient ControllerHost Logging Planning Reconciliation ResourceModel",
         packageAccess: false),
+    module(
+        .tools, "websites", .executable, "KeelsonOperator",
+        exclude: ["Benchmark", "rbac.yaml"], packageAccess: false),
+    module(.tools, "OperatorTests", .tests, "KeelsonOperator KeelsonOperatorTesting websites"),
     module(.tools, "VerificationTests", .tests, "Primitives StoreModel Verification"),
     module(
         .tools, "SimulatedEnvironmentTests", .tests,
@@ -465,16 +492,22 @@ func selected(from modules: [Module]) -> [Module] {
 let modules: [Module] = selected(
     from: [base, store, api, controllers, node, network, backup, cli, tools].flatMap { $0 })
 
-/// For controllers of one's own: docs/CONTROLLERS.md.
+/// For controllers of one's own: docs/PLANNERS.md.
 let library: [String] = [
     "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation", "ControllerHost",
 ].filter { name in modules.contains { $0.name == name } }
+
+/// docs/CONTROLLERS.md.
+let operatorLibraries: [Product] = ["KeelsonOperator", "KeelsonOperatorTesting"]
+    .filter { name in modules.contains { $0.name == name } }
+    .map { .library(name: $0, targets: [$0]) }
 
 let package: Package = Package(
     name: "keelson",
     products: modules.filter { $0.kind == .executable }.map {
         .executable(name: $0.name, targets: [$0.name])
-    } + (library.isEmpty ? [] : [.library(name: "KeelsonControllers", targets: library)]),
+    } + (library.isEmpty ? [] : [.library(name: "KeelsonControllers", targets: library)])
+        + operatorLibraries,
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),

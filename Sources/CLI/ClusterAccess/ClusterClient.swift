@@ -1,4 +1,6 @@
 internal import APIClient
+@_exported public import ClusterConnection
+internal import Dispatch
 package import HTTPClient
 package import Primitives
 package import ResourceModel
@@ -7,7 +9,8 @@ package import ResourceModel
 package final class ClusterClient {
     /// Where it asks.
     package let endpoint: ClusterEndpoint
-    private let connection: HTTPConnection
+    /// Kept for as long as the client certificate stays the same.
+    private var connection: (identity: HTTPIdentity, http: HTTPConnection)?
     /// How long an answer may take; nil for ever. Watches and logs are not bound by it.
     package let requestTimeout: Duration?
     /// Told what the server warns of.
@@ -22,7 +25,6 @@ package final class ClusterClient {
         self.endpoint = endpoint
         self.requestTimeout = requestTimeout
         self.onWarning = onWarning
-        connection = HTTPConnection(endpoint.identity)
     }
 
     /// What is asked of the server.
@@ -50,9 +52,13 @@ package final class ClusterClient {
     /// Sends a request and waits for its whole answer.
     /// - Throws: `APIFailure` if the server refuses, `HTTPFailure` if it cannot be asked.
     package func bytes(_ request: Request) throws -> Bytes {
-        let (head, body) = try connection.answer(to: httpRequest(request, requestTimeout))
-        warn(head)
-        guard (200..<300).contains(head.status) else { throw Self.failure(head.status, body) }
+        let bytesMax: Int = 1 << 30
+        var body: Bytes = []
+        try stream(request, timeout: requestTimeout) {
+            body += $0
+            return body.count <= bytesMax
+        }
+        guard body.count <= bytesMax else { throw HTTPFailure.tooLarge(bytesMax: bytesMax) }
         return body
     }
 
@@ -76,25 +82,48 @@ package final class ClusterClient {
         _ request: Request, timeout: Duration? = nil, onOpen: @escaping () -> Void = {},
         onPiece: @escaping (Bytes) -> Bool
     ) throws {
-        var status = 200
-        var refusal: Bytes = []
-        var isDone = false
-        do {
-            try connection.perform(httpRequest(request, timeout)) { head in
-                status = head.status
-                if (200..<300).contains(status) { onOpen() }
-            } onPiece: { piece in
-                guard (200..<300).contains(status) else {
+        var attempts: RequestAttempts = RequestAttempts(httpRequest(request, timeout), to: endpoint)
+        while true {
+            let attempt: RequestAttempts.Attempt = try attempts.next(endpoint.credentials?.current())
+            var head: HTTPHead?
+            var refusal: Bytes = []
+            var status: Int { head?.status ?? 0 }
+            var isOpen: Bool { (200..<300).contains(status) }
+            var lost: HTTPFailure?
+            do throws(HTTPFailure) {
+                try connection(for: attempt.identity).perform(attempt.request) {
+                    head = $0
+                    self.warn($0)
+                    if isOpen { onOpen() }
+                } onPiece: { piece in
+                    if isOpen { return onPiece(piece) }
                     refusal += piece
                     return refusal.count < 1 << 20
                 }
-                isDone = !onPiece(piece)
-                return !isDone
+            } catch {
+                if error != .stopped { lost = error }
             }
-        } catch HTTPFailure.stopped where isDone {
-            return
+            let delay: Duration?
+            if let lost {
+                delay = head == nil ? attempts.delay(after: lost) : nil
+            } else if isOpen {
+                return
+            } else {
+                delay = try attempts.delay(afterStatus: status) { head?[$0] }
+            }
+            guard let delay else {
+                if let lost { throw lost }
+                throw Self.failure(status, refusal)
+            }
+            _ = DispatchSemaphore(value: 0).wait(timeout: .now() + delay / .seconds(1))
         }
-        guard (200..<300).contains(status) else { throw Self.failure(status, refusal) }
+    }
+
+    private func connection(for identity: HTTPIdentity) -> HTTPConnection {
+        if let connection, connection.identity.isSameClient(as: identity) { return connection.http }
+        let fresh: HTTPConnection = HTTPConnection(identity)
+        connection = (identity, fresh)
+        return fresh
     }
 
     /// Sends a request for a watch and hands on its events until the receiver wants no more or
@@ -104,6 +133,10 @@ package final class ClusterClient {
         _ request: Request, timeout: Duration? = nil, onOpen: @escaping () -> Void = {},
         onEvent: @escaping (_ type: String, _ object: JSON) throws -> Bool
     ) throws {
+        var request: Request = request
+        let limit: WatchTimeout = WatchTimeout()
+        request.query.append(("timeoutSeconds", String(limit.seconds)))
+        let timeout: Duration = min(timeout ?? limit.onClient, limit.onClient)
         var lines = LineBuffer()
         var problem: (any Error)?
         try stream(request, timeout: timeout, onOpen: onOpen) { piece in
@@ -133,7 +166,9 @@ package final class ClusterClient {
     package func upgrade(_ path: String, headers: [HTTPHeader]) throws -> UpgradedConnection {
         var request = httpRequest(Request("GET", path), nil)
         request.headers += headers
-        let connection = try UpgradedConnection(endpoint.identity, request)
+        var attempts: RequestAttempts = RequestAttempts(request, to: endpoint)
+        let attempt: RequestAttempts.Attempt = try attempts.next(endpoint.credentials?.current())
+        let connection = try UpgradedConnection(attempt.identity, attempt.request)
         guard connection.head.status == 101 else {
             throw Self.failure(connection.head.status, connection.refusal)
         }
@@ -148,12 +183,10 @@ package final class ClusterClient {
         if !pairs.isEmpty {
             address += (request.path.contains("?") ? "&" : "?") + pairs.joined(separator: "&")
         }
-        var headers = endpoint.headers + [HTTPHeader("Accept", request.accept)]
+        var headers = [HTTPHeader("Accept", request.accept)]
         if request.body != nil { headers.append(HTTPHeader("Content-Type", request.contentType)) }
-        var sent = HTTPRequest(
+        return HTTPRequest(
             request.method, address, headers: headers, body: request.body, timeout: timeout)
-        sent.proxy = endpoint.proxy
-        return sent
     }
 
     private func warn(_ head: HTTPHead) {

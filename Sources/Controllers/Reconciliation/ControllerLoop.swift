@@ -301,7 +301,7 @@ extension ControllerLoop {
         if !Self.isRace(failure) {
             failures[work] = failure
             log.warning(
-                "a plan could not be performed",
+                "reconcile failed",
                 metadata: ["key": "\(work.key)", "reason": "\(failure.message)"])
         }
         queue.addAfterFailure(work, now: clockwork.monotonic())

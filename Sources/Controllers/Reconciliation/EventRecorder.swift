@@ -34,7 +34,7 @@ package actor EventRecorder {
                 _ = try await client.patch(reference.address, patch)
             }
         } catch {
-            log.debug("an event was not recorded", metadata: ["reason": "\(error.message)"])
+            log.debug("failed to record event", metadata: ["reason": "\(error.message)"])
         }
     }
 }

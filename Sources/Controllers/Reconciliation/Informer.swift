@@ -59,11 +59,13 @@ package struct Informer: Sendable {
                 }
                 try await follow(from: start, &version, tell)
             } catch {
-                if error.code == 410 {
+                let causes: [APIFailure.Cause] = error.details?.causes ?? []
+                let isAhead: Bool = causes.contains { $0.reason == "ResourceVersionTooLarge" }
+                if error.code == 410 || isAhead {
                     version = nil
                 } else if !Task.isCancelled {
                     log.warning(
-                        "a watch failed",
+                        "watch failed",
                         metadata: ["kind": "\(kind)", "reason": "\(error.message)"])
                 }
             }

@@ -85,9 +85,9 @@ public struct LeaderElection: Sendable {
             let attempt = await timelyAttempt(seen, leadership)
             seen = attempt.seen
             if attempt.isHeld {
-                log.info("leads", metadata: ["lease": "\(settings.name)"])
+                log.info("acquired leader lease", metadata: ["lease": "\(settings.name)"])
                 await lead(leadership, body)
-                log.info("leads no more", metadata: ["lease": "\(settings.name)"])
+                log.info("stopped leading", metadata: ["lease": "\(settings.name)"])
                 if Task.isCancelled { return true }
                 seen = nil
             }
@@ -179,7 +179,7 @@ public struct LeaderElection: Sendable {
             leadership.extend(until: start.adding(milliseconds: settings.renewMilliseconds))
             return leadership.isHeld
         } catch {
-            log.debug("no lease", metadata: ["reason": "\(error.message)"])
+            log.debug("failed to acquire or renew leader lease", metadata: ["reason": "\(error.message)"])
             return false
         }
     }
@@ -198,7 +198,7 @@ public struct LeaderElection: Sendable {
             } catch where error.reason == .conflict {
                 // The last renewal, which was given up, has come in between.
             } catch {
-                log.debug("the lease was not released", metadata: ["reason": "\(error.message)"])
+                log.debug("failed to release leader lease", metadata: ["reason": "\(error.message)"])
                 return
             }
         }

@@ -241,7 +241,7 @@ import Testing
         #expect(failure { $0.context = "nine" } == "context \"nine\" does not exist")
         #expect(failure { $0.context = "four" } == "cluster \"c9\" does not exist")
         #expect(failure { $0.user = "u9" } == "auth info \"u9\" does not exist")
-        #expect(failure { $0.context = "three" }.contains("plugin"))
+        #expect(failure { $0.context = "three" }.contains("apiVersion"))
         #expect(failure { $0.impersonatedGroups = ["g"] }.contains("without impersonating"))
         #expect(throws: Kubeconfig.Failure.self) {
             try Kubeconfig().access { _ in [] }

@@ -27,7 +27,7 @@ package final class TLSContext: @unchecked Sendable {
     package enum ClientCertificates: Sendable {
         /// It asks for none.
         case ignored
-        /// There need not be one; one that is shown must be good.
+        /// There need not be one. A bad one counts as none: the client may have a token too.
         case optional
         /// There must be a good one.
         case required
@@ -57,6 +57,8 @@ package final class TLSContext: @unchecked Sendable {
             case .required: SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
             }
         unsafe SSL_CTX_set_verify(pointer, mode, nil)
+        // The verification result is kept, and `peerCertificate` checks it.
+        if clients == .optional { unsafe SSL_CTX_set_verify(pointer, mode) { _, _ in 1 } }
     }
 
     /// For clients. Servers must show a certificate for the name or the address by which they are

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import FoundationEssentials
 
 /// The flags of every command that asks a cluster.
 struct ClusterOptions: ParsableArguments {
@@ -78,33 +77,8 @@ struct ClusterOptions: ParsableArguments {
         value?.hasPrefix("=") == true ? String(value!.dropFirst()) : value
     }
 
-    /// The files that count: the one that is named, those of KUBECONFIG, or the first that there
-    /// is of those that servers and kubectl write.
-    static func configurationFiles(_ given: String?) throws -> [String] {
-        if let given, !given.isEmpty {
-            guard FileManager.default.fileExists(atPath: given) else {
-                throw CommandFailure("stat \(given): no such file or directory")
-            }
-            return [given]
-        }
-        let exists = FileManager.default.fileExists(atPath:)
-        if let list = Standard.variable("KUBECONFIG") {
-            return list.split(separator: ":").map(String.init).filter(exists)
-        }
-        let home = Standard.variable("HOME") ?? ""
-        let usual = [
-            "default.keelson/kubeconfig", home + "/.keelson/server/kubeconfig",
-            home + "/.kube/config",
-        ]
-        return usual.first(where: exists).map { [$0] } ?? []
-    }
-
-    /// What the files say.
+    /// What the files say, or else the pod's service account.
     func configuration() throws -> Kubeconfig {
-        var configuration = Kubeconfig()
-        for file in try Self.configurationFiles(kubeconfig) {
-            try configuration.merge(try Standard.read(file), from: file)
-        }
-        return configuration
+        try Kubeconfig.load(kubeconfig, inCluster: server == nil ? .last : .never)
     }
 }

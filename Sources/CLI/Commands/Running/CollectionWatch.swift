@@ -66,7 +66,7 @@ final class CollectionWatch {
                     isDone = try !onEvent(type, object)
                     return !isDone
                 }
-            } catch let failure as APIFailure where failure.code == 410 {
+            } catch let failure as APIFailure where failure.needsRelist {
                 isExpired = true
             } catch where Self.mayPass(error) {
                 let patience = session.client.requestTimeout ?? Self.patience

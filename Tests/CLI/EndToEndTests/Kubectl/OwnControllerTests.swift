@@ -1,7 +1,7 @@
 import TestThreads
 import Testing
 
-/// The example of docs/CONTROLLERS.md, as its users run it.
+/// The example of docs/PLANNERS.md, as its users run it.
 @Suite(.ownThreads) struct OwnControllerTests {
     @Test func `a controller of one's own works through kubectl proxy`() throws {
         let plane = try ControlPlane(roles: "store,api")

@@ -7,9 +7,10 @@ final class StockKubernetes {
     private let certificates: Certificates
     private let address: String
     private var processes: [ChildProcess] = []
+    private var commands: [[String]] = []
 
     /// Starts `programs` on a store that wants certificates, and waits until they serve.
-    init(_ programs: String, on cluster: StoreCluster) throws {
+    init(_ programs: String, on cluster: StoreCluster, hasControllers: Bool = true) throws {
         self.cluster = cluster
         certificates = cluster.certificates!
         let port = try Ports.free()
@@ -46,9 +47,8 @@ final class StockKubernetes {
                 // It must not be a loopback address; nobody uses it.
                 "--advertise-address=192.0.2.1",
             ])
-        try eventually("the API server to be ready") {
-            try call("get", "--raw", "/readyz") == "ok" ? true : nil
-        }
+        try waitUntilReady()
+        guard hasControllers else { return }
         let client = [
             "--kubeconfig=" + path("kubeconfig"), "--leader-elect=false", "--secure-port=0",
         ]
@@ -60,6 +60,19 @@ final class StockKubernetes {
                 "--service-account-private-key-file=" + certificates.server.key,
             ])
         try start(programs, "kube-scheduler", client)
+    }
+
+    /// Kills the API server and starts it again.
+    func restartAPIServer() throws {
+        processes[0].end()
+        processes[0] = try ChildProcess(commands[0], voice: .file(path("kube.log")))
+        try waitUntilReady()
+    }
+
+    private func waitUntilReady() throws {
+        try eventually("the API server to be ready") {
+            try call("get", "--raw", "/readyz") == "ok" ? true : nil
+        }
     }
 
     /// Runs kubectl; a failure is an error.
@@ -78,6 +91,7 @@ final class StockKubernetes {
     }
 
     private func start(_ folder: String, _ program: String, _ flags: [String]) throws {
+        commands.append([folder + "/" + program] + flags)
         processes.append(
             try ChildProcess([folder + "/" + program] + flags, voice: .file(path("kube.log"))))
     }

@@ -10,6 +10,8 @@ package struct ClusterEndpoint: Sendable {
     package var identity = HTTPIdentity()
     /// What goes with each request: credentials.
     package var headers: [HTTPHeader] = []
+    /// Replaces the token in `headers` or the certificate in `identity` as they rotate.
+    package var credentials: CredentialCache?
     /// Where objects are that name no namespace.
     package var namespace = "default"
     /// The name of the context in its file; empty without one.

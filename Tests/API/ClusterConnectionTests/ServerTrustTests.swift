@@ -1,4 +1,4 @@
-import ClusterAccess
+import ClusterConnection
 import HTTPClient
 import Primitives
 import Testing

@@ -23,8 +23,11 @@ package struct Kubeconfig: Sendable {
     /// Knows no cluster.
     package init() {}
 
-    /// Adds what a file says; what is known already counts.
-    package mutating func merge(_ text: Bytes, from path: String) throws(Failure) {
+    /// Adds a file. The first file that defines a name wins.
+    /// - Parameter allowsPlugins: whether the file may name a program to run.
+    package mutating func merge(
+        _ text: Bytes, from path: String, allowsPlugins: Bool = true
+    ) throws(Failure) {
         let documents: [Manifest]
         do {
             documents = try Manifest.documents(in: text)
@@ -34,6 +37,14 @@ package struct Kubeconfig: Sendable {
         guard let document = documents.first?.value else { return }
         guard document.objectValue != nil else {
             throw Failure(description: "error loading config file \"\(path)\": it is no mapping")
+        }
+        let hasPlugin: Bool = (document["users"].arrayValue ?? []).contains {
+            $0["user"]["exec"].objectValue != nil
+        }
+        guard allowsPlugins || !hasPlugin else {
+            throw Failure(
+                description: "\(path) in the working directory names a credential plugin; to run"
+                    + " it, name the file with --kubeconfig or KUBECONFIG")
         }
         let slash = path.lastIndex(of: "/")
         let folder = slash.map { String(path[..<$0]) } ?? "."
@@ -55,6 +66,11 @@ package struct Kubeconfig: Sendable {
             {
                 guard let file = value[field].stringValue, !file.hasPrefix("/") else { continue }
                 value[field] = file.isEmpty ? nil : .string(folder + "/" + file)
+            }
+            if let command = value["exec"]["command"].stringValue, command.contains("/"),
+                !command.hasPrefix("/")
+            {
+                value["exec"]["command"] = .string(folder + "/" + command)
             }
             known[name] = value
         }
@@ -127,9 +143,9 @@ package struct Kubeconfig: Sendable {
                 description: "no server is configured: name a file with --kubeconfig or KUBECONFIG,"
                     + " or a server with --server")
         }
-        guard (user["exec"] ?? .null) == .null, (user["auth-provider"] ?? .null) == .null else {
+        guard (user["auth-provider"] ?? .null) == .null else {
             throw Failure(
-                description: "the user's credentials come from a plugin, which is not supported")
+                description: "auth-provider is not supported: use an exec credential plugin")
         }
         var endpoint = ClusterEndpoint(server: server)
         endpoint.contextName = context == nil ? "" : name
@@ -149,10 +165,11 @@ package struct Kubeconfig: Sendable {
             endpoint.identity.key = try Self.given(overrides.keyFile).map(readFile)
                 ?? Self.bytes(user, "client-key", readFile)
             endpoint.headers = try Self.credentials(user, overrides, readFile)
+            endpoint.credentials = try Self.rotating(user, cluster, overrides, endpoint)
         } else {
             let fields = ["token", "tokenFile", "username"]
             endpoint.withholdsCredentials =
-                Self.given(overrides.token) != nil
+                Self.given(overrides.token) != nil || user["exec"].objectValue != nil
                 || fields.contains { Self.given(user[$0].stringValue) != nil }
         }
         let userName = overrides.user ?? context["user"].stringValue ?? ""
@@ -189,7 +206,7 @@ package struct Kubeconfig: Sendable {
         if let file = user["tokenFile"].stringValue {
             do {
                 let text = String(decoding: try readFile(file), as: UTF8.self)
-                let token = String(text.prefix { !$0.isWhitespace })
+                let token = String(text.split(whereSeparator: \.isWhitespace).first ?? "")
                 // The one in the file may be newer.
                 if !token.isEmpty || written == nil { return [.bearer(token)] }
             } catch where written != nil {
@@ -200,6 +217,21 @@ package struct Kubeconfig: Sendable {
         guard let name = user["username"].stringValue else { return [] }
         let pair = Base64.encode(Array("\(name):\(user["password"].stringValue ?? "")".utf8))
         return [HTTPHeader("Authorization", "Basic \(pair)")]
+    }
+
+    /// Credentials that change while a process runs. As in client-go, a token, password or
+    /// certificate takes precedence over a plugin.
+    private static func rotating(
+        _ user: JSON?, _ cluster: JSON?, _ overrides: Overrides, _ endpoint: ClusterEndpoint
+    ) throws(Failure) -> CredentialCache? {
+        if given(overrides.token) == nil, let file = user["tokenFile"].stringValue {
+            return CredentialCache(tokenFile: file)
+        }
+        guard let exec = user["exec"], !exec.isNull, endpoint.headers.isEmpty,
+            endpoint.identity.certificate == nil
+        else { return nil }
+        let plugin: ExecPlugin = try ExecPlugin(exec, cluster: cluster, endpoint: endpoint)
+        return CredentialCache { () throws(HTTPFailure) in try plugin.run() }
     }
 
     /// What asks a server to take one for somebody else.

@@ -1,0 +1,115 @@
+public import APIClient
+internal import HTTPClient
+internal import Primitives
+public import ResourceModel
+internal import Synchronization
+
+/// A connection to Keelson or any Kubernetes API server, from a kubeconfig or from inside a pod.
+public final class ClusterTransport: APITransport {
+    /// Above the API server's own limit of 60 seconds.
+    private static let requestTimeout: Duration = .seconds(90)
+
+    private let endpoint: ClusterEndpoint
+    private let onWarning: @Sendable (String) -> Void
+    private let pool: Mutex<(identity: HTTPIdentity, connections: HTTPConnectionPool)?> = Mutex(nil)
+
+    /// Uses `kubeconfig`, else `KUBECONFIG`, else the pod's service account, else the default files
+    /// of the command line. Nothing is sent yet.
+    /// - Parameter onWarning: receives the server's `Warning` headers, and the client's warnings.
+    public init(
+        kubeconfig: String? = nil, context: String? = nil,
+        onWarning: @escaping @Sendable (String) -> Void = { _ in }
+    ) throws {
+        var overrides: Kubeconfig.Overrides = Kubeconfig.Overrides()
+        overrides.context = context
+        endpoint = try Kubeconfig.load(kubeconfig, inCluster: .first)
+            .access(overrides, readFile: Kubeconfig.read)
+        self.onWarning = onWarning
+        if endpoint.withholdsCredentials {
+            onWarning("credentials are not sent to \(endpoint.server): no TLS")
+        }
+    }
+
+    /// The namespace of the context, or of the pod.
+    public var namespace: String { endpoint.namespace }
+    public var server: String { endpoint.server }
+
+    public func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
+        do {
+            return Response(answer: try await perform(httpRequest(request)))
+        } catch {
+            throw .serviceUnavailable(error.description)
+        }
+    }
+
+    private func perform(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
+        var attempts: RequestAttempts = RequestAttempts(request, to: endpoint)
+        while !Task.isCancelled {
+            let attempt: RequestAttempts.Attempt =
+                attempts.next(try await endpoint.credentials?.awaitCurrent())
+            let answer: HTTPAnswer
+            do {
+                answer = try await connections(for: attempt.identity).send(attempt.request)
+            } catch {
+                guard let delay = attempts.delay(after: error) else { throw error }
+                try? await Task.sleep(for: delay)
+                continue
+            }
+            guard let delay = try attempts.delay(afterStatus: answer.status, header: answer.header)
+            else {
+                if let warning = answer.header("warning") { onWarning(warning) }
+                return answer
+            }
+            answer.close()
+            try? await Task.sleep(for: delay)
+        }
+        throw .stopped
+    }
+
+    private func httpRequest(_ request: APIRequest) -> HTTPRequest {
+        var sent: HTTPRequest = HTTPRequest(
+            request.method, endpoint.server + request.target,
+            headers: [
+                HTTPHeader("Accept", "application/json"), HTTPHeader("User-Agent", "keelson"),
+            ],
+            timeout: Self.requestTimeout)
+        if !request.contentType.isEmpty {
+            sent.headers.append(HTTPHeader("Content-Type", request.contentType))
+            sent.body = request.body
+        }
+        let query: [Substring] = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
+        if query.contains("watch=true") || query.contains("follow=true") { sent.timeout = nil }
+        if query.contains("watch=true"), !query.contains(where: { $0.hasPrefix("timeoutSeconds=") })
+        {
+            let timeout: WatchTimeout = WatchTimeout()
+            sent.address += "&timeoutSeconds=\(timeout.seconds)"
+            sent.timeout = timeout.onClient
+        }
+        return sent
+    }
+
+    private func connections(for identity: HTTPIdentity) -> HTTPConnectionPool {
+        pool.withLock { pool in
+            if let pool, pool.identity.isSameClient(as: identity) { return pool.connections }
+            let fresh: HTTPConnectionPool = HTTPConnectionPool(identity)
+            pool = (identity, fresh)
+            return fresh
+        }
+    }
+}
+
+private struct Response: APIAnswer {
+    let answer: HTTPAnswer
+
+    var status: Int { answer.status }
+
+    func next() async throws(APIFailure) -> Bytes? {
+        do {
+            return try await answer.next()
+        } catch {
+            throw .serviceUnavailable(error.description)
+        }
+    }
+
+    func close() { answer.close() }
+}

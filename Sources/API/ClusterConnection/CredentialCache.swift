@@ -1,0 +1,86 @@
+internal import Dispatch
+internal import FoundationEssentials
+package import HTTPClient
+internal import Synchronization
+
+/// A token or a client certificate that may be replaced. Without either, the kubeconfig's apply.
+package struct Credential: Sendable, Equatable {
+    package var token: String?
+    package var certificate: [UInt8]?
+    package var key: [UInt8]?
+    /// Seconds since 1970; nil for as long as the server accepts it.
+    package var expiry: Int64?
+}
+
+/// Keeps a credential until it expires or the server rejects it. Concurrent requests share one
+/// refresh.
+package final class CredentialCache: Sendable {
+    private static let tokenFileSeconds: Int64 = 60
+
+    private let fetch: @Sendable () throws(HTTPFailure) -> Credential
+    private let cached: Mutex<Credential?> = Mutex(nil)
+    /// Refreshes block, so they have a thread of their own.
+    private let refreshes: DispatchQueue = DispatchQueue(label: "keelson.credentials")
+
+    init(fetch: @escaping @Sendable () throws(HTTPFailure) -> Credential) {
+        self.fetch = fetch
+    }
+
+    /// While the file is missing or empty, the last token read from it is used.
+    convenience init(tokenFile path: String) {
+        let last: LastToken = LastToken()
+        self.init {
+            let text: String = String(decoding: (try? Kubeconfig.read(path)) ?? [], as: UTF8.self)
+            let token: String? = last.value.withLock { last in
+                if let token = text.split(whereSeparator: \.isWhitespace).first {
+                    last = String(token)
+                }
+                return last
+            }
+            return Credential(token: token, expiry: Self.now + Self.tokenFileSeconds)
+        }
+    }
+
+    private final class LastToken: Sendable {
+        let value: Mutex<String?> = Mutex(nil)
+    }
+
+    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+
+    private var valid: Credential? {
+        cached.withLock { $0 }.flatMap { $0.expiry ?? .max > Self.now ? $0 : nil }
+    }
+
+    /// Blocks while a plugin runs.
+    package func current() throws(HTTPFailure) -> Credential {
+        if let valid { return valid }
+        return try refreshes.sync { refresh() }.get()
+    }
+
+    /// The same for tasks.
+    /// - Throws: `.stopped` if the task is cancelled.
+    func awaitCurrent() async throws(HTTPFailure) -> Credential {
+        if let valid { return valid }
+        let results: AsyncStream<Result<Credential, HTTPFailure>> = AsyncStream { continuation in
+            refreshes.async { continuation.yield(self.refresh()) }
+        }
+        for await result in results { return try result.get() }
+        throw .stopped
+    }
+
+    /// The server responded 401 to this credential.
+    func reject(_ credential: Credential) {
+        cached.withLock { if $0 == credential { $0 = nil } }
+    }
+
+    private func refresh() -> Result<Credential, HTTPFailure> {
+        if let valid { return .success(valid) }
+        do {
+            let fresh: Credential = try fetch()
+            cached.withLock { $0 = fresh }
+            return .success(fresh)
+        } catch {
+            return .failure(error)
+        }
+    }
+}

@@ -1,0 +1,89 @@
+internal import Console
+internal import FoundationEssentials
+internal import Primitives
+internal import ResourceModel
+
+extension Kubeconfig {
+    /// Where a pod's service account ranks beside the default files.
+    package enum InCluster: Sendable {
+        /// As in controller-runtime.
+        case first
+        /// As in kubectl.
+        case last
+        case never
+    }
+
+    package static let serviceAccountDirectory: String =
+        "/var/run/secrets/kubernetes.io/serviceaccount"
+
+    /// Loads the named file, else those of `KUBECONFIG`, else the first default file that exists or
+    /// the pod's service account. Empty if there is none of them.
+    package static func load(
+        _ path: String?, inCluster: InCluster,
+        environment: [String: String]? = nil, serviceAccount: String = serviceAccountDirectory
+    ) throws -> Kubeconfig {
+        let environment: [String: String] = environment ?? ProcessInfo.processInfo.environment
+        let exists: (String) -> Bool = FileManager.default.fileExists(atPath:)
+        var configuration: Kubeconfig = Kubeconfig()
+        if let path, !path.isEmpty {
+            guard exists(path) else {
+                throw Failure(description: "stat \(path): no such file or directory")
+            }
+            try configuration.merge(try read(path), from: path)
+            return configuration
+        }
+        let list: String = environment["KUBECONFIG"] ?? ""
+        let home: String = environment["HOME"] ?? ""
+        let local: String = "default.keelson/kubeconfig"
+        let defaults: [String] = [
+            local, home + "/.keelson/server/kubeconfig", home + "/.kube/config",
+        ]
+        let files: [String] =
+            list.isEmpty
+            ? Array(defaults.filter(exists).prefix(1))
+            : list.split(separator: ":").map(String.init).filter(exists)
+        let prefersPod: Bool = files.isEmpty || (inCluster == .first && list.isEmpty)
+        if inCluster != .never, prefersPod, exists(serviceAccount + "/token"),
+            let document = inClusterDocument(environment, serviceAccount)
+        {
+            try configuration.merge(document.encoded, from: serviceAccount + "/")
+            return configuration
+        }
+        for file in files {
+            // Entering a directory must not be enough to run a program that it names.
+            try configuration.merge(
+                try read(file), from: file, allowsPlugins: !list.isEmpty || file != local)
+        }
+        return configuration
+    }
+
+    package static func read(_ path: String) throws -> [UInt8] {
+        do {
+            return try StandardStream.readAll(path: path)
+        } catch {
+            throw Failure(description: "open \(path): \(error)")
+        }
+    }
+
+    private static func inClusterDocument(
+        _ environment: [String: String], _ directory: String
+    ) -> JSON? {
+        guard let host = environment["KUBERNETES_SERVICE_HOST"], !host.isEmpty,
+            let port = environment["KUBERNETES_SERVICE_PORT"], !port.isEmpty
+        else { return nil }
+        var namespace: String = environment["POD_NAMESPACE"] ?? ""
+        if namespace.isEmpty, let bytes = try? read(directory + "/namespace") {
+            namespace = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
+        }
+        let cluster: JSON = [
+            "server": .string("https://\(host.contains(":") ? "[\(host)]" : host):\(port)"),
+            "certificate-authority": "ca.crt",
+        ]
+        let context: JSON = ["cluster": "pod", "user": "pod", "namespace": .string(namespace)]
+        return [
+            "current-context": "in-cluster", "clusters": [["name": "pod", "cluster": cluster]],
+            "users": [["name": "pod", "user": ["tokenFile": "token"]]],
+            "contexts": [["name": "in-cluster", "context": context]],
+        ]
+    }
+}

@@ -1,0 +1,138 @@
+package import HTTPClient
+
+/// Decides what is sent for one request, and whether it is sent again: the policy that the blocking
+/// client of the command line and the asynchronous client of the library share.
+///
+/// It follows client-go, with three differences. Credentials never follow a redirect to another
+/// origin. A redirect that would turn a write into a GET, or leave TLS, is an error. A request that
+/// got a 401 is sent once more with refreshed credentials.
+package struct RequestAttempts {
+    package struct Attempt {
+        package var request: HTTPRequest
+        package var identity: HTTPIdentity
+    }
+
+    private static let retriesMax: Int = 10
+    private static let redirectsMax: Int = 10
+    private static let delaySecondsMax: Int = 3_600
+
+    private let endpoint: ClusterEndpoint
+    private let proxies: ProxyEnvironment
+    private var request: HTTPRequest
+    /// The timeout covers all attempts, from the first one on.
+    private var deadline: ContinuousClock.Instant?
+    private var credential: Credential?
+    private var retries: Int = 0
+    private var redirects: Int = 0
+    private var hasRefreshed: Bool = false
+    private var isAtServer: Bool = true
+
+    package init(
+        _ request: HTTPRequest, to endpoint: ClusterEndpoint, proxies: ProxyEnvironment = .ofProcess
+    ) {
+        self.request = request
+        self.endpoint = endpoint
+        self.proxies = proxies
+    }
+
+    /// - Parameter credential: the current one of `endpoint.credentials`.
+    package mutating func next(_ credential: Credential?) -> Attempt {
+        self.credential = credential
+        var attempt: Attempt = Attempt(request: request, identity: endpoint.identity)
+        attempt.request.proxy = endpoint.proxy ?? proxies.proxy(for: request.address)
+        if let deadline {
+            attempt.request.timeout = deadline - .now
+        } else {
+            deadline = request.timeout.map { .now + $0 }
+        }
+        guard isAtServer else {
+            attempt.identity = HTTPIdentity(
+                authorities: endpoint.identity.authorities,
+                trustsAnyone: endpoint.identity.trustsAnyone)
+            return attempt
+        }
+        var headers: [HTTPHeader] = endpoint.headers
+        if let token = credential?.token {
+            headers = [.bearer(token)] + headers.filter { $0.name != "Authorization" }
+        }
+        attempt.request.headers = headers + request.headers
+        if let credential, credential.certificate != nil {
+            attempt.identity.certificate = credential.certificate
+            attempt.identity.key = credential.key
+        }
+        return attempt
+    }
+
+    /// How long to wait before the next attempt; nil if the response is final.
+    /// - Parameter header: looks up a response header by its lower-case name.
+    package mutating func delay(
+        afterStatus status: Int, header: (String) -> String?
+    ) throws(HTTPFailure) -> Duration? {
+        switch status {
+        case 301, 302, 303, 307, 308:
+            guard let location = header("location"), !location.isEmpty else { return nil }
+            try redirect(to: location, keepsMethod: status >= 307)
+            return .zero
+        case 401:
+            guard isAtServer, let credential else { return nil }
+            endpoint.credentials?.reject(credential)
+            defer { hasRefreshed = true }
+            return hasRefreshed ? nil : .zero
+        case 429, 500...:
+            return header("retry-after").flatMap { Int($0) }.flatMap { retry(afterSeconds: $0) }
+        default: return nil
+        }
+    }
+
+    /// The same when no response came. A write may have been performed, so only reads are retried.
+    package mutating func delay(after failure: HTTPFailure) -> Duration? {
+        guard request.method == "GET", case .lost(let reason) = failure else { return nil }
+        // A failed handshake is reported in the same way, and would fail again.
+        let symptoms: [String] = [
+            "reset by peer", "Empty reply", "not closed cleanly", "eof while",
+        ]
+        return symptoms.contains { reason.contains($0) } ? retry(afterSeconds: 1) : nil
+    }
+
+    private mutating func retry(afterSeconds seconds: Int) -> Duration? {
+        let delay: Duration = .seconds(min(max(seconds, 0), Self.delaySecondsMax))
+        retries += 1
+        if let deadline, .now + delay >= deadline { return nil }
+        return retries <= Self.retriesMax ? delay : nil
+    }
+
+    private mutating func redirect(to location: String, keepsMethod: Bool) throws(HTTPFailure) {
+        redirects += 1
+        guard redirects <= Self.redirectsMax else { throw .tooManyRedirects }
+        let url: String = Self.resolve(location, against: request.address)
+        let target: Origin = Origin(url)
+        guard keepsMethod || request.method == "GET" else {
+            throw .invalid(
+                "the server redirected a \(request.method) request to \(target.host) with a status"
+                    + " that turns it into a GET: configure the final URL of the server")
+        }
+        guard target.scheme == "https" || Origin(request.address).scheme != "https" else {
+            throw .invalid("the server redirected the request to \(target.host) without TLS")
+        }
+        request.address = url
+        isAtServer = isAtServer && target == Origin(endpoint.server)
+    }
+
+    private static func resolve(_ location: String, against base: String) -> String {
+        let first: Substring = location.prefix { !"/?#".contains($0) }
+        if first.hasSuffix(":") { return location }
+        let parts: [Substring] = base.prefix { $0 != "?" }
+            .split(separator: "/", omittingEmptySubsequences: false)
+        if location.hasPrefix("//") { return String(parts[0]) + location }
+        if location.hasPrefix("/") { return parts.prefix(3).joined(separator: "/") + location }
+        if location.hasPrefix("?") { return parts.joined(separator: "/") + location }
+        return parts.prefix(max(3, parts.count - 1)).joined(separator: "/") + "/" + location
+    }
+}
+
+extension HTTPIdentity {
+    /// Whether the connections of one may serve the other, within one endpoint.
+    package func isSameClient(as other: HTTPIdentity) -> Bool {
+        certificate == other.certificate && serverName == other.serverName
+    }
+}
