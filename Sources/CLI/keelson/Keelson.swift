@@ -13,13 +13,22 @@ struct Keelson: ParsableCommand {
         commandName: "keelson", abstract: "A control plane in one binary.",
         version: "keelson \(ServerVersion.keelson)\netcd Version: \(ServerVersion.etcd)\n"
             + "Git SHA: \(BuildInfo.commit)",
-        subcommands: [
-            UpCommand.self, DownCommand.self,
-            ServerCommand.self, StoreCommand.self, MemberCommand.self, EndpointCommand.self,
-            CheckCommand.self, SnapshotCommand.self, CompletionCommand.self,
-            ImageCommand.self,
-            AlarmCommand.self, DefragCommand.self,
-        ] + ClusterCommands.all)
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Cluster",
+                subcommands: [
+                    UpCommand.self, DownCommand.self, ServerCommand.self, ImageCommand.self,
+                    SnapshotCommand.self,
+                ]),
+            CommandGroup(name: "Object", subcommands: ClusterCommands.all),
+            CommandGroup(
+                name: "Store",
+                subcommands: [
+                    StoreCommand.self, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
+                    DefragCommand.self, CheckCommand.self,
+                ]),
+            CommandGroup(name: "Other", subcommands: [CompletionCommand.self]),
+        ])
 
     /// Parses the arguments and runs what they ask for.
     static func main() {
