@@ -172,7 +172,7 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	        $$keelson apply -f manifests/quickstart; \
 	    fi \
 	    && $$keelson rollout status deployment/web --timeout=180s \
-	    && if [ -e '$(DATA)/server/node/cni/10-keelson.conflist' ]; then \
+	    && if $$keelson get service web -o 'jsonpath={.spec.clusterIP}' | grep -qv '^127\.'; then \
 	        manifests/quickstart/containers/build-image '$(DATA)/hello.tar' \
 	        && for try in $$(seq 120); do \
 	            $$keelson image list --data-dir '$(DATA)/server' > /dev/null 2>&1 && break; sleep 0.5; \
