@@ -9,6 +9,8 @@ import Testing
         let steps = try Newcomer.steps()
         #expect(steps.count > 10)
         let newcomer = try Newcomer()
+        // Containers' cgroups would outlast the namespaces.
+        defer { _ = try? newcomer.follow(Newcomer.Step(command: "make stop", shown: ["..."])) }
         for step in steps {
             let difference = try newcomer.follow(step)
             try #require(difference == nil, "$ \(step.command)\n\(difference ?? "")")
