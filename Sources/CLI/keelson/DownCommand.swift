@@ -51,6 +51,7 @@ struct DownCommand: ParsableCommand {
 
     private static func stopNode(_ directory: String, purges: Bool) async throws {
         guard FileManager.default.fileExists(atPath: directory) else { return }
+        GatewayProcess.stop(directory: directory + "/gateway")
         // A server that crashed, or that ran with --pods-on-exit keep, has left its pods running.
         let runtime: ProcessRuntime = ProcessRuntime(dataFolder: directory, shimProgram: "") { "" }
         try await runtime.recover()
