@@ -54,7 +54,7 @@ package final class ClusterClient {
     package func bytes(_ request: Request) throws -> Bytes {
         let bytesMax: Int = 1 << 30
         var body: Bytes = []
-        try stream(request, timeout: requestTimeout) {
+        try stream(request, timeout: requestTimeout, reportsWarnings: true) {
             body += $0
             return body.count <= bytesMax
         }
@@ -79,8 +79,8 @@ package final class ClusterClient {
     ///   - onOpen: told when the server begins to answer and does not refuse.
     /// - Throws: `HTTPFailure.timedOut` when the time is over.
     package func stream(
-        _ request: Request, timeout: Duration? = nil, onOpen: @escaping () -> Void = {},
-        onPiece: @escaping (Bytes) -> Bool
+        _ request: Request, timeout: Duration? = nil, reportsWarnings: Bool = false,
+        onOpen: @escaping () -> Void = {}, onPiece: @escaping (Bytes) -> Bool
     ) throws {
         var attempts: RequestAttempts = RequestAttempts(httpRequest(request, timeout), to: endpoint)
         while true {
@@ -93,7 +93,6 @@ package final class ClusterClient {
             do throws(HTTPFailure) {
                 try connection(for: attempt.identity).perform(attempt.request) {
                     head = $0
-                    self.warn($0)
                     if isOpen { onOpen() }
                 } onPiece: { piece in
                     if isOpen { return onPiece(piece) }
@@ -103,6 +102,8 @@ package final class ClusterClient {
             } catch {
                 if error != .stopped { lost = error }
             }
+            // Not before the exchange has ended: `onWarning` may send a request of its own.
+            if reportsWarnings, let head { warn(head) }
             let delay: Duration?
             if let lost {
                 delay = head == nil ? attempts.delay(after: lost) : nil
