@@ -141,6 +141,10 @@ struct ServerCommand: ParsableCommand {
                 modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]),
                 runtime: runtime)
             api.nodeName = machine.roles.contains(.node) ? machine.nodeName : nil
+            // Existing clusters of servers have peer certificates that this check would reject.
+            if !store.givenFlags.contains(where: { $0.hasSuffix("skip-client-san-verification") }) {
+                store.peerTLS.skipsAddressCheck = true
+            }
             if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
             machine.network = network
             machine.network.peerAddress = api.peerHost.flatMap { IPv4Address($0) }
