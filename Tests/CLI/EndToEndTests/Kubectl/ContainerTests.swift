@@ -277,7 +277,7 @@ struct ContainerTests {
         }
     }
 
-    @Test func `a container goes on though its first hook cannot be asked from here`() throws {
+    @Test func `a container is ended when its HTTPS hook cannot connect`() throws {
         let manifest = """
             apiVersion: v1
             kind: Pod
@@ -287,11 +287,11 @@ struct ContainerTests {
               containers:
               - name: c
                 image: host
-                command: [sleep, '2']
+                command: [sleep, '1000']
                 lifecycle: {postStart: {httpGet: {path: /, port: 1, scheme: HTTPS}}}
             """
         try Self.run(manifest) { plane, _ in
-            let end = "--for=jsonpath={.status.phase}=Succeeded"
+            let end = "--for=jsonpath={.status.phase}=Failed"
             try plane("wait", "pod/excused", end, "--timeout=100s")
         }
     }
