@@ -80,7 +80,9 @@ import Testing
             let names = try (0..<20).map { _ in try test.connect().receiveText(1) }
             #expect(Set(names).count == 1)
             try await test.lead(to: servers)
-            let others = try (0..<20).map { _ in try test.connect().receiveText(1) }
+            // Held open: the first server may still count 20 connections that are closing.
+            let clients = try (0..<50).map { _ in try test.connect() }
+            let others = try clients.map { try $0.receiveText(1) }
             #expect(Set(others).count == 3)
         }
     }
