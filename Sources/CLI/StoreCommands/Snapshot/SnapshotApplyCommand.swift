@@ -72,12 +72,28 @@ struct SnapshotApplyCommand: ParsableCommand {
             let plan = RestorePlan(image, selection, client: client)
             if !selection.objects.isEmpty { try await checkNames(plan, selection) }
             var counts = ApplyCounts()
+            var raced: Set<String> = []
             try await plan.forEachStep { step in
                 show(step)
                 let isDone = dryRun ? true : try await plan.perform(step)
+                if !isDone, Self.isNamespaceDefault(step.name) {
+                    raced.insert(step.name.description)
+                    return
+                }
                 counts.add(step, isDone)
                 if !isDone {
                     complain("Error: \(step.name) was changed meanwhile and is left as it is")
+                }
+            }
+            if !raced.isEmpty {
+                let again: RestorePlan = RestorePlan(image, selection, client: client)
+                try await again.forEachStep { step in
+                    guard raced.remove(step.name.description) != nil else { return }
+                    let isDone: Bool = try await again.perform(step)
+                    counts.add(step, isDone)
+                    if !isDone {
+                        complain("Error: \(step.name) was changed meanwhile and is left as it is")
+                    }
                 }
             }
             guard counts.all > 0 else {
@@ -90,6 +106,12 @@ struct SnapshotApplyCommand: ParsableCommand {
     }
 
     /// What is skipped is only counted, and a tie belongs to a step that has been shown.
+    /// A controller creates these as soon as their namespace is back, and may be faster.
+    private static func isNamespaceDefault(_ name: ObjectName) -> Bool {
+        (name.kind == "configmaps" && name.name == "kube-root-ca.crt")
+            || (name.kind == "serviceaccounts" && name.name == "default")
+    }
+
     private func show(_ step: RestoreStep) {
         let would = dryRun ? "would " : ""
         switch step.action {
