@@ -75,6 +75,8 @@ package final class WatchMailbox: Sendable {
     /// The reader wants no more: what waits is dropped.
     package func close() {
         state.withLock { state in
+            // Under the same lock, or a batch could arrive between the drop and the end.
+            if state.ending == nil { state.ending = .success(nil) }
             state.batches = []
             state.bytes = 0
         }
