@@ -31,6 +31,9 @@ struct NodeHeart {
                 await clockwork.pause(
                     milliseconds: runtime.problem == nil
                         ? Self.beatMilliseconds : Self.retryMilliseconds / 2)
+            } catch where error.reason == .conflict {
+                // Controllers write to a new Node too: its subnet, its taints.
+                await clockwork.pause(milliseconds: 10)
             } catch {
                 if !Task.isCancelled {
                     log.warning(

@@ -23,10 +23,10 @@ must k apply -f "$ROOT/manifests/quickstart/1-web.yaml"
 must k create service nodeport outer --tcp 80
 eventually web_answers
 eventually says 'NeedsPodNetwork.*type NodePort' k get events
-must says '^127.64.0.1$' field service/kubernetes .spec.clusterIP
-must $CURL --cacert "$DATA/pki/ca.crt" https://127.64.0.1/readyz
-must k get serviceaccount/default configmap/kube-root-ca.crt -n kube-public
-must says ' leader ' k status
+eventually says '^127.64.0.1$' field service/kubernetes .spec.clusterIP
+eventually $CURL --cacert "$DATA/pki/ca.crt" https://127.64.0.1/readyz
+eventually k get serviceaccount/default configmap/kube-root-ca.crt -n kube-public
+eventually says ' leader ' k status
 must says 'started, default' k member list
 must k endpoint health --command-timeout 60s
 must k snapshot save "$T/loopback.snapshot" --command-timeout 60s
@@ -54,14 +54,14 @@ must test -n "$remedy"
 must sh -c "$remedy"
 
 step "after the migration"
-must says '^10.112.0.1$' field service/kubernetes .spec.clusterIP
+eventually says '^10.112.0.1$' field service/kubernetes .spec.clusterIP
 must says '^10\.112\.' field service/web .spec.clusterIP
 must says "^$node_port\$" field service/outer '.spec.ports[0].nodePort'
 eventually says '^10\.250\.0\.[0-9]+ 10\.250\.0\.[0-9]+$' field pods '.items[*].status.podIP'
 eventually web_answers
 must says 'belongs to another data directory' k up --data-dir "$T/other" --runtime containerd
 must k down --purge --data-dir "$T/other"
-must web_answers
+eventually web_answers
 address=$(field service/web .spec.clusterIP)
 must k down
 must says 'uses the pod network.*--runtime containerd' k server --data-dir "$DATA"
@@ -70,7 +70,7 @@ must k up
 must not grep warning "$T/heard" "$T/said"
 must says "^$address\$" field service/web .spec.clusterIP
 eventually web_answers
-must $CURL --cacert "$DATA/pki/ca.crt" https://10.112.0.1/readyz
+eventually $CURL --cacert "$DATA/pki/ca.crt" https://10.112.0.1/readyz
 
 step "down --purge"
 must k down --purge

@@ -1,4 +1,5 @@
 """A stand-in for pods and clients: `serve NAME`, `udp HOST PORT SOURCE_PORT` or `dns`."""
+import contextlib
 import socket
 import sys
 import threading
@@ -17,13 +18,15 @@ def serve(name):
     def text(_, client):
         return f"{name} {client[0]}\n".encode()
 
+    def respond(connection, client):
+        with connection, contextlib.suppress(OSError):
+            connection.recv(4096)
+            connection.sendall(b"HTTP/1.0 200 OK\r\n\r\n" + text(None, client))
+
     threading.Thread(target=datagrams, args=(8080, text), daemon=True).start()
     server = socket.create_server(("0.0.0.0", 8080))
     while True:
-        connection, client = server.accept()
-        with connection:
-            connection.recv(4096)
-            connection.sendall(b"HTTP/1.0 200 OK\r\n\r\n" + text(None, client))
+        threading.Thread(target=respond, args=server.accept(), daemon=True).start()
 
 
 def udp(host, port, source_port):

@@ -18,7 +18,7 @@ echo 'nameserver 192.0.2.1' > "$T/resolv.conf"
 up() { must k up --runtime containerd --resolv-conf "$T/resolv.conf"; }
 up
 eventually test -f "$DATA/node/cni/10-keelson.conflist"
-must says '^10.244.0.0/24 192.0.2.2$' field nodes '.items[0].spec.podCIDR} {.items[0].status.addresses[0].address'
+eventually says '^10.244.0.0/24 192.0.2.2$' field nodes '.items[0].spec.podCIDR} {.items[0].status.addresses[0].address'
 
 pod() {
     machine "$1"
@@ -93,15 +93,15 @@ must says '^b ' on c $PEER udp "$WEB" 80 4000
 
 step "DNS"
 ask() { on c dig +short +tries=1 +time=20 @10.96.0.10 "$@"; }
-must says "^$WEB\$" ask web.default.svc.cluster.local
-must says '^10.96.0.1$' ask +tcp kubernetes.default.svc.cluster.local
+eventually says "^$WEB\$" ask web.default.svc.cluster.local
+eventually says '^10.96.0.1$' ask +tcp kubernetes.default.svc.cluster.local
 must says '^web.default.svc.cluster.local.$' ask -x "$WEB"
-must says '^198.51.100.7$' ask www.example.test
+eventually says '^198.51.100.7$' ask www.example.test
 
 step "the API from a pod"
 eventually k get configmap kube-root-ca.crt
 field configmap/kube-root-ca.crt '.data.ca\.crt' > "$T/ca.crt"
-must says '^ok$' on c $CURL --cacert "$T/ca.crt" https://10.96.0.1/readyz
+eventually says '^ok$' on c $CURL --cacert "$T/ca.crt" https://10.96.0.1/readyz
 must says '^ok$' on c $CURL --cacert "$T/ca.crt" --resolve kubernetes.default.svc.cluster.local:443:10.96.0.1 \
     https://kubernetes.default.svc.cluster.local/readyz
 
