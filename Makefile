@@ -69,6 +69,10 @@ DATA ?= $(HOME)/.keelson
 # The program that `make run` starts and that end-to-end tests drive. Nothing is built for
 # `make run` if it is named.
 KEELSON ?=
+ifneq ($(KEELSON),)
+override KEELSON := $(abspath $(KEELSON))
+export KEELSON
+endif
 PROGRAM := $(if $(KEELSON),$(abspath $(KEELSON)),$(CURDIR)/.build/release/keelson)
 
 # Seeds of one simulator run, and the one seed to replay with its trace.
@@ -82,7 +86,8 @@ RATE ?=
 LIVE_TESTS := ^($(shell sed -n 's/.*"\(.*\)", \.liveTests.*/\1/p' Package.swift | paste -sd '|'))\.
 LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # Suites with heavy peers or long runs are named Full..., and left to `make test-full`.
-FULL_TESTS := ^[A-Za-z0-9]+\.Full[A-Z]
+# FullDiskTests is about full disks.
+FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
 PARTS ?= test-heavy drill mutants
 # The subjects or test modules of `make check`.
@@ -305,7 +310,7 @@ benchmark-backup: ## Measures what backups cost those who write
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark backup
 
-# In a network of its own, since the name service's address is one for each machine.
+# In a network of its own, since a machine has one address for cluster DNS.
 benchmark-reconcile: ## Measures pods from manifest to process; as root (ONLY=name)
 	$(BUILD) $(RELEASE) --product keelson
 	$(BUILD) $(RELEASE) --product benchmark

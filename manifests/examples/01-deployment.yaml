@@ -1,5 +1,4 @@
-# A web site in two copies: its pages are files of a ConfigMap, probes say when a copy is ready and
-# when it hangs, resources say what it takes and may take.
+# A web site with two replicas, its pages in a ConfigMap, with probes, requests and limits.
 #
 #   keelson apply -f manifests/examples/01-deployment.yaml --wait
 #   curl http://$(keelson get service site -o 'jsonpath={.spec.clusterIP}')/
@@ -60,8 +59,7 @@ spec:
         - name: pages
           configMap: {name: site}
 ---
-# One address for all copies that are ready; also site.default.svc.cluster.local to the name
-# service (docs/NETWORKING.md).
+# One address for all ready replicas, and the DNS name site.default.svc.cluster.local.
 apiVersion: v1
 kind: Service
 metadata:

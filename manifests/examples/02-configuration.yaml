@@ -1,5 +1,4 @@
-# Settings and secrets as variables and as files, and what a pod may know of itself. The job prints
-# all that it is given.
+# A ConfigMap, a Secret and the downward API as variables and files. The Job prints them all.
 #
 #   keelson apply -f manifests/examples/02-configuration.yaml --wait
 #   keelson logs job/configuration
@@ -16,8 +15,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: credentials
-# Values in base64; `stringData` takes them plain, but then kubectl sends them each time. The store
-# has them as they are: keep backups as safe as the secret.
+# Values are base64. `stringData` takes plain text, but kubectl then patches it on every apply.
 data:
   password: c2VzYW1l               # sesame
 ---

@@ -1,4 +1,4 @@
-# Work that ends: four times to success, two at a time.
+# A Job with four completions, two at a time.
 #
 #   keelson apply -f manifests/examples/03-job.yaml --wait
 #   keelson get job squares; keelson logs -l job-name=squares --prefix

@@ -1,6 +1,5 @@
-# What comes before and after a container: init containers run one after the other, each to its
-# end; hooks run beside the container, after its start and before its end. They share a folder
-# that is the pod's own and goes with it.
+# Init containers run to completion, in order. Hooks run after a container starts and before it
+# stops. All share an emptyDir.
 #
 #   keelson apply -f manifests/examples/05-init-and-hooks.yaml --wait
 #   keelson logs deployment/steps

@@ -1,5 +1,5 @@
-# Which nodes a pod may run on: labels that a node must have, taints that it may have, and who
-# comes first where several would do. `keelson get nodes --show-labels` shows what there is.
+# Scheduling by node selector, tolerations and affinity. `keelson get nodes --show-labels` shows the
+# labels.
 #
 #   keelson apply -f manifests/examples/06-placement.yaml --wait
 #   keelson get pod placed -o wide

@@ -1,6 +1,5 @@
-# A kind of one's own, with a schema that the server holds objects to, defaults, columns for `get`,
-# and a status and a scale apart from the rest. The next file has an object of it; a program that
-# does something about such objects is described in docs/CONTROLLERS.md.
+# A CRD with a schema, defaults, printer columns, and the status and scale subresources. The next
+# file has a custom resource; docs/CONTROLLERS.md shows how to write its controller.
 #
 #   keelson apply -f manifests/examples/07-definition.yaml --wait
 #   keelson api-resources --api-group=examples.keelson.dev

@@ -1,6 +1,5 @@
-# An object of the kind of 07-definition.yaml, which must be there first or be applied with it:
-# `keelson apply` makes definitions before their objects. What is not said has its default:
-# `keelson get boat dinghy -o yaml` shows two oars.
+# A custom resource of 07-definition.yaml. Apply that first or with it: `keelson apply` creates CRDs
+# before their resources. `keelson get boat dinghy -o yaml` shows the default of two oars.
 #
 #   keelson apply -f manifests/examples/08-object.yaml
 #   keelson get boats; keelson scale boat dinghy --replicas=4

@@ -1,5 +1,4 @@
-# An account for a program, and what it may do. Who is in the group system:masters may do
-# everything, and so ask as the account; what others may do is in docs/OPERATIONS.md.
+# A ServiceAccount with a Role. Administrators can check its permissions by impersonation.
 #
 #   keelson apply -f manifests/examples/09-rbac.yaml
 #   kubectl auth can-i list pods --as=system:serviceaccount:default:reader

@@ -1,6 +1,5 @@
-# A second version of the model of manifests/quickstart, which must be there first: it is tried
-# with a fifth of the requests, while the first version answers the others. If it does not become
-# ready in time it is given up, and the first goes on.
+# A canary for the model of manifests/quickstart (apply that first). It gets a fifth of the
+# requests, and is rolled back if it does not become ready in time.
 #
 #   keelson apply -f manifests/examples/10-model-canary.yaml
 #   keelson get modeldeployment iris -o 'jsonpath={.status.traffic}'

@@ -1,7 +1,6 @@
-# A model that a node fetches from a web server and checks by its SHA-256, once for all pods of the
-# node (docs/MODELS.md). The program that serves it is that of manifests/quickstart, which must be
-# there first. The web server is a pod here, and its service has an address that is asked for, as
-# nodes do not ask the name service.
+# A model that each node downloads once and verifies by SHA-256 (docs/MODELS.md). It uses the
+# runtime of manifests/quickstart (apply that first). The web server is a pod whose Service has a
+# fixed ClusterIP, since nodes do not use cluster DNS.
 #
 #   keelson apply -f manifests/examples/11-model-from-web.yaml --wait
 #   keelson get models -o wide; keelson tree modeldeployment/petals

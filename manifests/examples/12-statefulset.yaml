@@ -1,6 +1,5 @@
-# Copies that each have a name and storage of their own: `journal-0` comes first, then `journal-1`,
-# and a pod that is made anew finds what the one before it has written. The storage is a folder of
-# the node (docs/compatibility/controllers.md); it goes with its claim, not with the set.
+# Replicas with stable names and volumes. `journal-0` starts first, and a replaced pod finds its
+# data. The volume is a directory on the node, deleted with its claim, not with the StatefulSet.
 #
 #   keelson apply -f manifests/examples/12-statefulset.yaml --wait
 #   keelson get persistentvolumeclaims; keelson logs journal-0

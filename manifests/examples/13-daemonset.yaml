@@ -1,5 +1,4 @@
-# One pod on every node, also on those that join later: here it says every minute how full the disk
-# of its machine is.
+# One pod on every node, later ones included. It logs its node's disk usage every minute.
 #
 #   keelson apply -f manifests/examples/13-daemonset.yaml --wait
 #   keelson get pods -l app=disk -o wide; keelson logs -l app=disk --prefix

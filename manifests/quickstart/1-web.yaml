@@ -1,5 +1,5 @@
-# A web page in two copies behind one address. Containers are processes of this machine: they
-# bind the address of their pod, which is one of the machine's own loopback addresses.
+# A web page with two replicas behind a Service. The containers run the host's Python, so they need
+# no image, and bind their pod's address.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

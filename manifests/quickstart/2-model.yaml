@@ -1,4 +1,4 @@
-# A trained model, what can serve it, and how many copies are wanted.
+# A trained Model, a ServingRuntime for it, and a ModelDeployment.
 # Two kinds of iris told apart by their petals: a logistic regression, its weights as JSON.
 apiVersion: models.keelson.dev/v1alpha1
 kind: Model

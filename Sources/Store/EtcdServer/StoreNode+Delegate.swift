@@ -45,11 +45,11 @@ extension StoreNode: MemberServiceDelegate {
             case .removedFromMembership: leaveCluster()
             case .startedSnapshot(let peer):
                 log.info(
-                    "sending image to follower",
+                    "sending snapshot to follower",
                     metadata: ["peer": "\(MemberRecord.hex(peer.rawValue))"])
             case .lostEntries(let peer, let index):
                 log.error(
-                    "a member lacks entries that it had acknowledged; was its folder an old copy?",
+                    "a member lacks entries that it acknowledged; is its data directory an old copy?",
                     metadata: [
                         "peer": "\(MemberRecord.hex(peer.rawValue))", "through": "\(index)",
                     ])
@@ -82,7 +82,7 @@ extension StoreNode: MemberServiceDelegate {
                     let nanoseconds = Clock.now().nanoseconds(since: began)
                     self.metrics.backendCommits.observe(nanoseconds: nanoseconds)
                 case .success(.commitRefused):
-                    self.log.warning("no space left for the backend, will try again")
+                    self.log.warning("no space left for the backend; retrying")
                 default: break
                 }
                 completion.value(result)
@@ -103,7 +103,7 @@ extension StoreNode: MemberServiceDelegate {
             try folder.markRemoved()
         } catch {
             // The other members refuse it at the next start too.
-            log.error("cannot mark the folder", metadata: ["error": "\(error)"])
+            log.error("cannot mark the data directory as removed", metadata: ["error": "\(error)"])
         }
         loop.assumeIsolated().scheduleTask(in: .seconds(1)) { [self] in
             guard !hasEnded else { return }

@@ -58,7 +58,7 @@ extension StoreNode {
         let ignored: [String] = settings.ignoredFlags + [settings.discoveryFlag].compactMap(\.self)
         guard !ignored.isEmpty else { return }
         log.warning(
-            "flags without effect here", metadata: ["flags": "\(ignored.joined(separator: ","))"])
+            "flags have no effect in Keelson", metadata: ["flags": "\(ignored.joined(separator: ","))"])
     }
 
     /// Who this member is, at its first start.
@@ -159,7 +159,7 @@ extension StoreNode {
                 exit(1)
             })
         if settings.forcesNewCluster {
-            log.warning("making a cluster of this member alone")
+            log.warning("forcing a new single-member cluster")
             let own = record.memberID
             record.members.removeAll { $0.0 != own }
             try Member.makeAlone(

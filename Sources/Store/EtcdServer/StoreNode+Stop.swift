@@ -26,7 +26,7 @@ extension StoreNode {
             try loop.submit { self.close() }.wait()
             try group.syncShutdownGracefully()
         } catch {
-            log.warning("stopping was not clean", metadata: ["error": "\(error)"])
+            log.warning("unclean shutdown", metadata: ["error": "\(error)"])
         }
         log.info("stopped")
     }

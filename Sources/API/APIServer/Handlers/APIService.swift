@@ -38,7 +38,7 @@ struct APIService: Sendable {
         } catch {
             if error.code >= 500 {
                 log.warning(
-                    "a request failed",
+                    "request failed",
                     metadata: [
                         "method": "\(request.method)", "path": "\(request.path)",
                         "reason": "\(error.message)",

@@ -24,7 +24,7 @@ extension APIService {
         } catch {
             guard !isRepeated else { return false }
             log.warning(
-                "default roles, the key for tokens or the storage class is missing",
+                "failed to create default roles, token signing key or StorageClass",
                 metadata: ["reason": "\(error.message)"])
             return false
         }

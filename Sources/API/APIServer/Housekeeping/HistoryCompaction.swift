@@ -36,7 +36,7 @@ struct HistoryCompaction: Sendable {
         } catch .store(.compacted) {
             // Somebody else was faster, or nothing has been written since the last time.
         } catch {
-            log.warning("old history was not forgotten", metadata: ["reason": "\(error)"])
+            log.warning("compaction failed", metadata: ["reason": "\(error)"])
         }
         return revision
     }

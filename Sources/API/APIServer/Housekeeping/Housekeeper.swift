@@ -33,7 +33,7 @@ struct Housekeeper: Sendable {
             return areDefinitionsDone && areNamespacesDone
         } catch {
             service.log.warning(
-                "housekeeping will be tried again", metadata: ["reason": "\(error.message)"])
+                "housekeeping failed; retrying", metadata: ["reason": "\(error.message)"])
             return false
         }
     }
@@ -170,7 +170,7 @@ struct Housekeeper: Sendable {
             return try service.parse(object, resource)
         } catch {
             service.log.warning(
-                "an object that cannot be read was passed over",
+                "skipped an object that cannot be decoded",
                 metadata: [
                     "resource": "\(resource.kind.resource)", "revision": "\(object.revision)",
                     "reason": "\(error.message)",

@@ -102,7 +102,7 @@ struct APIServerParts: Sendable {
             } catch {
                 if !isTold {
                     service.log.warning(
-                        "waits for the store", metadata: ["reason": "\(error.message)"])
+                        "waiting for the store", metadata: ["reason": "\(error.message)"])
                 }
                 isTold = true
                 await refuseWaiting(.serviceUnavailable("the server is starting: \(error.message)"))

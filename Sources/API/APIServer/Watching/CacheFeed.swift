@@ -24,7 +24,7 @@ struct CacheFeed: Sendable {
             do {
                 if try await fillAndFollow() { return }
             } catch {
-                log.warning("a watch of the store ended", metadata: ["reason": "\(error)"])
+                log.warning("store watch ended", metadata: ["reason": "\(error)"])
                 // Cancelled while asleep: the loop ends.
                 try? await clock.sleep(for: Self.pause)
             }
@@ -83,7 +83,7 @@ struct CacheFeed: Sendable {
     private func checked(_ keyValue: KeyValue) -> KeyValue {
         guard !VersionedObject.isObject(keyValue.value) else { return keyValue }
         log.warning(
-            "a value in the store is no object",
+            "stored value is not an object",
             metadata: [
                 "key": "\(String(decoding: keyValue.key, as: UTF8.self))",
                 "revision": "\(keyValue.modRevision)",

@@ -300,7 +300,7 @@ extension PeerLinks {
                 self.owner.received(message)
             } catch {
                 self.log.error(
-                    "peer sent what is no message",
+                    "peer sent a malformed message",
                     metadata: ["peer": "\(self.hex(peer))", "reason": "\(error)"])
                 connection?.close("no message")
             }
