@@ -292,6 +292,15 @@ benchmark-etcd: ## Measures keelson against a real etcd, in turns (ONLY=name ETC
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark etcd $(if $(ONLY),--only '$(ONLY)')
 
+CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/CLI/EndToEndTests/Python/conformance
+
+conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000)
+	$(CONFORMANCE)/conformance.py '$(PROGRAM)' $(if $(CORPUS),--corpus '$(CORPUS)') \
+	    $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
+
+schemas: tools ## Regenerates the schemas of Kubernetes' kinds from kube-apiserver
+	$(CONFORMANCE)/generate_schemas.py
+
 benchmark-api: ## Measures the API server over the wire (ONLY=name)
 	$(BUILD) $(RELEASE) --product keelson
 	$(BUILD) $(RELEASE) --product benchmark

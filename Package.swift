@@ -198,7 +198,7 @@ let api: [Module] = [
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment GatewayModel Primitives ResourceModel",
+        "Environment GatewayModel Kinds Primitives ResourceModel",
         release: "-Osize", hot: true),
     module(
         .controllers, "Reconciliation", .library,

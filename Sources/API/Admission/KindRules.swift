@@ -67,6 +67,8 @@ package struct KindRules: Sendable {
         case .string(let rules):
             if let pattern = rules.pattern { visit(pattern, path) }
         case .object(let object):
+            // Kubernetes' own types have no patterns, and are large.
+            if object.name.hasPrefix("io.k8s.api.") { return }
             for field in object.fields {
                 visitPatterns(field.schema, path: child(path, field.name), visit)
             }

@@ -10,6 +10,9 @@ package enum DefaultRoles {
         "controllerrevisions", "endpoints", "endpointslices", "limitranges", "resourcequotas",
     ]
 
+    /// Only cluster administrators get these by default.
+    private static let withheld: Set<String> = ["csistoragecapacities", "podtemplates"]
+
     /// Who has shown who they are may ask for that, and what they may do.
     private static let questions = [
         PolicyRule(
@@ -168,7 +171,8 @@ extension DefaultRoles {
             PolicyRule(
                 verbs: ["impersonate"], apiGroups: [""], resources: ["serviceaccounts"]),
             PolicyRule(
-                verbs: ["create"], apiGroups: [""], resources: ["serviceaccounts/token"]),
+                verbs: ["create"], apiGroups: [""],
+                resources: ["pods/eviction", "serviceaccounts/token"]),
         ]
         let writable = kinds.filter { !readOnly.contains($0.resource) }
         return others + rules(writing, writable, withStatus: false)
@@ -197,6 +201,7 @@ extension DefaultRoles {
     ) -> [PolicyRule] {
         var rules: [PolicyRule] = []
         for kind in kinds where kind.isNamespaced && kind.group != AccessPolicy.group {
+            if withheld.contains(kind.resource) { continue }
             var resources = [kind.resource]
             if withStatus, kind.hasStatus { resources.append(kind.resource + "/status") }
             if kind.scale != nil { resources.append(kind.resource + "/scale") }

@@ -1,7 +1,7 @@
 package import ResourceModel
 
-/// The kinds of objects that are served without being defined first. Each is one file: its
-/// schema, its columns and its strategy.
+/// The kinds of objects that are served without being defined first. Kubernetes' own
+/// have their schemas in `SchemaCatalog`, and their columns and strategies in Served.
 package enum BuiltInKinds {
     /// All kinds that are stored.
     package static let all: [KindDefinition] = [
@@ -9,7 +9,15 @@ package enum BuiltInKinds {
         .replicaSet, .deployment, .statefulSet, .daemonSet, .controllerRevision, .job, .cronJob,
         .endpointSlice, .event, .leaseResource, .role, .clusterRole, .roleBinding,
         .clusterRoleBinding, .customResourceDefinition, .model, .servingRuntime, .modelDeployment,
-        .persistentVolume, .persistentVolumeClaim, .storageClass,
+        .persistentVolume, .persistentVolumeClaim, .storageClass, .endpoints, .ingress,
+        .ingressClass, .networkPolicy, .ipAddress, .serviceCIDR, .limitRange, .resourceQuota,
+        .priorityClass, .podDisruptionBudget, .horizontalPodAutoscaler, .runtimeClass,
+        .replicationController, .podTemplate, .mutatingWebhookConfiguration,
+        .validatingWebhookConfiguration, .validatingAdmissionPolicy,
+        .validatingAdmissionPolicyBinding, .apiService, .certificateSigningRequest, .flowSchema,
+        .priorityLevelConfiguration, .csiDriver, .csiNode, .csiStorageCapacity, .volumeAttachment,
+        .volumeAttributesClass, .deviceClass, .resourceClaim, .resourceClaimTemplate,
+        .resourceSlice,
     ]
 
     /// Kinds of requests and answers that are never stored, by their place in the API.
@@ -31,7 +39,15 @@ package enum BuiltInKinds {
         ObjectSchema.jsonSchemaProps.name: .jsonSchemaProps
     ]
 
-    /// The same, as what follows references wants them.
+    /// A pod template with the zeros and defaults that the server stores.
+    package static func normalized(template: JSON) -> JSON {
+        var template: JSON = template
+        SchemaCatalog.type("core.v1.PodTemplateSpec").normalize(&template)
+        template["spec"]?.setPodSpecDefaults()
+        return template
+    }
+
+    /// `schemas`, as what follows references wants them.
     package static let schemaTable = SchemaTable(schemas.mapValues { .object($0) })
 }
 

@@ -51,9 +51,9 @@ extension ObjectSchema {
         ObjectSchema(
             name, summary,
             [
-                Field(0, "apiVersion", .text, "The group and version of this form of it."),
-                Field(0, "kind", .text, "What kind of object it is."),
-                Field(1, "metadata", .object(.objectMeta), "Its name, labels and so on."),
+                Field(0, "apiVersion", .text, "The API group and version of this object."),
+                Field(0, "kind", .text, "The kind of this object."),
+                Field(1, "metadata", .object(.objectMeta), "Name, labels and other metadata."),
             ] + fields)
     }
 

@@ -75,9 +75,9 @@ struct DecodingRun {
                 continue
             }
             // Go's embedded structs are messages of their own, whose fields JSON has here.
-            var inner = fields.filter { $0.messageNumber == number }
+            var inner = fields.filter { $0.messageNumber % Field.nestingBase == number }
             guard !inner.isEmpty else { throw DecodingFailure(.unknownField(number)) }
-            for index in inner.indices { inner[index].messageNumber = 0 }
+            for index in inner.indices { inner[index].messageNumber /= Field.nestingBase }
             try read(try Self.message(&message), inner, into: &object, depth: depth + 1)
         }
     }

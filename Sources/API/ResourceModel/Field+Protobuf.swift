@@ -1,4 +1,7 @@
 extension Field {
+    /// For a message in a message, `messageNumber` is the outer number plus this times the inner.
+    public static let nestingBase: Int = 1_000
+
     /// The same field, whose zero is a value of its own.
     public var keepingZero: Field {
         var field = self

@@ -18,6 +18,10 @@ public struct KindTraits: Sendable {
     public var restoreRank: Int = 50
     /// Set for a kind that is stored but not acted on: the consequence, for a warning.
     public var notActedOn: String?
+    /// Whether `metadata.generation` counts changes; nil for the rule of custom resources.
+    public var countsGenerations: Bool?
+    /// Whether the kind's strategy applies its schema's defaults and constraints itself.
+    public var strategyCoversSchema: Bool = false
 
     public init() {}
 }

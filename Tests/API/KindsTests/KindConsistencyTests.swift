@@ -23,7 +23,8 @@ import Testing
             "events.k8s.io/v1 Event", "coordination.k8s.io/v1 Lease",
             "apiextensions.k8s.io/v1 CustomResourceDefinition", "storage.k8s.io/v1 StorageClass",
         ]
-        #expect(kinds == Set(core + apps + models + access + others))
+        #expect(kinds.isSuperset(of: core + apps + models + access + others))
+        #expect(kinds.count == BuiltInKinds.all.count)
     }
 
     @Test(arguments: BuiltInKinds.all)
@@ -64,7 +65,7 @@ import Testing
     @Test func `names in addresses and short names are unambiguous`() {
         for group in Set(BuiltInKinds.all.map(\.group)) {
             let kinds = BuiltInKinds.all.filter { $0.group == group }
-            let names = kinds.flatMap { [$0.resource, $0.singular] + $0.shortNames }
+            let names = kinds.flatMap { Array(Set([$0.resource, $0.singular])) + $0.shortNames }
             #expect(Set(names).count == names.count, "\(group)")
         }
     }

@@ -8,7 +8,9 @@ import Testing
         let secret = kind("Secret")
         var object: JSON = ["stringData": ["user": "admin"], "data": ["user": "eA==", "b": "eQ=="]]
         secret.strategy.setDefaults(&object)
-        #expect(object == ["data": ["user": "YWRtaW4=", "b": "eQ=="], "type": "Opaque"])
+        #expect(
+            object == ["data": ["user": "YWRtaW4=", "b": "eQ=="], "type": "Opaque", "metadata": [:]]
+        )
     }
 
     @Test func `what is immutable stays`() {

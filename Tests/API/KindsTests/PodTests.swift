@@ -54,9 +54,9 @@ import Testing
             "spec.volumes[0].secret.secretName: Required value"
         ),
         (
-            "spec.terminationGracePeriodSeconds", -1,
-            "spec.terminationGracePeriodSeconds: Invalid value: -1: must be greater than or equal "
-                + "to 0"
+            "spec.securityContext.runAsUser", -1,
+            "spec.securityContext.runAsUser: Invalid value: -1: must be between 0 and 2147483647, "
+                + "inclusive"
         ),
     ] as [(String, JSON, String)])
     func `a wrong field is named with what is wrong`(path: String, value: JSON, error: String) {

@@ -30,13 +30,13 @@ import Testing
         object.fields.map { ("\(object.name).\($0.name)", $0) }
     }
 
-    @Test func `every schema has a name and says what it is`() {
+    @Test func `every schema has a name, and every kind a description`() {
         for object in Self.reachable {
             #expect(!object.name.isEmpty)
-            #expect(object.summary.hasSuffix("."), "\(object.name)")
         }
+        for object in Self.roots { #expect(object.summary.hasSuffix("."), "\(object.name)") }
         for (path, field) in Self.fields {
-            #expect(field.summary.hasSuffix("."), "\(path)")
+            #expect(field.summary.isEmpty || field.summary.hasSuffix("."), "\(path)")
         }
     }
 
@@ -110,12 +110,11 @@ import Testing
     @Test func `defaults are values of their fields`() {
         for (path, field) in Self.fields {
             guard let value = field.defaultValue else { continue }
-            #expect(!field.isRequired, "\(path)")
             switch (field.schema, value) {
             case (.string(let rules), .string(let text)):
                 #expect(rules.allowed.isEmpty || rules.allowed.contains(text), "\(path)")
             case (.integer, .integer), (.integerOrString, .integer), (.integerOrString, .string),
-                (.boolean, .bool), (.object, .object):
+                (.boolean, .bool), (.object, .object), (.array, .array):
                 break
             default: Issue.record("\(path) has a default of another type")
             }

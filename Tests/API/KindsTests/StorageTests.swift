@@ -14,7 +14,7 @@ import Testing
         "spec": [
             "accessModes": ["ReadWriteMany", "ReadWriteOnce"], "capacity": ["storage": "1024Mi"],
             "local": ["path": "/srv/disk"],
-            "nodeAffinity": ["required": ["nodeSelectorTerms": []]],
+            "nodeAffinity": ["required": ["nodeSelectorTerms": [[:]]]],
             "persistentVolumeReclaimPolicy": "Retain",
         ],
     ]

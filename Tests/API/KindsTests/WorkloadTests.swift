@@ -80,9 +80,12 @@ import Testing
 
 @Suite struct StatefulSetTests {
     @Test func `its pods may mount what is claimed for each of them`() {
+        let claim: JSON = [
+            "accessModes": ["ReadWriteOnce"], "resources": ["requests": ["storage": "1Gi"]],
+        ]
         var set = changed(
             Objects.deployment, "spec.volumeClaimTemplates",
-            to: [["metadata": ["name": "data"], "spec": [:]]])
+            to: [["metadata": ["name": "data"], "spec": claim]])
         set.setValue(nil, at: "spec.strategy")
         let path = "spec.template.spec.containers"
         func mounting(_ volume: JSON) -> JSON {

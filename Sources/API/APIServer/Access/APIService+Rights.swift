@@ -38,6 +38,15 @@ extension APIService {
         let object = try completed(given, old: old, call.resource)
         try await checkGrant(object, old: old, call)
         try await checkModelFile(object, old: old, call)
+        if old == nil, call.kind.group == "certificates.k8s.io", !call.resource.isCustom {
+            // Signers trust these fields, so the client cannot choose them.
+            var request: JSON = object
+            request["spec"]["username"] = .string(call.user.name)
+            request["spec"]["groups"] = .array(call.user.groups.map(JSON.string))
+            request["spec"]["uid"] = nil
+            request["spec"]["extra"] = nil
+            return request
+        }
         return object
     }
 

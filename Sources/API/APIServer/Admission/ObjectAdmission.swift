@@ -23,8 +23,11 @@ enum ObjectAdmission {
     ) throws(APIFailure) -> JSON {
         var object = given
         let kind = resource.kind
-        if old == nil, kind.hasStatus { object["status"] = nil }
-        resource.rules.setDefaults(&object)
+        // A node registers with its status.
+        let isNode = kind.group.isEmpty && kind.kind == "Node"
+        if old == nil, kind.hasStatus, !isNode { object["status"] = nil }
+        let usesRules = !kind.traits.strategyCoversSchema
+        if usesRules { resource.rules.setDefaults(&object) }
         kind.strategy.setDefaults(&object)
         if let old {
             if part == .main { kind.strategy.prepareForUpdate(&object, old) }
@@ -33,9 +36,10 @@ enum ObjectAdmission {
         }
         let custom = resource.customSchema?.schema.validate(object, old: old)
         warnings?.add(custom?.warnings ?? [])
+        if part == .main { warnings?.add(kind.strategy.warnings(object, old)) }
         let errors =
             metadataErrors(of: object, resource) + ObjectMetadata.errors(of: object, old: old)
-            + (custom?.errors ?? resource.rules.validate(object))
+            + (custom?.errors ?? (usesRules ? resource.rules.validate(object) : []))
             + kind.strategy.validate(object, old)
         guard errors.isEmpty else {
             throw .invalid(kind, object["metadata"]["name"].stringValue ?? "", errors)

@@ -135,6 +135,7 @@ extension KindDefinition {
     /// Whether `metadata.generation` counts the changes of what is desired: in all custom
     /// resources, and in those of our own kinds that have a status to answer with.
     var countsGenerations: Bool {
+        if let known = traits.countsGenerations { return known }
         // Only the schemas of custom resources have no name.
         if schema.name.isEmpty { return true }
         return hasStatus && schema.field("spec") != nil && !(group.isEmpty && kind == "Namespace")

@@ -180,6 +180,8 @@ extension APIService {
                 old = try call.resource.rules.decode(old, .ignore).object
             }
             call.resource.laterDefaults?.set(in: &old)
+            // An earlier release may have stored it with other zeros and defaults: that is no change.
+            if kind.traits.strategyCoversSchema { kind.strategy.setDefaults(&old) }
             var object = try change(old)
             object = try prepared(object, old: old, call, part)
             object = try await completed(object, old: old, call)

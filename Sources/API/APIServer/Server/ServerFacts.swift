@@ -13,7 +13,7 @@ package struct ServerFacts: Sendable {
     var networkRequest: NetworkRequest = NetworkRequest()
 
     /// The Kubernetes version whose API this is; clients compare it with their own.
-    static let kubernetesVersion = "v1.32.4"
+    static let kubernetesVersion = "v1.34.3"
 
     /// Names them.
     package init(address: String, keelsonVersion: String, nodeName: String? = nil) {
@@ -25,7 +25,7 @@ package struct ServerFacts: Sendable {
     /// `/version`.
     var version: JSON {
         [
-            "major": "1", "minor": "32",
+            "major": "1", "minor": "34",
             "gitVersion": .string("\(Self.kubernetesVersion)+keelson-\(keelsonVersion)"),
             "gitCommit": "", "gitTreeState": "clean", "buildDate": "1970-01-01T00:00:00Z",
             "goVersion": "none", "compiler": "swift", "platform": "linux/amd64",

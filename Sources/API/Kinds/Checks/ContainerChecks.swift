@@ -94,7 +94,8 @@ extension Findings {
     mutating func variables(_ path: String, _ variables: JSON?) {
         for (index, variable) in (variables.arrayValue ?? []).enumerated() {
             let place = "\(path)[\(index)]"
-            requiredForm(place + ".name", variable["name"], .environmentName)
+            if variable["name"].isUnset { required(place + ".name") }
+            variableName(place + ".name", variable["name"])
             guard let source = variable["valueFrom"] else { continue }
             let count = source.objectValue?.count ?? 0
             if count == 0 {
@@ -123,7 +124,7 @@ extension Findings {
     }
 
     private mutating func variableSource(_ path: String, _ source: JSON) {
-        form(path + ".prefix", source["prefix"], .environmentName)
+        variableName(path + ".prefix", source["prefix"])
         let references = ["configMapRef", "secretRef"].filter { source[$0] != nil }
         if references.count > 1 {
             invalid(path, "", "may not have more than one field specified at a time")
@@ -168,5 +169,15 @@ extension Findings {
         if text.split(separator: "/").contains("..") {
             invalid(path, value, "must not contain '..'")
         }
+    }
+}
+
+extension Findings {
+    fileprivate mutating func variableName(_ path: String, _ name: JSON?) {
+        guard name.string.utf8.contains(where: { $0 < 0x20 || $0 > 0x7E || $0 == 0x3D }) else { return }
+        invalid(
+            path, name,
+            "a valid environment variable name must consist only of printable ASCII characters "
+                + "other than '='")
     }
 }

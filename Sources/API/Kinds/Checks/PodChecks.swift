@@ -7,8 +7,6 @@ extension Findings {
         guard let spec else { return required(path + ".containers") }
         let volumes = self.volumes(path + ".volumes", spec["volumes"]).union(claimed)
         containers(path, spec, volumes: volumes, needsImage: true)
-        notNegative(
-            path + ".terminationGracePeriodSeconds", spec["terminationGracePeriodSeconds"])
         range(path + ".activeDeadlineSeconds", spec["activeDeadlineSeconds"], 1...2_147_483_647)
         form(path + ".serviceAccountName", spec["serviceAccountName"], .dns1123Subdomain)
         form(path + ".nodeName", spec["nodeName"], .dns1123Subdomain)
@@ -19,10 +17,6 @@ extension Findings {
         labels(path + ".nodeSelector", spec["nodeSelector"])
         if let name = spec["os"]["name"].stringValue, name != "linux", name != "windows" {
             unsupported(path + ".os.name", .string(name), ["linux", "windows"])
-        }
-        let secrets = spec["imagePullSecrets"].arrayValue ?? []
-        for (index, secret) in secrets.enumerated() where secret["name"].isUnset {
-            required("\(path).imagePullSecrets[\(index)].name")
         }
         tolerations(path + ".tolerations", spec["tolerations"])
         hostAliases(path + ".hostAliases", spec["hostAliases"])
@@ -36,7 +30,7 @@ extension Findings {
         }
     }
 
-    private mutating func tolerations(_ path: String, _ tolerations: JSON?) {
+    mutating func tolerations(_ path: String, _ tolerations: JSON?) {
         for (index, toleration) in (tolerations.arrayValue ?? []).enumerated() {
             let place = "\(path)[\(index)]"
             form(place + ".key", toleration["key"], .qualifiedName)
@@ -132,10 +126,16 @@ extension Findings {
         }
         activeDeadline(spec["activeDeadlineSeconds"], was: before["activeDeadlineSeconds"])
         tolerationsGrow(spec["tolerations"], before["tolerations"])
-        let changeable = [
-            "activeDeadlineSeconds", "tolerations", "terminationGracePeriodSeconds",
-            "schedulingGates", "nodeName",
-        ]
+        var changeable = ["activeDeadlineSeconds", "tolerations", "schedulingGates", "nodeName"]
+        let gates = before["schedulingGates"].list
+        if !spec["schedulingGates"].list.allSatisfy(gates.contains) {
+            forbidden("spec.schedulingGates", "only deletion is allowed")
+        }
+        // Where a gated pod will run may still be narrowed.
+        if !gates.isEmpty { changeable += ["nodeSelector", "affinity"] }
+        if before["terminationGracePeriodSeconds"].integerValue ?? 0 < 0 {
+            changeable.append("terminationGracePeriodSeconds")
+        }
         // The scheduler's binding sets the node, once.
         if before["nodeName"] != nil, spec["nodeName"] != before["nodeName"] {
             forbidden("spec.nodeName", podFieldsText)
@@ -158,7 +158,12 @@ extension Findings {
 
     private mutating func tolerationsGrow(_ new: JSON?, _ old: JSON?) {
         let kept = new.arrayValue ?? []
-        for toleration in old.arrayValue ?? [] where !kept.contains(toleration) {
+        func timeless(_ toleration: JSON) -> JSON {
+            var toleration = toleration
+            toleration["tolerationSeconds"] = nil
+            return toleration
+        }
+        for toleration in old.list where !kept.map(timeless).contains(timeless(toleration)) {
             forbidden("spec.tolerations", "existing toleration can not be modified except its "
                 + "tolerationSeconds")
         }

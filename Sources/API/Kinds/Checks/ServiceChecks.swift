@@ -22,6 +22,7 @@ extension Findings {
             }
         }
         affinityTimeout(spec)
+        if let spec { typeSpecificFields(spec) }
         if type == "ClusterIP" || type == "ExternalName", !spec["externalTrafficPolicy"].isUnset,
             (spec["externalIPs"].arrayValue ?? []).isEmpty
         {
@@ -97,6 +98,39 @@ extension Findings {
         if address != old.value(at: "spec.clusterIP") {
             invalid(
                 "spec.clusterIPs[0]", .array([address ?? ""]), "may not change once set")
+        }
+    }
+}
+
+extension Findings {
+    fileprivate mutating func typeSpecificFields(_ spec: JSON) {
+        for name in ["loadBalancerSourceRanges", "allocateLoadBalancerNodePorts", "loadBalancerClass"]
+        where spec[name] != nil && spec["type"] != "LoadBalancer" {
+            forbidden("spec.\(name)", "may only be used when `type` is 'LoadBalancer'")
+        }
+        for (index, range) in spec["loadBalancerSourceRanges"].list.enumerated() {
+            let text: String = (range.stringValue ?? "").filter { $0 != " " }
+            format("spec.loadBalancerSourceRanges[\(index)]", .string(text), .cidr)
+        }
+        if let port = spec["healthCheckNodePort"], !spec.hasHealthCheckPort {
+            invalid(
+                "spec.healthCheckNodePort", port,
+                "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'")
+        }
+        if spec["clusterIPs"] != nil, spec["clusterIP"] == nil {
+            invalid("spec.clusterIPs", spec["clusterIPs"], "must be empty when `clusterIP` is not specified")
+        }
+        if spec["type"] == "ExternalName" {
+            for name in ["ipFamilies", "ipFamilyPolicy"] where spec[name] != nil {
+                forbidden("spec.\(name)", "may not be set for ExternalName services")
+            }
+        } else if !spec.isHeadlessWithoutSelector {
+            if spec["ipFamilyPolicy"] == "RequireDualStack" {
+                invalid("spec.ipFamilyPolicy", "RequireDualStack", "this cluster is not configured for dual-stack services")
+            }
+            if let index = spec["ipFamilies"].list.firstIndex(of: "IPv6") {
+                invalid("spec.ipFamilies[\(index)]", "IPv6", "not configured on this cluster")
+            }
         }
     }
 }

@@ -59,7 +59,6 @@ extension Findings {
         for (index, source) in (sources.arrayValue ?? []).enumerated() {
             let place = "\(path)[\(index)]"
             let members = source.objectValue?.members ?? []
-            if members.isEmpty { required(place, "must specify at least one source") }
             for member in members.dropFirst() {
                 forbidden("\(place).\(member.name)", "may not specify more than 1 volume type")
             }

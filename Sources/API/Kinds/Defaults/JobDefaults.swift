@@ -9,6 +9,11 @@ extension JSON {
             setValue(1, at: "spec.completions")
         }
         setDefault(1, at: "spec.parallelism")
+        let isPerIndex: Bool = value(at: "spec.backoffLimitPerIndex") != nil
+        setDefault(isPerIndex ? 2_147_483_647 : 6, at: "spec.backoffLimit")
+        setDefault("NonIndexed", at: "spec.completionMode")
+        setDefault(false, at: "spec.suspend")
+        setDefault(false, at: "spec.manualSelector")
         let policy: JSON =
             value(at: "spec.podFailurePolicy") == nil ? "TerminatingOrFailed" : "Failed"
         setDefault(policy, at: "spec.podReplacementPolicy")

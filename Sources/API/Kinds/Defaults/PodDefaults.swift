@@ -30,6 +30,9 @@ extension JSON {
         setDefault(true, at: "enableServiceLinks")
         if self["hostNetwork"] == true { setHostPorts() }
         setRequestsFromLimits()
+        if self["terminationGracePeriodSeconds"].integerValue ?? 0 < 0 {
+            self["terminationGracePeriodSeconds"] = 1
+        }
     }
 
     /// Defaults of all containers of a specification.

@@ -3,8 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// Settings that pods read.
     package static let configMap = KindDefinition(
-        group: "", version: "v1", kind: "ConfigMap", resource: "configmaps", shortNames: ["cm"],
-        schema: .configMap,
+        "core.v1.ConfigMap",
         columns: [
             Column("Data", type: "string", "How many entries it has.") { object, _ in
                 let texts = object["data"].objectValue?.count ?? 0
@@ -68,15 +67,4 @@ extension JSON {
         let padding = text.utf8.reversed().prefix { $0 == 0x3D }.count
         return text.utf8.count / 4 * 3 - padding
     }
-}
-
-extension ObjectSchema {
-    static let configMap = resource(
-        "io.k8s.api.core.v1.ConfigMap", "Settings that pods read.",
-        [
-            Field(
-                4, "immutable", .boolean, "Whether its entries can no longer change.").keepingZero,
-            Field(2, "data", .map(of: .text), "Entries with texts."),
-            Field(3, "binaryData", .map(of: .bytes), "Entries with bytes."),
-        ])
 }

@@ -3,8 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// A version that a workload has had: what a roll-out can go back to.
     package static let controllerRevision = KindDefinition(
-        group: "apps", version: "v1", kind: "ControllerRevision", resource: "controllerrevisions",
-        schema: .controllerRevision,
+        "apps.v1.ControllerRevision",
         columns: [
             .shown("Controller", "The workload whose version it is.") { object in
                 let owners = object.value(at: "metadata.ownerReferences").arrayValue ?? []
@@ -27,16 +26,4 @@ extension KindDefinition {
                     if let old { findings.immutable("data", object["data"], was: old["data"]) }
                 }
             }))
-}
-
-extension ObjectSchema {
-    static let controllerRevision = resource(
-        "io.k8s.api.apps.v1.ControllerRevision",
-        "A version that a stateful set or a daemon set has had of its template.",
-        [
-            Field(
-                2, "data", .any(preservesUnknown: false),
-                "What the workload was then, as a patch that makes it so again."),
-            Field(3, "revision", .int64, "Counts up from version to version.", default: 0),
-        ])
 }

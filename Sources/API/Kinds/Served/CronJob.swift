@@ -3,8 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// Jobs that are started at set times.
     package static let cronJob = KindDefinition(
-        group: "batch", version: "v1", kind: "CronJob", resource: "cronjobs", shortNames: ["cj"],
-        categories: ["all"], hasStatus: true, schema: .cronJob,
+        "batch.v1.CronJob",
         columns: [
             .text("Schedule", at: "spec.schedule", "When jobs are started."),
             .text("Timezone", at: "spec.timeZone", absent: "<none>", "The schedule's time zone."),
@@ -55,48 +54,4 @@ extension Findings {
             invalid(path, value, problem)
         }
     }
-}
-
-extension ObjectSchema {
-    static let cronJob = resource(
-        "io.k8s.api.batch.v1.CronJob", "Starts jobs at set times.",
-        [
-            Field(2, "spec", .object(.cronJobSpec), "Which jobs are started when."),
-            Field(3, "status", .object(.cronJobStatus), "Its state as last observed."),
-        ])
-
-    static let cronJobSpec = ObjectSchema(
-        "io.k8s.api.batch.v1.CronJobSpec", "Which jobs are started when.",
-        [
-            Field(1, "schedule", .text, "The times, in cron's five columns.", isRequired: true),
-            Field(8, "timeZone", .text, "The time zone in which they are meant.").keepingZero,
-            Field(
-                2, "startingDeadlineSeconds", .int64, "How late a job may be started.").keepingZero,
-            Field(
-                3, "concurrencyPolicy", .oneOf("Allow", "Forbid", "Replace"),
-                "What happens when the last job still runs.", default: "Allow"),
-            Field(4, "suspend", .boolean, "Whether it is held.", default: false).keepingZero,
-            Field(5, "jobTemplate", .object(.jobTemplateSpec), "The jobs.", isRequired: true),
-            Field(
-                6, "successfulJobsHistoryLimit", .int32,
-                "How many jobs that succeeded are kept.", default: 3).keepingZero,
-            Field(
-                7, "failedJobsHistoryLimit", .int32,
-                "How many jobs that failed are kept.", default: 1).keepingZero,
-        ])
-
-    static let jobTemplateSpec = ObjectSchema(
-        "io.k8s.api.batch.v1.JobTemplateSpec", "The jobs that are started.",
-        [
-            Field(1, "metadata", .object(.objectMeta), "Labels and annotations of each job."),
-            Field(2, "spec", .object(.jobSpec), "What each job does."),
-        ])
-
-    static let cronJobStatus = ObjectSchema(
-        "io.k8s.api.batch.v1.CronJobStatus", "A cron job as last observed.",
-        [
-            Field(1, "active", .list(.object(.objectReference)), "Its jobs that run."),
-            Field(4, "lastScheduleTime", .time(isMicro: false), "When it last started one."),
-            Field(5, "lastSuccessfulTime", .time(isMicro: false), "When one last succeeded."),
-        ])
 }

@@ -3,8 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// What happened to objects, as the core group tells it.
     package static let coreEvent = KindDefinition(
-        group: "", version: "v1", kind: "Event", resource: "events", shortNames: ["ev"],
-        schema: .coreEvent,
+        "core.v1.Event",
         columns: Column.event(
             object: "involvedObject", message: "message", source: "source",
             controller: "reportingComponent", first: "firstTimestamp", last: "lastTimestamp",
@@ -89,47 +88,4 @@ extension Column {
             .text("Name", at: "metadata.name", priority: 1, "The event's own name."),
         ]
     }
-}
-
-extension ObjectSchema {
-    static let coreEvent = resource(
-        "io.k8s.api.core.v1.Event", "Something that happened to an object.",
-        [
-            Field(2, "involvedObject", .object(.objectReference), "The object.", isRequired: true),
-            Field(3, "reason", .text, "What happened, in one word."),
-            Field(4, "message", .text, "What happened, for people."),
-            Field(5, "source", .object(.eventSource), "Who saw it.", default: [:]),
-            Field(
-                6, "firstTimestamp", .time(isMicro: false),
-                "When it happened first.", isNullable: true),
-            Field(
-                7, "lastTimestamp", .time(isMicro: false),
-                "When it happened last.", isNullable: true),
-            Field(8, "count", .int32, "How often it happened."),
-            Field(9, "type", .text, "Normal or Warning."),
-            Field(
-                10, "eventTime", .time(isMicro: true), "When it was first seen.", isNullable: true),
-            Field(11, "series", .object(.coreEventSeries), "How often it is repeated."),
-            Field(12, "action", .text, "What was done."),
-            Field(
-                13, "related", .object(.objectReference), "Another object that has to do with it."),
-            Field(14, "reportingComponent", .text, "Which controller tells it.", default: ""),
-            Field(
-                15, "reportingInstance", .text,
-                "Which instance of the controller tells it.", default: ""),
-        ])
-
-    static let eventSource = ObjectSchema(
-        "io.k8s.api.core.v1.EventSource", "Who saw an event.",
-        [
-            Field(1, "component", .text, "The component."),
-            Field(2, "host", .text, "Its node."),
-        ])
-
-    static let coreEventSeries = ObjectSchema(
-        "io.k8s.api.core.v1.EventSeries", "How often an event is repeated.",
-        [
-            Field(1, "count", .int32, "How often so far."),
-            Field(2, "lastObservedTime", .time(isMicro: true), "When it was last seen."),
-        ])
 }

@@ -3,8 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// Machines that run pods.
     package static let node = KindDefinition(
-        group: "", version: "v1", kind: "Node", resource: "nodes", shortNames: ["no"],
-        isNamespaced: false, hasStatus: true, schema: .node,
+        "core.v1.Node",
         columns: [
             .shown("Status", "Whether it is ready, and whether it takes new pods.") {
                 $0.nodeState
@@ -29,6 +28,11 @@ extension KindDefinition {
                 absent: "<unknown>", "Its container runtime."),
         ],
         strategy: Strategy(
+            setDefaults: { object in
+                if let capacity = object["status"]["capacity"] {
+                    object.setDefault(capacity, at: "status.allocatable")
+                }
+            },
             validate: { object, old in
                 Findings.collect { findings in
                     findings.taints(object.value(at: "spec.taints"))
@@ -94,39 +98,4 @@ extension JSON {
         let address = addresses.first { $0["type"].stringValue == type }
         return address["address"].stringValue ?? "<none>"
     }
-}
-
-extension ObjectSchema {
-    static let node = resource(
-        "io.k8s.api.core.v1.Node", "A machine that runs pods.",
-        [
-            Field(2, "spec", .object(.nodeSpec), "How it is to be used."),
-            Field(3, "status", .object(.nodeStatus), "Its state as last observed."),
-        ])
-
-    static let nodeSpec = ObjectSchema(
-        "io.k8s.api.core.v1.NodeSpec", "How a node is to be used.",
-        [
-            Field(1, "podCIDR", .text, "The addresses of its pods."),
-            Field(
-                7, "podCIDRs", .mergedSet(of: .text),
-                "The addresses of its pods, one range for each family."),
-            Field(3, "providerID", .text, "The provider's identifier of it."),
-            Field(4, "unschedulable", .boolean, "Whether new pods are kept away."),
-            Field(
-                5, "taints", .list(.object(.taint)),
-                "What keeps pods away that do not put up with it."),
-            Field(2, "externalID", .text, "No longer used."),
-        ])
-
-    static let taint = ObjectSchema(
-        "io.k8s.api.core.v1.Taint", "Keeps pods away that do not tolerate it.",
-        [
-            Field(1, "key", .text, "Its key.", isRequired: true),
-            Field(2, "value", .text, "Its value."),
-            Field(
-                3, "effect", .oneOf("NoExecute", "NoSchedule", "PreferNoSchedule"),
-                "What it does to such pods.", isRequired: true),
-            Field(4, "timeAdded", .time(isMicro: false), "When it was added."),
-        ])
 }

@@ -3,9 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// Storage that outlives the pods that use it, as somebody asks for it.
     package static let persistentVolumeClaim = KindDefinition(
-        group: "", version: "v1", kind: "PersistentVolumeClaim",
-        resource: "persistentvolumeclaims", shortNames: ["pvc"], hasStatus: true,
-        schema: .persistentVolumeClaim,
+        "core.v1.PersistentVolumeClaim",
         columns: [
             .shown("Status", "Whether it has a volume, or is to go.") { $0.storagePhase },
             .text("Volume", at: "spec.volumeName", "The volume that is bound to it."),
@@ -68,14 +66,4 @@ extension Findings {
                     + "volumeAttributesClassName for bound claims")
         }
     }
-}
-
-extension ObjectSchema {
-    static let persistentVolumeClaim = resource(
-        "io.k8s.api.core.v1.PersistentVolumeClaim", "A claim of storage.",
-        [
-            Field(2, "spec", .object(.persistentVolumeClaimSpec), "What it asks for."),
-            Field(
-                3, "status", .object(.persistentVolumeClaimStatus), "Its state as last observed."),
-        ])
 }

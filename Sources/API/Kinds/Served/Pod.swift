@@ -3,8 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// Containers that run together on one node.
     package static let pod = KindDefinition(
-        group: "", version: "v1", kind: "Pod", resource: "pods", shortNames: ["po"],
-        categories: ["all"], hasStatus: true, schema: .pod,
+        "core.v1.Pod",
         columns: [
             .shown("Ready", "How many of its containers are ready.") {
                 let summary = PodSummary($0, nowSeconds: 0)
@@ -74,13 +73,4 @@ extension JSON {
         }
         return "\(holding.count)/\(gates.count)"
     }
-}
-
-extension ObjectSchema {
-    static let pod = resource(
-        "io.k8s.api.core.v1.Pod", "Containers that run together on one node.",
-        [
-            Field(2, "spec", .object(.podSpec), "What it is to run, where and how."),
-            Field(3, "status", .object(.podStatus), "Its state as last observed."),
-        ])
 }

@@ -3,8 +3,8 @@ package import ResourceModel
 extension KindDefinition {
     /// Rights within a namespace.
     package static let role = KindDefinition(
-        group: "rbac.authorization.k8s.io", version: "v1", kind: "Role", resource: "roles",
-        schema: .role, columns: [.createdAt],
+        "rbac.v1.Role",
+        columns: [.createdAt],
         strategy: Strategy(
             validate: { object, _ in
                 Findings.collect { $0.policyRules(object["rules"], isNamespaced: true) }
@@ -42,22 +42,4 @@ extension Findings {
             }
         }
     }
-}
-
-extension ObjectSchema {
-    static let role = resource(
-        "io.k8s.api.rbac.v1.Role", "Rights within a namespace.",
-        [
-            Field(2, "rules", .list(.object(.policyRule)), "The rights.", isNullable: true),
-        ])
-
-    static let policyRule = ObjectSchema(
-        "io.k8s.api.rbac.v1.PolicyRule", "What may be done with some resources.",
-        [
-            Field(1, "verbs", .list(.text), "What may be done; `*` is all.", isRequired: true),
-            Field(2, "apiGroups", .list(.text), "The resources' groups; `*` is all."),
-            Field(3, "resources", .list(.text), "The resources; `*` is all."),
-            Field(4, "resourceNames", .list(.text), "Names of single objects; all if left out."),
-            Field(5, "nonResourceURLs", .list(.text), "Addresses that are no resources."),
-        ])
 }

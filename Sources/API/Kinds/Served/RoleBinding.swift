@@ -3,8 +3,8 @@ package import ResourceModel
 extension KindDefinition {
     /// Who has the rights of a role within a namespace.
     package static let roleBinding = KindDefinition(
-        group: "rbac.authorization.k8s.io", version: "v1", kind: "RoleBinding",
-        resource: "rolebindings", schema: .roleBinding, columns: Column.binding,
+        "rbac.v1.RoleBinding",
+        columns: Column.binding,
         strategy: Strategy(
             setDefaults: { $0.setSubjectGroups() },
             validate: { object, old in
@@ -90,32 +90,4 @@ extension Findings {
                 path + ".kind", subject["kind"], ["Group", "ServiceAccount", "User"])
         }
     }
-}
-
-extension ObjectSchema {
-    static let roleBinding = resource(
-        "io.k8s.api.rbac.v1.RoleBinding", "Gives somebody the rights of a role within a namespace.",
-        [
-            Field(2, "subjects", .list(.object(.subject)), "Who gets them."),
-            Field(3, "roleRef", .object(.roleRef), "The role.", isRequired: true),
-        ])
-
-    static let subject = ObjectSchema(
-        "io.k8s.api.rbac.v1.Subject", "Somebody who may be given rights.", isAtomic: true,
-        [
-            Field(1, "kind", .text, "User, Group or ServiceAccount.", isRequired: true),
-            Field(2, "apiGroup", .text, "The group of the kind."),
-            Field(3, "name", .text, "The name.", isRequired: true),
-            Field(4, "namespace", .text, "The namespace of a service account."),
-        ])
-
-    static let roleRef = ObjectSchema(
-        "io.k8s.api.rbac.v1.RoleRef", "A role.", isAtomic: true,
-        [
-            Field(
-                1, "apiGroup", .text,
-                "The role's API group.", default: "rbac.authorization.k8s.io"),
-            Field(2, "kind", .text, "Role or ClusterRole.", isRequired: true),
-            Field(3, "name", .text, "The name.", isRequired: true),
-        ])
 }

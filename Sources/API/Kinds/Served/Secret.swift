@@ -3,7 +3,7 @@ package import ResourceModel
 extension KindDefinition {
     /// Confidential settings that pods read.
     package static let secret = KindDefinition(
-        group: "", version: "v1", kind: "Secret", resource: "secrets", schema: .secret,
+        "core.v1.Secret",
         columns: [
             .text("Type", at: "type", "What it holds, by convention."),
             Column("Data", type: "string", "How many entries it has.") { object, _ in
@@ -61,18 +61,4 @@ extension Findings {
             required("metadata.annotations[\(account)]")
         }
     }
-}
-
-extension ObjectSchema {
-    static let secret = resource(
-        "io.k8s.api.core.v1.Secret", "Confidential settings that pods read.",
-        [
-            Field(
-                5, "immutable", .boolean, "Whether its entries can no longer change.").keepingZero,
-            Field(2, "data", .map(of: .bytes), "The entries, in Base64."),
-            Field(
-                4, "stringData", .map(of: .text),
-                "Entries as plain texts; moved into `data` when written."),
-            Field(3, "type", .text, "What it holds, by convention."),
-        ])
 }

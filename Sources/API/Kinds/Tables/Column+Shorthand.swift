@@ -43,12 +43,12 @@ extension Column {
     }
 
     /// The names and images of a pod template's containers, for `-o wide`.
-    static func containers(at path: String) -> [Column] {
+    static func containers(at path: String, priority: Int = 1) -> [Column] {
         [
-            shown("Containers", priority: 1, "The names of its containers.") {
+            shown("Containers", priority: priority, "The names of its containers.") {
                 $0.containers(at: path, "name")
             },
-            shown("Images", priority: 1, "The images of its containers.") {
+            shown("Images", priority: priority, "The images of its containers.") {
                 $0.containers(at: path, "image")
             },
         ]
@@ -88,5 +88,34 @@ extension JSON? {
     var labelText: String {
         let texts = labelTexts
         return texts.isEmpty ? "<none>" : texts.joined(separator: ",")
+    }
+}
+
+extension Column {
+    /// How many items a list has.
+    static func count(_ name: String, at path: String, _ summary: String) -> Column {
+        Column(name, type: "integer", summary) { object, _ in
+            .integer(Int64(object.value(at: path).list.count))
+        }
+    }
+
+    static func flag(_ name: String, at path: String, _ summary: String) -> Column {
+        Column(name, type: "boolean", summary) { object, _ in
+            .bool(object.value(at: path) == true)
+        }
+    }
+
+    /// A number or a string.
+    static func scalar(
+        _ name: String, at path: String, absent: String = "<none>", _ summary: String
+    ) -> Column {
+        shown(name, summary) { $0.value(at: path).map { $0.stringValue ?? $0.encodedText } ?? absent }
+    }
+
+    /// A list of strings.
+    static func joined(_ name: String, at path: String, _ summary: String) -> Column {
+        shown(name, summary) {
+            $0.value(at: path).list.compactMap(\.stringValue).joined(separator: ",")
+        }
     }
 }

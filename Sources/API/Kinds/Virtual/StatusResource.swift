@@ -34,3 +34,17 @@ extension ObjectSchema {
             Field(3, "field", .text, "The field."),
         ])
 }
+
+extension ObjectSchema {
+    static let listMeta = ObjectSchema(
+        "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta",
+        "What every list carries besides its items.",
+        [
+            Field(1, "selfLink", .text, "No longer used."),
+            Field(2, "resourceVersion", .text, "The store's revision at which the list was read."),
+            Field(3, "continue", .text, "Where the next page begins; empty at the end."),
+            Field(
+                4, "remainingItemCount", .int64,
+                "How many items follow this page, where that is known.").keepingZero,
+        ])
+}

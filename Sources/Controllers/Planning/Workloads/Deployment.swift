@@ -1,3 +1,4 @@
+internal import Kinds
 import ResourceModel
 
 /// What planners ask of a deployment.
@@ -68,6 +69,14 @@ struct Deployment: ObjectView {
         guard template["metadata"]["labels"] != nil else { return template }
         template["metadata"]["labels"]?[hashLabel] = nil
         return template
+    }
+
+    /// Whether two templates make the same pods, though one may have been stored by a release with
+    /// other zeros and defaults.
+    static func isEquivalent(_ one: JSON?, to other: JSON?) -> Bool {
+        let (one, other) = (comparable(one), comparable(other))
+        return one == other
+            || BuiltInKinds.normalized(template: one) == BuiltInKinds.normalized(template: other)
     }
 }
 

@@ -73,7 +73,11 @@ struct Rollout {
         collisionCount = deployment.collisionCount
         let sorted = sets.sorted { ($0.creation, $0.name) < ($1.creation, $1.name) }
         let wanted = Deployment.comparable(deployment.template)
-        let new = sorted.first { Deployment.comparable($0.template) == wanted }
+        // The latest revision comes first: an earlier release kept templates apart that differ only
+        // in zero values, and a rollout back to the older of them would replace every pod.
+        let latest = sorted.filter { $0.revision > 0 }.max { $0.revision < $1.revision }
+        let candidates = (latest.map { [$0] } ?? []) + sorted
+        let new = candidates.first { Deployment.isEquivalent($0.template, to: wanted) }
         self.new = new
         old = sorted.filter { $0.uid != new?.uid }
     }

@@ -18,10 +18,13 @@ struct RevisionHistory {
         let claim = Claim<ControllerRevision>(
             by: set, selector: selector, among: cache.candidates(for: set, selector))
         plan = claim.plan
-        let hash = ControllerRevision.hash(of: set.json.value(at: "spec.template"))
         let revisions = claim.owned.filter { !$0.isTerminating }.sorted {
             ($0.number, $0.name) < ($1.number, $1.name)
         }
+        // A template keeps its hash when the server stores it with other zeros and defaults.
+        let template = set.json.value(at: "spec.template")
+        let same = revisions.last.flatMap { Deployment.isEquivalent($0.template, to: template) ? $0 : nil }
+        let hash = same?.hash ?? ControllerRevision.hash(of: template)
         self.hash = hash
         self.revisions = revisions
         let limit = max(0, set.integer("spec.revisionHistoryLimit") ?? 10)
@@ -29,7 +32,7 @@ struct RevisionHistory {
         // here, and to hash a template takes long: those of the others are left alone then.
         let others = revisions.dropLast()
         if let newest = revisions.last, newest.number > max(0, others.last?.number ?? 0),
-            others.count <= limit, newest.hash == hash
+            others.count <= limit, same != nil
         {
             number = newest.number
             return

@@ -25,11 +25,13 @@ struct RealKinds: Sendable {
         guard let (kind, rules) = kinds[name] else { throw .badRequest("no kind \(name)") }
         var object = try rules.decode(given, .strict).object
         if old == nil, kind.hasStatus { object["status"] = nil }
-        rules.setDefaults(&object)
+        let usesRules = !kind.traits.strategyCoversSchema
+        if usesRules { rules.setDefaults(&object) }
         kind.strategy.setDefaults(&object)
         if old == nil { kind.strategy.prepareForCreate(&object) }
         let errors =
-            MetadataRules(kind).validate(object["metadata"] ?? [:]) + rules.validate(object)
+            MetadataRules(kind).validate(object["metadata"] ?? [:])
+            + (usesRules ? rules.validate(object) : [])
             + kind.strategy.validate(object, old)
         guard errors.isEmpty else {
             let object = object["metadata"]["name"].stringValue ?? ""

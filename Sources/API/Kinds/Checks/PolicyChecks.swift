@@ -1,0 +1,202 @@
+import ResourceModel
+
+/// The `typeChecks` of networking, autoscaling, limits and admission.
+extension Findings {
+    mutating func endpointSubset(_ path: String, _ subset: JSON) {
+        if subset["addresses"] == nil, subset["notReadyAddresses"] == nil {
+            required(path, "must specify `addresses` or `notReadyAddresses`")
+        }
+        let ports: [JSON] = subset["ports"].list
+        for (index, port) in ports.enumerated() where ports.count > 1 && port["name"] == nil {
+            required("\(path).ports[\(index)].name")
+        }
+    }
+
+    mutating func ingressSpec(_ path: String, _ spec: JSON) {
+        if spec["rules"] == nil, spec["defaultBackend"] == nil {
+            invalid(path, spec["rules"], "either `defaultBackend` or `rules` must be specified")
+        }
+        for (index, rule) in spec["rules"].list.enumerated()
+        where IPAddress.isV4(rule["host"].string) {
+            invalid(
+                "\(path).rules[\(index)].host", rule["host"],
+                "must be a DNS name, not an IP address")
+        }
+    }
+
+    mutating func ingressPath(_ path: String, _ rule: JSON) {
+        let text: String = rule["path"].string
+        let isStrict: Bool = rule["pathType"] != "ImplementationSpecific"
+        if isStrict || !text.isEmpty { format(path + ".path", .string(text), .absolutePath) }
+        guard isStrict else { return }
+        for part in ["//", "/./", "/../", "%2f", "%2F"] where text.contains(part) {
+            invalid(path + ".path", .string(text), "must not contain '\(part)'")
+        }
+        for end in ["/..", "/."] where text.hasSuffix(end) {
+            invalid(path + ".path", .string(text), "cannot end with '\(end)'")
+        }
+    }
+
+    mutating func policyPort(_ path: String, _ port: JSON) {
+        guard let end = port["endPort"].integerValue else { return }
+        guard let start = port["port"].integerValue else {
+            return invalid(
+                path + ".endPort", .integer(end), "may not be specified when `port` is not a number"
+            )
+        }
+        if end < start {
+            invalid(path + ".endPort", .integer(end), "must be greater than or equal to `port`")
+        }
+    }
+
+    mutating func policyPeer(_ path: String, _ peer: JSON) {
+        let count: Int = peer.objectValue?.count ?? 0
+        if count == 0 { required(path, "must specify a peer") }
+        guard let block = peer["ipBlock"] else { return }
+        if count > 1 { forbidden(path, "may not specify both ipBlock and another peer") }
+        guard let whole = AddressRange(block["cidr"].string) else { return }
+        for (index, value) in block["except"].list.enumerated() {
+            guard let part = AddressRange(value.stringValue ?? "") else { continue }
+            if !whole.contains(part) || part.prefixLength == whole.prefixLength {
+                invalid(
+                    "\(path).ipBlock.except[\(index)]", value, "must be a strict subset of `cidr`")
+            }
+        }
+    }
+
+    mutating func limitRange(_ path: String, _ spec: JSON) {
+        let limits: [JSON] = spec["limits"].list
+        distinct(
+            limits.enumerated().map { ("\(path).limits[\($0.offset)].type", $0.element["type"]) })
+        for (index, limit) in limits.enumerated() {
+            let (place, type): (String, String) = ("\(path).limits[\(index)]", limit["type"].string)
+            let types: [String] = ["Container", "PersistentVolumeClaim", "Pod"]
+            if !type.contains("/"), !types.contains(type) {
+                invalid(
+                    place + ".type", limit["type"],
+                    "must be a standard limit type or fully qualified")
+            }
+            for name in ["default", "defaultRequest"] where type == "Pod" && limit[name] != nil {
+                forbidden(place.child(name), "may not be specified when `type` is 'Pod'")
+            }
+            if type == "PersistentVolumeClaim",
+                limit["min"]["storage"] ?? limit["max"]["storage"] == nil
+            {
+                required(
+                    place + ".limits",
+                    "either minimum or maximum storage value is required, but neither was provided")
+            }
+            let order: [String] = ["min", "defaultRequest", "default", "max"]
+            for (rank, lower) in order.enumerated() {
+                for member in limit[lower].entries {
+                    let field: String = "\(place).\(lower)[\(member.name)]"
+                    if type == "Pod" || type == "Container" {
+                        format(field, .string(member.name), .containerResource)
+                    }
+                    for upper in order[(rank + 1)...] {
+                        guard let low = JSON?(member.value).quantity,
+                            let high = limit[upper][member.name].quantity, high < low
+                        else { continue }
+                        invalid(
+                            field, member.value,
+                            "\(lower) value \(low) is greater than \(upper) value \(high)")
+                    }
+                }
+            }
+            for ratio in limit["maxLimitRequestRatio"].entries {
+                guard let amount = JSON?(ratio.value).quantity, amount < Quantity(Int64(1)) else {
+                    continue
+                }
+                invalid(
+                    "\(place).maxLimitRequestRatio[\(ratio.name)]", ratio.value,
+                    "ratio \(amount) is less than 1")
+            }
+        }
+    }
+
+    mutating func replicaBounds(_ path: String, _ spec: JSON) {
+        if spec["maxReplicas"].integerValue ?? 0 < spec["minReplicas"].integerValue ?? 1 {
+            invalid(
+                path + ".maxReplicas", spec["maxReplicas"],
+                "must be greater than or equal to `minReplicas`")
+        }
+    }
+
+    mutating func metric(_ path: String, _ metric: JSON) {
+        let sources: [(name: String, type: String, targets: [String])] = [
+            ("resource", "Resource", ["averageUtilization", "averageValue"]),
+            ("containerResource", "ContainerResource", ["averageUtilization", "averageValue"]),
+            ("pods", "Pods", ["averageValue"]),
+            ("external", "External", ["value", "averageValue"]),
+            ("object", "Object", []),
+        ]
+        for (name, type, targets) in sources {
+            presence(path, metric, name, when: "type", is: type)
+            guard let target = metric[name]["target"] else { continue }
+            let place: String = "\(path).\(name).target"
+            if !targets.isEmpty {
+                union(place, target, of: targets, isRequired: true)
+            } else if target["value"] == nil, target["averageValue"] == nil {
+                required(place + ".averageValue", "must set either a target value or averageValue")
+            }
+            for field in ["value", "averageValue"]
+            where target[field].quantity?.billionths ?? 1 <= 0 {
+                invalid(place.child(field), target[field], "must be positive")
+            }
+        }
+    }
+
+    mutating func webhook(_ path: String, _ webhook: JSON) {
+        if webhook["name"].string.split(separator: ".").count < 3 {
+            invalid(
+                path + ".name", webhook["name"],
+                "should be a domain with at least three segments separated by dots")
+        }
+        let versions: [JSON] = webhook["admissionReviewVersions"].list
+        if !versions.isEmpty, !versions.contains("v1"), !versions.contains("v1beta1") {
+            invalid(
+                path + ".admissionReviewVersions", .array(versions),
+                "must include at least one of v1, v1beta1")
+        }
+        let config: JSON? = webhook["clientConfig"]
+        if let text = config["service"]["path"].stringValue, !text.isEmpty, text != "/" {
+            let place: String = path + ".clientConfig.service.path"
+            format(place, .string(text), .absolutePath)
+            let inner: Substring = text.dropFirst().dropLast(text.hasSuffix("/") ? 1 : 0)
+            for segment in inner.split(separator: "/", omittingEmptySubsequences: false) {
+                format(place, .string(String(segment)), .subdomain)
+            }
+        }
+        guard let url = config["url"].stringValue else { return }
+        let host: Substring = url.dropFirst("https://".count).prefix { $0 != "/" }
+        if !url.hasPrefix("https://") || host.isEmpty || host.contains("@")
+            || url.contains(where: { "?#".contains($0) })
+        {
+            invalid(
+                path + ".clientConfig.url", .string(url),
+                "must have the form https://host[/path], without user, query or fragment")
+        }
+    }
+
+    mutating func wildcards(_ path: String, _ rule: JSON) {
+        for (name, all) in [
+            ("operations", "*"), ("apiGroups", "*"), ("apiVersions", "*"), ("resources", "*/*"),
+        ]
+        where rule[name].list.count > 1 && rule[name].list.contains(.string(all)) {
+            invalid(
+                path.child(name), rule[name],
+                "if '\(all)' is present, must not specify other \(name)")
+        }
+    }
+
+    mutating func admissionPolicy(_ path: String, _ spec: JSON) {
+        if spec["validations"] == nil, spec["auditAnnotations"] == nil {
+            required(
+                path + ".validations",
+                "validations or auditAnnotations must contain at least one item")
+        }
+        if let constraints = spec["matchConstraints"], constraints["resourceRules"] == nil {
+            required(path + ".matchConstraints.resourceRules")
+        }
+    }
+}

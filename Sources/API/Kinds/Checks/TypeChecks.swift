@@ -1,0 +1,108 @@
+import ResourceModel
+
+typealias TypeCheck = @Sendable (_ findings: inout Findings, _ path: String, _ value: JSON) -> Void
+
+/// Rules across the fields of a type, wherever it is used.
+let typeChecks: [String: TypeCheck] = [
+    "meta.v1.LabelSelector": { $0.labelSelector($1, $2) },
+    "core.v1.PodSpec": { $0.podFeatures($1, $2) },
+    "core.v1.PodDNSConfig": { $0.searchDomains($1, $2) },
+    "core.v1.Container": { $0.mountOptions($1, $2) },
+    "core.v1.SecurityContext": { $0.privilegeEscalation($1, $2) },
+    "core.v1.SeccompProfile": { $0.securityProfile($1, $2) },
+    "core.v1.AppArmorProfile": { $0.securityProfile($1, $2) },
+    "core.v1.EnvVarSource": { $0.downwardField($1, $2, isFile: false) },
+    "core.v1.DownwardAPIVolumeFile": { $0.downwardField($1, $2, isFile: true) },
+    "core.v1.ResourceFieldSelector": { $0.resourceField($1, $2) },
+    "core.v1.ResourceRequirements": { $0.extendedResources($1, $2) },
+    "core.v1.ProjectedVolumeSource": { $0.projectedPaths($1, $2) },
+    "core.v1.NodeSelector": { $0.nodeSelector($1, $2) },
+    "core.v1.NodeSelectorTerm": { $0.nodeSelectorTerm($1, $2) },
+    "core.v1.PodAffinityTerm": { $0.labelKeys($1, $2) },
+    "core.v1.TopologySpreadConstraint": { $0.spreadConstraint($1, $2) },
+    "core.v1.PersistentVolumeClaimSpec": { $0.claimSpec($1, $2) },
+    "core.v1.EndpointSubset": { $0.endpointSubset($1, $2) },
+    "core.v1.LimitRangeSpec": { $0.limitRange($1, $2) },
+    "core.v1.ScopedResourceSelectorRequirement": { $0.selectorValues($1, $2) },
+    "apps.v1.StatefulSetUpdateStrategy": { findings, path, strategy in
+        guard strategy["type"] == "OnDelete", let steps = strategy["rollingUpdate"] else { return }
+        findings.invalid(
+            path + ".rollingUpdate", steps, "only allowed for updateStrategy 'RollingUpdate'")
+    },
+    "autoscaling.v2.HorizontalPodAutoscalerSpec": { $0.replicaBounds($1, $2) },
+    "autoscaling.v2.MetricSpec": { $0.metric($1, $2) },
+    "batch.v1.JobSpec": { $0.jobPolicies($1, $2) },
+    "policy.v1.PodDisruptionBudgetSpec": { findings, path, spec in
+        for name in ["minAvailable", "maxUnavailable"] {
+            findings.share(path.child(name), spec[name], percentMax: 100)
+        }
+    },
+    "networking.v1.IngressSpec": { $0.ingressSpec($1, $2) },
+    "networking.v1.HTTPIngressPath": { $0.ingressPath($1, $2) },
+    "networking.v1.IngressClassParametersReference": {
+        $0.presence($1, $2, "namespace", when: "scope", is: "Namespace")
+    },
+    "networking.v1.NetworkPolicyPort": { $0.policyPort($1, $2) },
+    "networking.v1.NetworkPolicyPeer": { $0.policyPeer($1, $2) },
+    "admissionregistration.v1.MutatingWebhook": { $0.webhook($1, $2) },
+    "admissionregistration.v1.ValidatingWebhook": { $0.webhook($1, $2) },
+    "admissionregistration.v1.RuleWithOperations": { $0.wildcards($1, $2) },
+    "admissionregistration.v1.NamedRuleWithOperations": { $0.wildcards($1, $2) },
+    "admissionregistration.v1.ValidatingAdmissionPolicySpec": { $0.admissionPolicy($1, $2) },
+    "node.v1.Scheduling": { $0.tolerations($1 + ".tolerations", $2["tolerations"]) },
+    "flowcontrol.v1.PriorityLevelConfigurationSpec": {
+        $0.presence($1, $2, "limited", when: "type", is: "Limited")
+    },
+    "flowcontrol.v1.LimitResponse": { $0.presence($1, $2, "queuing", when: "type", is: "Queue") },
+    "resource.v1.ExactDeviceRequest": {
+        $0.presence($1, $2, "count", when: "allocationMode", is: "ExactCount")
+    },
+]
+
+extension Findings {
+    /// A field that is set exactly when another has a certain value.
+    mutating func presence(
+        _ path: String, _ value: JSON, _ name: String, when other: String, is wanted: String
+    ) {
+        let isNeeded: Bool = value[other].stringValue == wanted
+        if isNeeded, value[name] == nil {
+            required(path.child(name), "must be set when `\(other)` is '\(wanted)'")
+        } else if !isNeeded, value[name] != nil {
+            forbidden(path.child(name), "may only be set when `\(other)` is '\(wanted)'")
+        }
+    }
+
+    /// The values that the operator of a selector's requirement needs.
+    mutating func selectorValues(_ path: String, _ requirement: JSON) {
+        let count: Int = requirement["values"].list.count
+        switch requirement["operator"].stringValue {
+        case "In", "NotIn":
+            if count == 0 {
+                required(path + ".values", "must be specified when `operator` is 'In' or 'NotIn'")
+            }
+        case "Gt", "Lt":
+            if count != 1 {
+                required(
+                    path + ".values",
+                    "must be specified single value when `operator` is 'Lt' or 'Gt'")
+            }
+        default:
+            if count > 0 {
+                forbidden(
+                    path + ".values",
+                    "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
+            }
+        }
+    }
+}
+
+extension JSON? {
+    /// The items; none for what is no array.
+    var list: [JSON] { arrayValue ?? [] }
+    /// The string; empty for what is none.
+    var string: String { stringValue ?? "" }
+    /// The members; none for what is no object.
+    var entries: [JSONObject.Member] { objectValue?.members ?? [] }
+    /// A malformed quantity has been refused when it was decoded.
+    var quantity: Quantity? { flatMap { try? Quantity($0) } }
+}

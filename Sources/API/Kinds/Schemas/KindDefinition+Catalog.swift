@@ -1,0 +1,129 @@
+import ResourceModel
+
+/// The lines of `generatedResources` by type: the API version, the resource, then flags.
+private let resources: [String: [String]] = Dictionary(
+    uniqueKeysWithValues: generatedResources.lines.map(\.words).map { ($0[0], Array($0[1...])) })
+
+extension KindDefinition {
+    /// A kind of Kubernetes. Its names and schema are the catalog's. Objects are normalized before
+    /// `strategy` sets its defaults, and checked against the catalog's rules after its own.
+    init(
+        _ type: String, scale: ScalePaths? = nil, columns: [Column], strategy: Strategy = Strategy()
+    ) {
+        guard let words = resources[type], let version = GroupVersion(apiVersion: words[0]) else {
+            preconditionFailure("no resource for \(type)")
+        }
+        func list(_ key: String) -> [String] {
+            words.first { $0.keyAndValue.key == key }?.keyAndValue.value.items ?? []
+        }
+        self.init(
+            group: version.group, version: version.version,
+            kind: String(type.split(separator: ".")[2]), resource: words[1],
+            shortNames: list("shortNames"), categories: list("categories"),
+            isNamespaced: words.contains("namespaced"), hasStatus: words.contains("status"),
+            scale: scale, schema: ObjectSchema("", "", []), columns: columns, strategy: strategy)
+        loadSchema = { SchemaCatalog.type(type).schema }
+        traits = KindTraits(kubernetesKind: kind)
+        self.strategy.setDefaults = { object in
+            SchemaCatalog.type(type).normalize(&object)
+            strategy.setDefaults(&object)
+        }
+        self.strategy.validate = { object, old in
+            Self.errors(of: object, old: old, SchemaCatalog.type(type), strategy)
+        }
+        self.strategy.warnings = { [traits, kind] object, old in
+            var warnings: [String] = strategy.warnings(object, old)
+            if let path = traits.podSpecPath, object.value(at: path) != old?.value(at: path) {
+                warnings += podSpecWarnings(object.value(at: path), at: path)
+            }
+            guard old == nil || object["spec"] != old["spec"] else { return warnings }
+            if let consequence = traits.notActedOn {
+                return warnings + ["Keelson stores \(kind) objects but \(consequence)"]
+            }
+            return warnings
+                + SchemaCatalog.type(type).inertFields(in: object, at: "").map {
+                    "\($0): Keelson stores this field but does not act on it"
+                }
+        }
+    }
+
+    private static func errors(
+        of object: JSON, old: JSON?, _ type: SchemaType, _ strategy: Strategy
+    ) -> [FieldError] {
+        func all(_ object: JSON, _ old: JSON?) -> [FieldError] {
+            let own: [FieldError] = strategy.validate(object, old)
+            let paths: Set<String> = Set(own.map(\.path))
+            return own
+                + Findings.collect { type.validate(object, old: old, at: "", &$0) }
+                .filter { !paths.contains($0.path) }
+        }
+        let errors: [FieldError] = all(object, old)
+        guard let old, !errors.isEmpty else { return errors }
+        // An object that an earlier, more lenient release stored must stay writable: its status is
+        // updated and its finalizers are removed. So only new errors count.
+        let tolerated: Set<ExactText> = Set(all(old, nil).map(\.text.exact))
+        return errors.filter { !tolerated.contains($0.text.exact) }
+    }
+}
+
+extension KindTraits {
+    fileprivate init(kubernetesKind kind: String) {
+        self.init()
+        strategyCoversSchema = true
+        switch kind {
+        case "Pod": (podSpecPath, readiness) = ("spec", .condition("Ready"))
+        case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController":
+            (podSpecPath, readiness) = ("spec.template.spec", .replicas)
+        case "Job": (podSpecPath, readiness) = ("spec.template.spec", .condition("Complete"))
+        case "CronJob": podSpecPath = "spec.jobTemplate.spec.template.spec"
+        case "PodTemplate": podSpecPath = "template.spec"
+        case "Node": readiness = .condition("Ready")
+        case "APIService": (readiness, restoreRank) = (.condition("Available"), 90)
+        case "Namespace": (readiness, restoreRank) = (.phase("Active"), 0)
+        case "PriorityClass", "StorageClass", "RuntimeClass", "IngressClass": restoreRank = 10
+        case "PersistentVolume": restoreRank = 20
+        case "PersistentVolumeClaim": (readiness, restoreRank) = (.phase("Bound"), 30)
+        case "ServiceAccount", "Secret", "ConfigMap", "LimitRange": restoreRank = 40
+        // Last, so that they do not refuse the objects that their own backends need.
+        case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+            "ValidatingAdmissionPolicyBinding", "ResourceQuota":
+            restoreRank = 90
+        default: break
+        }
+        countsGenerations = podSpecPath != nil || Self.otherKindsWithGeneration.contains(kind)
+        notActedOn = Self.consequences[kind]
+    }
+
+    private static let otherKindsWithGeneration: Set<String> = [
+        "DeviceClass", "EndpointSlice", "FlowSchema", "Ingress", "IngressClass",
+        "MutatingWebhookConfiguration", "NetworkPolicy", "PodDisruptionBudget", "PriorityClass",
+        "PriorityLevelConfiguration", "ResourceSlice", "ValidatingAdmissionPolicy",
+        "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
+    ]
+
+    /// The kinds that are stored but not acted on.
+    private static let consequences: [String: String] = [
+        "APIService": "does not proxy requests to aggregated API servers",
+        "CertificateSigningRequest": "does not sign them",
+        "CSIDriver": "does not call CSI drivers",
+        "CSINode": "does not call CSI drivers",
+        "CSIStorageCapacity": "does not call CSI drivers",
+        "DeviceClass": "does not allocate devices",
+        "Endpoints": "routes Services by EndpointSlices only",
+        "FlowSchema": "does not apply API priority and fairness",
+        "HorizontalPodAutoscaler": "does not scale workloads by them",
+        "Ingress": "has no Ingress controller of its own",
+        "IPAddress": "does not allocate Service addresses by them",
+        "NetworkPolicy": "does not enforce them: all traffic is allowed",
+        "PodDisruptionBudget": "does not enforce them",
+        "ReplicationController": "creates no pods for them: use a Deployment",
+        "PriorityLevelConfiguration": "does not apply API priority and fairness",
+        "ResourceClaim": "does not allocate devices",
+        "ResourceClaimTemplate": "does not allocate devices",
+        "ResourceSlice": "does not allocate devices",
+        "RuntimeClass": "runs every pod with the node's default runtime handler",
+        "ServiceCIDR": "does not allocate Service addresses by them",
+        "VolumeAttachment": "does not call CSI drivers",
+        "VolumeAttributesClass": "does not call CSI drivers",
+    ]
+}

@@ -1,0 +1,75 @@
+import ResourceModel
+
+/// Kinds of CSI and of dynamic resource allocation.
+extension KindDefinition {
+    static let csiDriver: KindDefinition = KindDefinition(
+        "storage.v1.CSIDriver",
+        columns: [
+            .flag(
+                "AttachRequired", at: "spec.attachRequired", "Whether volumes are attached first."),
+            .flag(
+                "PodInfoOnMount", at: "spec.podInfoOnMount", "Whether mounts are told their pod."),
+            .flag("StorageCapacity", at: "spec.storageCapacity", "Whether it reports capacity."),
+            .shown("TokenRequests", "Audiences of its tokens.") { object in
+                object["spec"]["tokenRequests"].list.map { $0["audience"].string }.shortList
+            },
+            .flag(
+                "RequiresRepublish", at: "spec.requiresRepublish", "Whether mounts are refreshed."),
+            .joined("Modes", at: "spec.volumeLifecycleModes", "Its volume lifecycle modes."), .age,
+        ],
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    static let csiNode: KindDefinition = KindDefinition(
+        "storage.v1.CSINode",
+        columns: [
+            .count("Drivers", at: "spec.drivers", "The number of drivers on the node."), .age,
+        ],
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    static let csiStorageCapacity: KindDefinition = KindDefinition(
+        "storage.v1.CSIStorageCapacity", columns: [.createdAt],
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    static let volumeAttachment: KindDefinition = KindDefinition(
+        "storage.v1.VolumeAttachment",
+        columns: [
+            .text("Attacher", at: "spec.attacher", "The driver."),
+            .text("PV", at: "spec.source.persistentVolumeName", "The volume."),
+            .text("Node", at: "spec.nodeName", "The node."),
+            .flag("Attached", at: "status.attached", "Whether it is attached."), .age,
+        ],
+        strategy: Strategy(
+            prepareForCreate: { $0["status"] = ["attached": false] },
+            allowsUnconditionalUpdate: false))
+
+    static let volumeAttributesClass: KindDefinition = KindDefinition(
+        "storage.v1.VolumeAttributesClass",
+        columns: [.text("DriverName", at: "driverName", "The driver."), .age])
+
+    static let deviceClass: KindDefinition = KindDefinition(
+        "resource.v1.DeviceClass", columns: [.age])
+
+    static let resourceClaim: KindDefinition = KindDefinition(
+        "resource.v1.ResourceClaim",
+        columns: [
+            .shown("State", "Whether devices are allocated.") { object in
+                guard object["status"]["allocation"] != nil else { return "pending" }
+                return object["status"]["reservedFor"] == nil ? "allocated" : "allocated,reserved"
+            },
+            .age,
+        ])
+
+    static let resourceClaimTemplate: KindDefinition = KindDefinition(
+        "resource.v1.ResourceClaimTemplate", columns: [.age])
+
+    static let resourceSlice: KindDefinition = KindDefinition(
+        "resource.v1.ResourceSlice",
+        columns: [
+            .text("Node", at: "spec.nodeName", "The node with the devices."),
+            .text("Driver", at: "spec.driver", "The driver."),
+            .text("Pool", at: "spec.pool.name", "The pool of the devices."), .age,
+        ],
+        strategy: Strategy(selectableFields: { object in
+            ["spec.nodeName", "spec.driver"].map { ($0, object.value(at: $0).string) }
+        }))
+}

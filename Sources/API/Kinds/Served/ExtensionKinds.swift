@@ -1,0 +1,130 @@
+package import ResourceModel
+
+/// Kinds that extend or configure the API server.
+extension KindDefinition {
+    package static let mutatingWebhookConfiguration: KindDefinition = KindDefinition(
+        "admissionregistration.v1.MutatingWebhookConfiguration",
+        columns: [.count("Webhooks", at: "webhooks", "The number of webhooks."), .age],
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    package static let validatingWebhookConfiguration: KindDefinition = KindDefinition(
+        "admissionregistration.v1.ValidatingWebhookConfiguration",
+        columns: [.count("Webhooks", at: "webhooks", "The number of webhooks."), .age],
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    package static let validatingAdmissionPolicy: KindDefinition = KindDefinition(
+        "admissionregistration.v1.ValidatingAdmissionPolicy",
+        columns: [
+            .count("Validations", at: "spec.validations", "The number of validations."),
+            .shown("ParamKind", "The kind of its parameters.") { object in
+                object["spec"]["paramKind"].map {
+                    $0["apiVersion"].string + "/" + $0["kind"].string
+                } ?? "<unset>"
+            },
+            .age,
+        ],
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    package static let validatingAdmissionPolicyBinding: KindDefinition = KindDefinition(
+        "admissionregistration.v1.ValidatingAdmissionPolicyBinding",
+        columns: [
+            .text("PolicyName", at: "spec.policyName", "The policy that it binds."),
+            .shown("ParamRef", "The policy's parameters.") { object in
+                guard let found = object["spec"]["paramRef"] else { return "<unset>" }
+                guard let name = found["name"].stringValue else {
+                    return found["selector"].selectorText
+                }
+                return (found["namespace"].stringValue ?? "*") + "/" + name
+            },
+            .age,
+        ],
+        strategy: Strategy(
+            validate: { object, _ in
+                let actions: [JSON] = object["spec"]["validationActions"].list
+                guard actions.contains("Deny"), actions.contains("Warn") else { return [] }
+                return [
+                    .invalid(
+                        "spec.validationActions", .array(actions),
+                        "must not contain both Deny and Warn")
+                ]
+            }, allowsUnconditionalUpdate: false))
+
+    package static let apiService: KindDefinition = KindDefinition(
+        "apiregistration.v1.APIService",
+        columns: [
+            .shown("Service", "The Service that serves the API, or Local.") { object in
+                object["spec"]["service"].map { $0["namespace"].string + "/" + $0["name"].string }
+                    ?? "Local"
+            },
+            .shown("Available", "Whether the API responds.") { object in
+                let found: JSON? = object["status"]["conditions"].list.first {
+                    $0["type"] == "Available"
+                }
+                return found["status"].stringValue ?? "Unknown"
+            },
+            .age,
+        ],
+        strategy: Strategy(
+            validate: { object, _ in
+                let name: String =
+                    object["spec"]["version"].string + "." + object["spec"]["group"].string
+                let given: String = object["metadata"]["name"].string
+                guard given != name else { return [] }
+                return [
+                    .invalid(
+                        "metadata.name", .string(given),
+                        "must be `spec.version+\".\"+spec.group`: \"\(name)\"")
+                ]
+            }, allowsUnconditionalUpdate: false, nameIsPathSegment: true))
+
+    package static let certificateSigningRequest: KindDefinition = KindDefinition(
+        "certificates.v1.CertificateSigningRequest",
+        columns: [
+            .age, .text("SignerName", at: "spec.signerName", "The signer that is asked."),
+            .text("Requestor", at: "spec.username", "The user that asked."),
+            .shown("RequestedDuration", "The requested lifetime.") { object in
+                object["spec"]["expirationSeconds"].integerValue.map { Age.text(seconds: $0) }
+                    ?? "<none>"
+            },
+            .shown("Condition", "Whether it is approved and issued.") { object in
+                let types: [String] = object["status"]["conditions"].list.map { $0["type"].string }
+                let decision: String =
+                    ["Denied", "Approved"].first(where: types.contains) ?? "Pending"
+                return decision + (types.contains("Failed") ? ",Failed" : "")
+                    + (object["status"]["certificate"].isUnset ? "" : ",Issued")
+            },
+        ],
+        strategy: Strategy(prepareForUpdate: { $0["spec"] = $1["spec"] }, nameIsPathSegment: true))
+
+    static let flowSchema: KindDefinition = KindDefinition(
+        "flowcontrol.v1.FlowSchema",
+        columns: [
+            .text(
+                "PriorityLevel", at: "spec.priorityLevelConfiguration.name", "Its priority level."),
+            .number(
+                "MatchingPrecedence", type: "string", at: "spec.matchingPrecedence",
+                "Lower is matched first."),
+            .text(
+                "DistinguisherMethod", at: "spec.distinguisherMethod.type", absent: "<none>",
+                "How flows are told apart."),
+            .age,
+        ])
+
+    static let priorityLevelConfiguration: KindDefinition = KindDefinition(
+        "flowcontrol.v1.PriorityLevelConfiguration",
+        columns: [
+            .text("Type", at: "spec.type", "Limited or Exempt."),
+            .scalar(
+                "NominalConcurrencyShares", at: "spec.limited.nominalConcurrencyShares",
+                "Its share of concurrency."),
+            .scalar(
+                "Queues", at: "spec.limited.limitResponse.queuing.queues", "The number of queues."),
+            .scalar(
+                "HandSize", at: "spec.limited.limitResponse.queuing.handSize",
+                "Queues for each flow."),
+            .scalar(
+                "QueueLengthLimit", at: "spec.limited.limitResponse.queuing.queueLengthLimit",
+                "Requests in each queue."),
+            .age,
+        ])
+}

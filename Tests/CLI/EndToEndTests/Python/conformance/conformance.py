@@ -1,0 +1,189 @@
+"""Sends the same creates and updates to Keelson and to kube-apiserver, and reports where the
+verdict, the warnings or the stored object differ. docs/compatibility/objects.md explains the
+differences that are known and left out here.
+"""
+
+import argparse
+import collections
+import json
+import pathlib
+import random
+import re
+import sys
+
+import yaml
+
+import mutations
+import servers
+
+# Chosen by the server, or by admission plugins.
+IGNORED_FIELDS = re.compile(r"""
+    \w+\ metadata\.(uid|resourceVersion|creationTimestamp|managedFields)
+  | DaemonSet\ metadata\.annotations\.deprecated
+  | VolumeAttributesClass\ metadata\.finalizers
+  | Job\ .*controller-uid
+  | Service\ spec\.(clusterIP|clusterIPs\.0|ports\.\d+\.nodePort|healthCheckNodePort)
+  | Pod\ spec\.(serviceAccount|serviceAccountName|tolerations|priority|preemptionPolicy)
+  | PersistentVolumeClaim\ spec\.storageClassName
+  | (PersistentVolume|Node|CustomResourceDefinition)\ status
+""", re.VERBOSE)
+# Fields behind feature gates that are off in 1.34: Kubernetes drops them, Keelson keeps them.
+GATED_FIELDS = re.compile(r"""(^|.*\.)(
+    fileKeyRef|restartPolicyRules|hostnameOverride|stopSignal|podCertificate|clusterTrustBundle
+  | volumes\.\d+\.image|tolerance|preferredHolder|dataSourceRef\.namespace
+)$""", re.VERBOSE)
+# Kubernetes' notes on deprecations and on legal but unusual values, and Keelson's own.
+IGNORED_WARNINGS = re.compile(r"deprecated|Keelson|is ignored|will be ignored|matching no pod")
+# Only tried as dry runs: once stored, they would make a server call out or change later verdicts.
+NEVER_STORED = re.compile(r".*Webhook|APIService|ValidatingAdmission|LimitRange|ResourceQuota"
+                          r"|FlowSchema|PriorityLevel|ServiceCIDR")
+
+
+def leaves(value, path=""):
+    """The scalars and empty objects by path. Null, an empty list and absence are the same."""
+    if isinstance(value, (dict, list)) and value:
+        for key, inner in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from leaves(inner, f"{path}.{key}".lstrip("."))
+    elif value is not None and value != []:
+        yield path, value
+
+
+class Comparison:
+    def __init__(self, real, ours):
+        self.servers = real, ours
+        self.counts = collections.Counter()
+        self.namespaces = set()
+        self.resources = {}
+
+    def path(self, object):
+        """The object's collection, with its namespace created; None for an unknown kind."""
+        key = object["apiVersion"], object["kind"]
+        if key not in self.resources:
+            self.resources = {(version, resource["kind"]): resource
+                              for version, resource in self.servers[0].resources()
+                              if "/" not in resource["name"]}
+        if key not in self.resources:
+            return None
+        path = servers.prefix(object["apiVersion"])
+        if self.resources[key]["namespaced"]:
+            namespace = object["metadata"].get("namespace") or "default"
+            path += f"/namespaces/{namespace}"
+            if namespace not in self.namespaces:
+                self.namespaces.add(namespace)
+                self.send("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
+        return f"{path}/{self.resources[key]['name']}"
+
+    def send(self, *request):
+        return [server.request(*request) for server in self.servers]
+
+    def compare(self, title, kind, responses):
+        (status, real, real_warnings), (our_status, ours, our_warnings) = responses
+        self.counts["requests"] += 1
+        if (status < 300) != (our_status < 300):
+            if status < 300:
+                return self.report("refused only by Keelson", title, ours["message"])
+            return self.report("accepted only by Keelson", title, real["message"])
+        if status >= 300:
+            return
+        fields = [dict(pair for pair in leaves(object)
+                       if not IGNORED_FIELDS.match(f"{kind} {pair[0]}")) for object in (real, ours)]
+        differing = [f"{path}: {json.dumps(fields[0].get(path))} in Kubernetes, "
+                     f"{json.dumps(fields[1].get(path))} in Keelson"
+                     for path in sorted(fields[0].keys() | fields[1].keys())
+                     if fields[0].get(path) != fields[1].get(path)]
+        if differing:
+            return self.report("stored differently", title, "; ".join(differing[:3]))
+        warnings = [sorted(text for text in texts if not IGNORED_WARNINGS.search(text))
+                    for texts in (real_warnings, our_warnings)]
+        if warnings[0] != warnings[1]:
+            self.report("warned differently", title, f"{warnings[0]}, but {warnings[1]}")
+
+    def report(self, difference, title, detail):
+        self.counts[difference] += 1
+        print(f"{difference}: {title}: {detail[:400]}", flush=True)
+
+    def manifest(self, title, object):
+        """Creates an object, applies it again, and deletes it unless others may need it."""
+        kind, path = object["kind"], self.path(object)
+        if path is None:
+            self.counts["objects of kinds that Kubernetes does not serve"] += 1
+            return
+        is_stored = not NEVER_STORED.match(kind)
+        responses = self.send("POST", path + "?dryRun=All" * (not is_stored), object)
+        self.compare(f"{title} create", kind, responses)
+        if not is_stored or "name" not in object["metadata"]:
+            return
+        path += "/" + object["metadata"]["name"]
+        if all(response[0] < 300 for response in responses):
+            self.compare(f"{title} apply", kind, self.send(
+                "PATCH", path + "?fieldManager=second&force=true&dryRun=All", object,
+                "application/apply-patch+yaml"))
+        if kind not in ("Namespace", "CustomResourceDefinition"):
+            self.send("DELETE", path + "?propagationPolicy=Background")
+
+    def corpus(self, directory):
+        for file in sorted(pathlib.Path(directory).rglob("*.y*ml")):
+            for object in yaml.load_all(file.read_text(), TextLoader):
+                if isinstance(object, dict) and {"apiVersion", "kind", "metadata"} <= object.keys():
+                    name = object["metadata"].get("name")
+                    self.manifest(f"{file.name} {object['kind']}/{name}", object)
+
+    def seeded(self, seed, count, kinds):
+        schemas = mutations.Schemas(self.servers[0])
+        cases = []
+        for object in yaml.safe_load(pathlib.Path(__file__).with_name("seeds.yaml").read_text()):
+            if not re.fullmatch(kinds, object["kind"]):
+                continue
+            object = dict(object, metadata={"name": "seed"})
+            self.manifest(f"{object['kind']} seed", dict(object, metadata={"name": "first"}))
+            cases += [(object, *change) for change in schemas.changes(object, GATED_FIELDS.match)]
+        stored = set()
+        for object, text, change in random.Random(seed).sample(cases, min(count, len(cases))):
+            kind, path, new = object["kind"], self.path(object), mutations.changed(*change)
+            self.compare(f"{kind} create {text}", kind, self.send("POST", path + "?dryRun=All", new))
+            if NEVER_STORED.match(kind):
+                continue
+            if kind not in stored:
+                stored.add(kind)
+                self.send("POST", path, dict(object, metadata={"name": "stored"}))
+            self.compare(f"{kind} update {text}", kind, self.send(
+                "PATCH", path + "/stored?dryRun=All", merge_patch(object, new),
+                "application/merge-patch+json"))
+
+
+def merge_patch(old, new):
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return new
+    return {key: merge_patch(old.get(key), new.get(key))
+            for key in old.keys() | new.keys() if old.get(key) != new.get(key)}
+
+
+class TextLoader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+    """Leaves timestamps and `=` as text, as Kubernetes does."""
+
+
+for tag in ("timestamp", "value"):
+    TextLoader.add_constructor(f"tag:yaml.org,2002:{tag}", TextLoader.construct_yaml_str)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("keelson", help="the keelson program")
+    parser.add_argument("--corpus", help="a directory of manifests; without it, a seeded run")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--count", type=int, default=1000, help="changes to try")
+    parser.add_argument("--kinds", default=".*", help="a regular expression")
+    options = parser.parse_args()
+    with servers.kubernetes() as real, servers.keelson(options.keelson) as ours:
+        comparison = Comparison(real, ours)
+        if options.corpus:
+            comparison.corpus(options.corpus)
+        else:
+            comparison.seeded(options.seed, options.count, options.kinds)
+    print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))
+    differs = any("Keelson" in name or "differently" in name for name in comparison.counts)
+    return 1 if differs or not comparison.counts["requests"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

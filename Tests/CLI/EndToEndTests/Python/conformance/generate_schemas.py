@@ -1,0 +1,153 @@
+"""Writes Kinds/Schemas/GeneratedSchemas.swift from the kube-apiserver that `make tools` fetched.
+
+Only structure is taken: names, types, protobuf numbers, list and merge rules. SchemaCatalog.swift
+describes the format.
+"""
+
+import json
+import re
+import sys
+
+import gotypes
+import servers
+
+OUTPUT = servers.ROOT / "Sources/API/Kinds/Schemas/GeneratedSchemas.swift"
+SCALARS = {"Quantity": "quantity", "IntOrString": "intOrString", "Time": "time",
+           "MicroTime": "microTime", "FieldsV1": "raw", "RawExtension": "raw"}
+# Keelson defines these groups' schemas in Swift.
+OWN_GROUPS = ("apiextensions.k8s.io", "authentication.k8s.io", "authorization.k8s.io")
+
+
+def short(name):
+    return ".".join(name.split(".")[-3:])
+
+
+def target(schema):
+    """The component that a schema, its items or its values refer to."""
+    schema = schema.get("items") or schema.get("additionalProperties") or schema
+    reference = schema.get("allOf", [schema])[0].get("$ref")
+    return reference and reference.split("/")[-1]
+
+
+def type_word(schema):
+    if "items" in schema:
+        return "[" + type_word(schema["items"])
+    if "additionalProperties" in schema:
+        return "{" + type_word(schema["additionalProperties"])
+    if name := target(schema):
+        return SCALARS.get(name.split(".")[-1]) or short(name)
+    return {"int32": "int32", "int64": "int64", "byte": "bytes"}.get(
+        schema.get("format"), schema["type"])
+
+
+class Generator:
+    def __init__(self, server):
+        self.program = gotypes.Program(servers.KUBE_APISERVER)
+        self.components = {}
+        for path in server.get("/openapi/v3")["paths"]:
+            if re.fullmatch(r"api/v1|apis/.*/v\d+", path):
+                self.components.update(server.get("/openapi/v3/" + path)["components"]["schemas"])
+        self.names = {
+            (f"{kind['group']}/{kind['version']}".lstrip("/"), kind["kind"]): name
+            for name, schema in self.components.items()
+            for kind in schema.get("x-kubernetes-group-version-kind", [])}
+        self.resources = sorted(
+            (pair for pair in server.resources() if pair[0].split("/")[0] not in OWN_GROUPS),
+            key=lambda pair: (pair[0], pair[1]["name"]))
+
+    def resource_lines(self):
+        paths = {(version, resource["name"]) for version, resource in self.resources}
+        for version, resource in self.resources:
+            if "/" in resource["name"]:
+                continue
+            words = [short(self.names[version, resource["kind"]]), version, resource["name"]]
+            words += ["namespaced"] * resource["namespaced"]
+            words += ["status"] * ((version, resource["name"] + "/status") in paths)
+            words += [f"{key}={','.join(resource[key])}"
+                      for key in ("shortNames", "categories") if key in resource]
+            yield " ".join(words)
+
+    def reachable(self, with_status):
+        """The types of all kinds, each after those that it refers to."""
+        found = {}
+
+        def visit(name):
+            if not name or name in found or name.split(".")[-1] in SCALARS:
+                return
+            for field, schema in self.components[name]["properties"].items():
+                if with_status or field != "status":
+                    visit(target(schema))
+            found[name] = True
+
+        for version, resource in self.resources:
+            if "/" not in resource["name"]:
+                visit(self.names[version, resource["kind"]])
+        visit(self.names["policy/v1", "Eviction"])
+        return found
+
+    def type_lines(self):
+        outside_status = self.reachable(with_status=False)
+        for name in self.reachable(with_status=True):
+            schema = self.components[name]
+            yield name + " atomic" * (schema.get("x-kubernetes-map-type") == "atomic")
+            fields = list(self.go_fields(self.program.structs[name], []))
+            assert {field[0] for field in fields} == set(schema["properties"]), name
+            for field in fields:
+                yield " " + " ".join(self.words(schema, *field, name in outside_status))
+
+    def go_fields(self, struct, embedded):
+        for field in self.program.fields(struct):
+            name, *options = field.tags.get("json", "-").split(",")
+            number = (field.tags.get("protobuf", "") + ",0").split(",")[1]
+            if self.program.kind(field.type) == gotypes.STRUCT and self.program.name(
+                    field.type).endswith(".TypeMeta"):
+                # In protobuf, these two are in the envelope.
+                yield from ((name, "0", False, True) for name in ("apiVersion", "kind"))
+            elif not name:
+                yield from self.go_fields(field.type, embedded + [number] * (number != "0"))
+            elif name != "-":
+                is_pointer = self.program.kind(field.type) == gotypes.POINTER
+                yield name, ".".join(embedded + [number]), is_pointer, "omitempty" in options
+
+    def words(self, owner, name, number, is_pointer, omits_empty, is_normalized):
+        schema = owner["properties"][name]
+        yield from (name, number, type_word(schema))
+        if is_pointer:
+            yield "pointer"
+        elif is_normalized:
+            is_struct = re.match(r"\w+\.", type_word(schema))
+            yield "omitempty" if omits_empty and not is_struct else "always"
+        if name in owner.get("required", []):
+            yield "required"
+        if schema.get("default") not in (None, {}, "", 0):
+            yield "default=" + json.dumps(schema["default"])
+        if values := schema.get("enum") or schema.get("items", {}).get("enum"):
+            yield "enum=" + ",".join(sorted(values)).replace(" ", "~")
+        if schema.get("x-kubernetes-list-type") == "set":
+            yield "set"
+        if keys := schema.get("x-kubernetes-list-map-keys"):
+            yield "keys=" + ",".join(keys)
+        if schema.get("x-kubernetes-map-type") == "atomic":
+            yield "atomic"
+        strategy = schema.get("x-kubernetes-patch-strategy", "").split(",")
+        if "merge" in strategy:
+            yield "merge=" + schema.get("x-kubernetes-patch-merge-key", "")
+        if "retainKeys" in strategy:
+            yield "retainKeys"
+
+
+def source(server):
+    generator = Generator(server)
+    version = server.get("/version")
+    text = (f"// Generated from kube-apiserver {version['major']}.{version['minor']} by "
+            "`make schemas`. Do not edit.\n// swift-format-ignore-file\n")
+    for name, lines in (("Resources", generator.resource_lines()),
+                        ("Types", generator.type_lines())):
+        text += f'\nlet generated{name}: String = #"""\n' + "\n".join(lines) + '\n"""#\n'
+    return text
+
+
+if __name__ == "__main__":
+    with servers.kubernetes() as kubernetes:
+        OUTPUT.write_text(source(kubernetes))
+    print("wrote", OUTPUT, file=sys.stderr)
