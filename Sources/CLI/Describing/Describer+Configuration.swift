@@ -5,6 +5,46 @@ extension Describer {
         writeName(hasNamespace: false)
         writeLabelsAndAnnotations()
         rows(0, [Row("Status", "status.phase")])
+        writeNamespaceConditions()
+        if let quotas = subject.related[.quotas] { write(quotas: quotas) }
+        if let ranges = subject.related[.limitRanges] { write(limitRanges: ranges) }
+    }
+
+    private mutating func write(quotas: [JSON]) {
+        put(quotas.isEmpty ? "\nNo resource quota.\n" : "\nResource Quotas\n")
+        for quota in quotas {
+            pair(1, "Name", quota.text("metadata.name"))
+            let scopes = quota.items("spec.scopes").map(\.plain).sorted()
+            if !scopes.isEmpty { pair(1, "Scopes", scopes.joined(separator: ", ")) }
+            cells(1, ["Resource", "Used", "Hard"])
+            cells(1, ["--------", "---", "---"])
+            let hard = quota["status"]["hard"].objectValue?.members ?? []
+            for limit in hard.sorted(by: { $0.name < $1.name }) {
+                let used = quota["status"]["used"][limit.name]?.plain ?? "0"
+                cells(1, [limit.name, used, limit.value.plain])
+            }
+        }
+    }
+
+    private mutating func write(limitRanges: [JSON]) {
+        guard !limitRanges.isEmpty else { return put("\nNo LimitRange resource.\n") }
+        put("\nResource Limits\n")
+        let headings = [
+            "Type", "Resource", "Min", "Max", "Default Request", "Default Limit",
+            "Max Limit/Request Ratio",
+        ]
+        let columns = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"]
+        var rows = [headings, headings.map { String(repeating: "-", count: $0.count) }]
+        for limit in limitRanges.flatMap({ $0.items("spec.limits") }) {
+            let names = columns.flatMap { limit[$0].objectValue?.members.map(\.name) ?? [] }
+            for name in Set(names).sorted() {
+                rows.append([limit.text("type"), name] + columns.map { limit[$0][name]?.plain ?? "-" })
+            }
+        }
+        for row in rows { put(" " + row.joined(separator: "\t") + "\n") }
+    }
+
+    private mutating func writeNamespaceConditions() {
         let conditions = object.items("status.conditions")
         guard !conditions.isEmpty else { return }
         line(0, "Conditions:")

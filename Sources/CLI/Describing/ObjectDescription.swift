@@ -18,6 +18,10 @@ package struct ObjectDescription: Sendable {
         case endpointSlices
         /// Pods that use a claim of storage.
         case podsOfClaim
+        /// The ResourceQuotas of a namespace.
+        case quotas
+        /// The LimitRanges of a namespace.
+        case limitRanges
     }
 
     /// When and where it is read.
@@ -107,7 +111,7 @@ package struct ObjectDescription: Sendable {
         "Service": Form(relations: [.endpointSlices]) { $0.writeService() },
         "EndpointSlice.discovery.k8s.io": Form { $0.writeEndpointSlice() },
         "Node": Form(relations: [.leaseOfNode, .podsOfNode]) { $0.writeNode() },
-        "Namespace": Form(hasEvents: false) { $0.writeNamespace() },
+        "Namespace": Form(relations: [.quotas, .limitRanges], hasEvents: false) { $0.writeNamespace() },
         "ConfigMap": Form { $0.writeConfigMap() },
         "Secret": Form(hasEvents: false) { $0.writeSecret() },
         "ServiceAccount": Form { $0.writeServiceAccount() },

@@ -33,6 +33,10 @@ struct ObjectDetails {
                         $0["persistentVolumeClaim"]["claimName"] == claim
                     }
                 }
+            case .quotas, .limitRanges:
+                // Without permission, or on an older server, the section is left out.
+                description.related[relation] = try? list(
+                    relation == .quotas ? "resourcequotas" : "limitranges", object.objectName)
             case .podsOfNode: try findPods(ofNode: object.objectName, &description)
             case .leaseOfNode: try findLease(ofNode: object.objectName, &description)
             }

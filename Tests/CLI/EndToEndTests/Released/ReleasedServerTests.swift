@@ -47,7 +47,13 @@ import Testing
             let new = try #require(after[uid], "\(name) is gone")
             #expect(new["metadata"]["deletionTimestamp"] == nil, "\(name)")
             for field in ["data", "rules", "subjects"] { #expect(new[field] == old[field]) }
-            #expect(new["spec"]["template"] == old["spec"]["template"], "\(name)")
+            // The zero that the release stored goes at the next write, as in Kubernetes.
+            var templates = [new, old].map { $0["spec"]["template"] }
+            for index in 0...1 where templates[index]["spec"]["hostNetwork"] == false {
+                templates[index]?["spec"]?["hostNetwork"] = nil
+            }
+            #expect(templates[0] == templates[1], "\(name)")
+            #expect(new["metadata"]["generation"] == old["metadata"]["generation"], "\(name)")
             #expect(new["spec"]["clusterIP"] == old["spec"]["clusterIP"], "\(name)")
         }
         func replicaSets(_ all: [String: JSON]) -> Int {
