@@ -52,6 +52,7 @@ let base: [Module] = [
     module(.base, "CLMDB", .system, pkgConfig: "lmdb"),
     module(.base, "CNGHTTP2", .system, pkgConfig: "libnghttp2"),
     module(.base, "CZLIB", .system, pkgConfig: "zlib"),
+    module(.base, "CZstd", .system, pkgConfig: "libzstd"),
     module(.base, "CYAML", .system, pkgConfig: "yaml-0.1"),
     module(.base, "CCurl", .system, pkgConfig: "libcurl"),
     module(.base, "CCrypto", .system, pkgConfig: "libcrypto"),
@@ -67,7 +68,7 @@ let base: [Module] = [
     module(.base, "Certificates", .library, "CCrypto Primitives"),
     module(.base, "Console", .library),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
-    module(.base, "ObjectStorage", .library, "HTTPClient Primitives"),
+    module(.base, "ObjectStorage", .library, "CCrypto HTTPClient Primitives"),
     module(
         .base, "Transport", .library,
         "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire"),
@@ -305,13 +306,22 @@ let backup: [Module] = [
         .backup, "EtcdSnapshots", .library,
         "AccessControl Environment EtcdAPI MVCC Primitives Storage StoreModel Wire"),
     module(
+        .backup, "BackupArchive", .library,
+        """
+        CCrypto CZstd Environment MVCC ObjectStorage Primitives ResourceModel Storage
+        StoreModel
+        """),
+    module(
         .backup, "Backups", .library,
-        "Environment MVCC Primitives ResourceModel Storage StoreModel"),
+        "BackupArchive Environment MVCC Primitives ResourceModel Storage StoreModel"),
+    module(
+        .backup, "BackupService", .library,
+        "BackupArchive Backups Environment EtcdServer Logging Primitives ResourceModel StoreModel"),
     module(
         .backup, "BackupsTests", .liveTests,
         """
-        Backups Environment EtcdServer Logging MVCC Primitives ReplicatedStore ResourceModel
-        SimulatedEnvironment Storage StoreModel
+        BackupArchive BackupService Backups Environment EtcdServer Logging MVCC MockS3 ObjectStorage
+        Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage StoreModel
         """),
 ]
 
@@ -320,6 +330,7 @@ let cli: [Module] = [
     module(
         .cli, "keelson", .executable,
         """
+        BackupService
         APIServer ArgumentParser CBuildInfo Commands Console Containerd Controllers Environment
         EtcdServer Gateway HTTPClient HostNetwork Logging NodeAgent Planning PodModel
         Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
@@ -335,6 +346,7 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library,
         """
+        BackupArchive Logging
         ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots Kinds
         NIOCore NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
         """,
@@ -353,7 +365,7 @@ let cli: [Module] = [
     module(.cli, "ClusterAccessTests", .tests, "ClusterAccess HTTPClient Primitives ResourceModel"),
     module(
         .cli, "EndToEndTests", .liveTests,
-        "CNGHTTP2 EtcdAPI Primitives ResourceModel StoreModel Verification Wire",
+        "CNGHTTP2 EtcdAPI MockS3 Primitives ResourceModel StoreModel Verification Wire",
         exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a"]),
 ]
 
@@ -364,7 +376,8 @@ let tools: [Module] = [
         """
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
-        """),
+        """,
+        exclude: ["Backup/snapshots.py"]),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),
     module(

@@ -1,17 +1,25 @@
+package import BackupArchive
 package import Environment
 internal import Primitives
+internal import ResourceModel
 package import Storage
 
-/// A folder of backups.
+/// The snapshots in a directory or under a bucket prefix.
 package struct BackupFolder {
     /// A file that begins as a backup does.
     package struct Entry: Sendable {
         /// Its name in the folder.
         package var name: String
-        /// Its facts, or what is wrong with it.
-        package var state: Result<SnapshotSummary, SnapshotError>
+        /// Its stored size, or what is wrong with it.
+        package var state: Result<Int, SnapshotError>
         /// When it was last written to, in seconds since 1970.
         package var writtenSeconds: Int64
+
+        package init(name: String, state: Result<Int, SnapshotError>, writtenSeconds: Int64) {
+            self.name = name
+            self.state = state
+            self.writtenSeconds = writtenSeconds
+        }
 
         /// Whether all of it is as it was written.
         package var isGood: Bool {
@@ -30,6 +38,10 @@ package struct BackupFolder {
         package var count: Int?
         /// How old a backup may become, in seconds; nil for any age.
         package var ageSecondsMax: Int64?
+        /// How many days, weeks and months keep their last snapshot besides.
+        package var daily = 0
+        package var weekly = 0
+        package var monthly = 0
 
         /// Keeps as much.
         package init(count: Int?, ageSecondsMax: Int64?) {
@@ -38,34 +50,24 @@ package struct BackupFolder {
         }
     }
 
-    private let path: String
-    private let disk: any Disk
+    private let store: any BackupStore
     private let onFault: @Sendable (BackendError) -> Never
-    /// When a file was last written to; nil for what is no file.
-    private let writtenSeconds: (String) -> Int64?
 
-    /// Looks at a folder.
-    /// - Parameter writtenSeconds: when the file at a path was last written to, in seconds since
-    ///   1970; nil for links, folders and other things that are no files.
     /// - Parameter onFault: told of a read of a verified backup that fails; must end the process.
-    package init(
-        _ path: String, disk: any Disk, onFault: @escaping @Sendable (BackendError) -> Never,
-        writtenSeconds: @escaping (String) -> Int64?
-    ) {
-        self.path = path
-        self.disk = disk
+    package init(_ store: any BackupStore, onFault: @escaping @Sendable (BackendError) -> Never) {
+        self.store = store
         self.onFault = onFault
-        self.writtenSeconds = writtenSeconds
     }
 
-    /// The backups in it, each verified, the newest first. Files that do not begin as backups do
-    /// are others' and left out.
-    /// - Throws: `DiskError`, also if a backup cannot be read.
-    package func entries() throws -> [Entry] {
+    /// The snapshots, each verified, the newest first. Other files are left out.
+    /// - Throws: `DiskError` or `ArchiveError`, also if a snapshot cannot be read.
+    package func entries(where isWanted: (StoredFile) -> Bool = { _ in true }) throws -> [Entry] {
         var entries: [Entry] = []
-        for name in try disk.list(path) where !name.hasSuffix(".part") {
+        for var file in try store.list("", after: nil) {
+            file.writtenSeconds = Self.takenSeconds(file)
+            guard isWanted(file) else { continue }
             do {
-                if let entry = try entry(name) { entries.append(entry) }
+                if let entry = try entry(file) { entries.append(entry) }
             } catch DiskError.notFound {
                 // A server that makes backups here has just removed it.
                 continue
@@ -75,31 +77,45 @@ package struct BackupFolder {
         return bySecond.sorted { $0.key > $1.key }.flatMap { byRevision($0.value) }
     }
 
+    /// A copy was written later than its snapshot was taken, which the name may tell.
+    private static func takenSeconds(_ file: StoredFile) -> Int64 {
+        if let name = SnapshotName(file.name) { return name.milliseconds / 1_000 }
+        let name = #/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)\.snapshot$/#
+        guard let parts = file.name.firstMatch(of: name)?.output,
+            let named = Timestamp.seconds("\(parts.1):\(parts.2):\(parts.3)")
+        else { return file.writtenSeconds }
+        return min(named, file.writtenSeconds)
+    }
+
     /// Backups of one second, as those of a folder that was copied are: the newest state first.
     private func byRevision(_ entries: [Entry]) -> [Entry] {
         guard entries.count > 1 else { return entries }
-        let revisions = entries.map { entry in
-            let file = path + "/" + entry.name
+        let revisions: [Revision] = entries.map { entry in
+            if let name = SnapshotName(entry.name) { return name.revision }
             // What cannot be read comes last.
-            let image = try? BackupImage(path: file, disk: disk, ending: .any, onFault: onFault)
-            return image?.revision ?? .zero
+            guard let local = try? store.fetch(entry.name, keys: BackupKeys()),
+                let image = try? BackupImage(
+                    path: local.path, disk: local.disk, ending: .any, onFault: onFault)
+            else { return .zero }
+            return image.revision
         }
         return zip(revisions, entries).sorted { ($0.0, $0.1.name) > ($1.0, $1.1.name) }.map(\.1)
     }
 
-    /// A file of the folder; nil if it is no backup.
-    private func entry(_ name: String) throws -> Entry? {
-        let file = path + "/" + name
-        guard let seconds = writtenSeconds(file),
-            try SnapshotFile.isImage(path: file, disk: disk)
-        else { return nil }
-        let state: Result<SnapshotSummary, SnapshotError>
+    /// Nil if the file is no backup.
+    private func entry(_ file: StoredFile) throws -> Entry? {
+        var state: Result<Int, SnapshotError> = .failure(
+            .damaged(path: store.path(of: file.name), offset: 0, reason: "not a snapshot"))
         do {
-            state = .success(try SnapshotFile.verify(path: file, disk: disk, ending: .any))
+            if let size = try store.check(file.name) {
+                state = .success(size)
+            } else if SnapshotName(file.name) == nil {
+                return nil
+            }
         } catch let error as SnapshotError {
             state = .failure(error)
         }
-        return Entry(name: name, state: state, writtenSeconds: seconds)
+        return Entry(name: file.name, state: state, writtenSeconds: file.writtenSeconds)
     }
 
     /// So far may the clock of the machine that made a backup be ahead of this one.
@@ -129,19 +145,5 @@ package struct BackupFolder {
             let isTooMany = retention.count.map { goodCount > $0 || !entry.isGood } ?? false
             return isTooOld || isTooMany
         }
-    }
-
-    /// Removes a backup, unless somebody else was faster.
-    package func remove(_ entry: Entry) throws(DiskError) {
-        do {
-            try disk.remove(path + "/" + entry.name)
-        } catch .notFound {
-            return
-        }
-    }
-
-    /// Makes removals durable.
-    package func sync() throws(DiskError) {
-        try disk.syncDirectory(path)
     }
 }

@@ -27,7 +27,7 @@ extension BackupImage {
         }
         guard meant.count <= 1 else {
             throw BackupError(
-                description: "\(text) may be \(meant.joined(separator: " or ")): say which")
+                description: "\(text) may be \(meant.joined(separator: " or ")): add the API group")
         }
         return meant.first ?? text
     }

@@ -34,6 +34,11 @@ package struct BackupImage {
         }
     }
 
+    init(summary: SnapshotSummary, store: StateMachine) {
+        self.summary = summary
+        self.store = store
+    }
+
     /// The newest revision.
     package var revision: Revision { store.revision }
 

@@ -58,8 +58,8 @@ actor LiveAddresses {
                 let holder = try await holder(of: address, or: step.name)
                 guard holder == step.name else {
                     throw BackupError(
-                        description: "\(step.name) is not put back: \(holder) has got its address"
-                            + " \(address) meanwhile")
+                        description: "\(step.name) was not restored: \(holder) took its address"
+                            + " \(address) during the restore")
                 }
             }
             if holders != nil {

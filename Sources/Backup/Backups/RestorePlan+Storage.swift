@@ -52,7 +52,7 @@ extension RestorePlan {
         if volume == nil || volume["metadata"]["deletionTimestamp"] != nil {
             if goesBack(KeyRange(key: Bytes(key.utf8))) { return step }
             guard claim["metadata"]["uid"].stringValue.map({ "pvc-" + $0 }) == name else {
-                step.note = "its volume is gone: put persistentvolumes/\(name) back"
+                step.note = "its volume is gone: restore persistentvolumes/\(name)"
                 return step
             }
             // The volume that was made for it went with it. Bound to that, the claim would be lost
@@ -62,7 +62,7 @@ extension RestorePlan {
             step.value = claim.encoded
             step.note = "its volume is gone: it gets an empty one"
         } else if reference != nil, holder != [step.name.namespace ?? "", step.name.name] {
-            step.note = "its volume \(name) has gone to \(holder.joined(separator: "/"))"
+            step.note = "its volume \(name) is now bound to \(holder.joined(separator: "/"))"
         } else if let uid = reference["uid"].stringValue, !uid.isEmpty,
             uid != claim["metadata"]["uid"].stringValue
         {

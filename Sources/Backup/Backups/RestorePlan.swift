@@ -4,6 +4,9 @@ package import StoreModel
 
 /// What of a backup goes back into a store that runs.
 package struct RestoreSelection: Sendable {
+    /// Marks the ConfigMaps in which servers report on their backups.
+    package static let statusLabel = "keelson.dev/backup-status"
+
     /// Only objects of this namespace, with the namespace itself; nil for any.
     package var namespace: String?
     /// Only these objects, as kind and name; empty for all.
@@ -164,19 +167,17 @@ package struct RestorePlan {
             return step
         }
         step.modRevision = present.modRevision
-        let fields = BackupDifference.fields(present.value, step.value, of: name)
-        step.action = Self.areSame(present.value, step.value) ? .none : .change(fields)
+        step.action = Self.action(from: present.value, to: step.value, name)
         return step
     }
 
-    /// The order of fields does not count: a tie changes it.
-    private static func areSame(_ left: Bytes, _ right: Bytes) -> Bool {
-        if left == right { return true }
-        // What is no object is the same only byte by byte.
-        guard let left = try? JSON(parsing: left), let right = try? JSON(parsing: right) else {
-            return false
-        }
-        return left == right
+    /// Objects are the same if no field is worth printing: the order of fields, which a tie changes,
+    /// and `managedFields` do not count. What is not JSON is compared byte by byte.
+    static func action(from present: Bytes, to value: Bytes, _ name: ObjectName) -> RestoreStep.Action {
+        let fields = BackupDifference.fields(present, value, of: name)
+        // Not being JSON is an answer, not an error.
+        let areObjects = [present, value].allSatisfy { (try? JSON(parsing: $0)) != nil }
+        return present == value || (areObjects && fields.isEmpty) ? .none : .change(fields)
     }
 
     /// Whether the object of a key is in the backup and asked for.
@@ -200,7 +201,7 @@ package struct RestorePlan {
         guard let lost else { return }
         throw BackupError(
             description: "\(lost) is gone, and \(name), which it owns, would be deleted at once:"
-                + " put \(lost.kind)/\(lost.name) back first, or both together")
+                + " restore \(lost.kind)/\(lost.name) first, or both together")
     }
 
     /// An object goes where there is a namespace for it, or will be.
@@ -213,8 +214,8 @@ package struct RestorePlan {
         ).answer.keyValues.first
         guard let present else {
             throw BackupError(
-                description: "there is no namespace \(namespace) for \(name): put"
-                    + " namespaces/\(namespace) back first")
+                description: "there is no namespace \(namespace) for \(name): restore"
+                    + " namespaces/\(namespace) first")
         }
         guard !Self.isLeaving(present) else {
             throw BackupError(
@@ -234,6 +235,7 @@ package struct RestorePlan {
         if [.claims, .volumes].contains(RestoreRank(name)) { return false }
         // What is no object is not the API server's and has no owner.
         guard let object = try? JSON(parsing: saved.value) else { return false }
+        if object["metadata"]["labels"][RestoreSelection.statusLabel] != nil { return true }
         let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
         return owners.contains { $0["controller"].boolValue == true }
     }

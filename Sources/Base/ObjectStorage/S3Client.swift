@@ -190,6 +190,9 @@ package final class S3Client {
         let text: String = Signature.canonical(query)
         var headers: [HTTPHeader] = extra + [HTTPHeader("host", host)]
         if body != nil { headers.append(HTTPHeader("content-type", "application/octet-stream")) }
+        if method == "PUT", let sum = body.flatMap(contentMD5) {
+            headers.append(HTTPHeader("content-md5", sum))
+        }
         if let credentials = configuration.credentials {
             let signature: Signature = Signature(
                 credentials: credentials, region: configuration.region,

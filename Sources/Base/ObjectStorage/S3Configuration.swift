@@ -166,11 +166,11 @@ package struct S3Configuration: Sendable {
 enum SharedFile {
     /// The settings of a section; nested ones are named `s3.addressing_style`.
     static func section(_ title: String, of bytes: Bytes) -> [String: String]? {
-        let text: String = String(decoding: bytes, as: UTF8.self)
+        let text: String = SettingsText.decode(bytes)
         var settings: [String: String]?
         var isInside: Bool = false
         var parent: String?
-        for raw in text.drop(while: { $0 == "\u{FEFF}" }).split(whereSeparator: \.isNewline) {
+        for raw in text.split(whereSeparator: \.isNewline) {
             let line: Substring = trimmed(raw)
             if line.hasPrefix("#") || line.hasPrefix(";") { continue }
             if line.hasPrefix("[") {

@@ -12,6 +12,12 @@ package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
     /// The caller cancelled.
     case stopped
 
+    /// Besides overload: a body damaged on its way, and a conflict with a concurrent request.
+    private static let transientCodes: Set<String> = [
+        "RequestTimeout", "SlowDown", "InternalError", "ServiceUnavailable", "BadDigest",
+        "IncompleteBody", "OperationAborted", "ConditionalRequestConflict",
+    ]
+
     /// Whether the object is missing. A missing bucket is a different mistake.
     package var isNotFound: Bool {
         guard case .response(404, let code, _) = self else { return false }
@@ -28,8 +34,7 @@ package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
             }
         case .response(let status, let code, _):
             [408, 429, 500, 502, 503, 504].contains(status)
-                || ["RequestTimeout", "SlowDown", "InternalError", "ServiceUnavailable"]
-                    .contains(code)
+                || Self.transientCodes.contains(code)
         case .configuration, .malformed, .stopped: false
         }
     }

@@ -1,5 +1,6 @@
 internal import APIServer
 internal import ArgumentParser
+internal import BackupService
 internal import Console
 internal import Dispatch
 internal import EtcdServer
@@ -48,8 +49,11 @@ struct ServerCommand: ParsableCommand {
             }
         }
         do {
+            let backups = try BackupService(store, log: log)
             try await node.start()
             let lock: ServerLock = try ServerLock(taking: api.dataDirectory)
+            try backups?.start(node, publishes: true)
+            defer { backups?.stop() }
             let pods = LocalPods()
             let server = APIServerNode(
                 settings: api, store: node.client, surroundings: surroundings, podStreams: pods,

@@ -36,8 +36,10 @@ enum ServerHelp {
           --resolv-conf FILE           Upstream DNS servers (default /etc/resolv.conf)
 
         Backups:
-          --backup-dir DIR             Take backups into DIR (default: none)
-          --backup-interval DURATION   Time between backups (default 1h)
+          --backup-dir LOCATION        A directory or s3://BUCKET/PREFIX (default: no backups)
+          --backup-interval DURATION   Time between snapshots (default 1h)
+          --backup-continuous          Also archive every change, for point-in-time restore
+          --encryption-key-file FILE   Encrypt backups with this key
 
         Store:
           --listen-client-urls URLS    Serve the etcd API (default: only on DIR/store.sock)

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BackupService
 internal import Console
 internal import EtcdServer
 internal import FoundationEssentials
@@ -56,8 +57,11 @@ struct StoreCommand: ParsableCommand {
                 Glibc.exit(1)
             }
         }
+        let backups: BackupService?
         do {
+            backups = try BackupService(settings, log: log)
             try node.start()
+            try backups?.start(node, publishes: false)
         } catch {
             log.critical("cannot start", metadata: ["reason": "\(error)"])
             Glibc.exit(1)
@@ -66,6 +70,7 @@ struct StoreCommand: ParsableCommand {
         // Not inside of the call: below its level a logger evaluates nothing.
         let signal = signals.wait()
         log.info("received signal", metadata: ["signal": "\(signal)"])
+        backups?.stop()
         node.stop()
     }
 }

@@ -24,7 +24,6 @@ extension StoreNode {
             peerFiles = try peerTLSFiles()
             if record == nil { record = try makeRecord() }
             try claimDirectory()
-            try prepareBackups()
             try loop.submit { try self.open() }.wait()
             try bind()
             try loop.submit { self.beginTicking() }.wait()

@@ -45,7 +45,6 @@ extension StoreNode {
         countLeaderless()
         publish()
         compactByItself(now)
-        backUpByItself(now)
         finishTurn()
         turn.schedule()
     }

@@ -56,7 +56,7 @@ package final class StoreNode: @unchecked Sendable {
     var listeners: [Listener] = []
     var metrics = ServerMetrics()
     var compactor: AutoCompactor
-    var backups: BackupSchedule
+    var backupTap = BackupTap()
     /// Streams of clients that are open, by their call.
     var streams: [ObjectIdentifier: StreamHandler] = [:]
     /// Places of clients that wait for a lock or an election, by their call.
@@ -117,7 +117,6 @@ package final class StoreNode: @unchecked Sendable {
         turn = LoopTurn(loop: loop)
         gate = LoopGate(loop)
         compactor = AutoCompactor(settings.autoCompaction)
-        backups = BackupSchedule(settings.backups, member: settings.name)
     }
 
     /// Ticks without a leader before one is looked for.
@@ -161,6 +160,7 @@ package final class StoreNode: @unchecked Sendable {
         guard !hasEnded else { return }
         member.turn()
         imagePace.note(applied: member.appliedIndex.rawValue)
+        if settings.backups.isContinuous { backupTap.times.note(member.revision) }
         finishTurn()
     }
 

@@ -30,6 +30,7 @@ extension StateMachine {
         if id == .zero { throw .leaseNotFound }
         if leases.contains(id) { throw .leaseExists }
         leases.grant(id, ttlSeconds: ttlSeconds, at: appliedIndex)
+        journal(id, ttlSeconds: ttlSeconds)
     }
 
     /// Ends leases that exist: all their keys vanish in one revision, in order of leases, then
@@ -40,6 +41,7 @@ extension StateMachine {
                 bury(key, &draft)
             }
             leases.remove(id)
+            journal(id, ttlSeconds: nil)
         }
     }
 }

@@ -30,6 +30,8 @@ package struct StateMachine {
     var records: RecordStore
     /// Leases and their keys.
     var leases: LeaseTable
+    /// Recent grants and revocations, for continuous backup; not part of the replicated state.
+    var leaseJournal: [LeaseChange] = []
     /// What is known of members.
     var members: Roster
     /// Where the compaction under way goes on; nil if none is.

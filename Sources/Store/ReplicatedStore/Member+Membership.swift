@@ -140,7 +140,7 @@ extension Member {
         guard isPrimary, raft.isLeader, tick % 10 == 0, store.appliedIndex == raft.commitIndex
         else { return }
         let everyone = raft.membership.everyone
-        for (peer, _) in store.roster where !everyone.contains(peer) {
+        for (peer, _) in store.roster where !everyone.contains(peer) && peer != .backupIdentity {
             proposeQuietly(.setMember(peer, nil))
         }
     }

@@ -36,17 +36,22 @@ extension Member {
     /// Fills the folder of a member that does not exist yet from a backup. All members of the
     /// configuration's first membership must be made like this, from the same file: they begin
     /// with the same state at the same entry, and their logs go on behind it.
+    /// - Parameter clusterID: derives the new cluster's ID from the backup, once that is verified.
     /// - Throws: `.refused` naming what is wrong with the backup; `.disk`, `.backend`, `.log`. The
     ///   folder is of no use then.
     package static func restore(
         _ restoration: Restoration, configuration: MemberConfiguration, disk: any Disk,
-        backends: any BackendProvider
+        backends: any BackendProvider, clusterID: (SnapshotSummary) -> UInt64
     ) throws(MemberFailure) -> RestoredContent {
         do {
-            let backend = try fill(backends, with: restoration, configuration, disk)
+            var named: MemberConfiguration = configuration
+            let backend = try fill(backends, with: restoration, configuration, disk) {
+                named.clusterID = clusterID($0)
+            }
             defer { backend.close() }
-            let store = try StateMachine(limits: configuration.limits, backend: backend)
-            try beginLog(behind: store.appliedEntry, configuration, disk)
+            let store = try StateMachine.survey(backend)
+            try beginLog(
+                behind: EntryID(index: store.applied.index, term: store.applied.term), named, disk)
             return RestoredContent(
                 revision: store.revision, compactRevision: store.compactRevision,
                 keyCount: store.keyCount)
@@ -57,15 +62,16 @@ extension Member {
 
     private static func fill(
         _ backends: any BackendProvider, with restoration: Restoration,
-        _ configuration: MemberConfiguration, _ disk: any Disk
+        _ configuration: MemberConfiguration, _ disk: any Disk, onRead: (SnapshotSummary) -> Void
     ) throws -> any Backend {
         let members = configuration.initialMembers
         let membership = Membership(voters: members.map(\.0))
         return try backends.replace { (fresh) throws(BackendError) in
             do {
-                try SnapshotFile.read(
+                let summary: SnapshotSummary = try SnapshotFile.read(
                     path: restoration.path, disk: disk, ending: restoration.ending
                 ) { try fresh.commit($0) }
+                onRead(summary)
                 try fresh.refresh()
                 try fresh.commit(
                     StateMachine.restorationBatch(

@@ -14,12 +14,13 @@ extension SnapshotFile {
     /// Each chunk is verified before `body` sees it. Only the trailer proves that no chunk is
     /// missing: after an error, what was handed out must not be used.
     /// - Throws: as `verify`, and what `body` throws.
+    @discardableResult
     package static func read(
         path: String, disk: any Disk, ending: SnapshotEnding = .trailer,
         _ body: (BackendBatch) throws -> Void
-    ) throws {
+    ) throws -> SnapshotSummary {
         try withoutActuallyEscaping(body) { body in
-            _ = try readAll(path, disk, ending) { batch, _ in try body(batch) }
+            try readAll(path, disk, ending) { batch, _ in try body(batch) }
         }
     }
 

@@ -1,3 +1,4 @@
+import BackupArchive
 import Environment
 import Primitives
 import Testing
@@ -15,14 +16,12 @@ import Testing
     /// version.
     private func entries(_ states: String) -> [Entry] {
         states.enumerated().map { place, state in
-            let summary = SnapshotSummary(
-                header: [], entryCounts: [], chunkCount: 0, sizeBytes: 0, sha256: [])
             let problem: SnapshotError =
                 state == "d"
                 ? .damaged(path: "", offset: 0, reason: "")
                 : .unknownVersion(path: "", offset: 0, version: 9)
             return Entry(
-                name: "\(place)", state: state == "g" ? .success(summary) : .failure(problem),
+                name: "\(place)", state: state == "g" ? .success(0) : .failure(problem),
                 writtenSeconds: Int64(100 - place) * 3_600)
         }
     }
@@ -132,12 +131,22 @@ import Testing
         let found = try backups.entries()
         #expect(found.map(\.name) == ["b", "a"])
         #expect(found.map(\.isGood) == [false, true])
-        try backups.remove(found[0])
+        try DirectoryStore(folder.path).remove(["b"])
         #expect(try backups.entries().map(\.name) == ["a"])
-        try backups.remove(found[0])
+        try DirectoryStore(folder.path).remove(["b"])
         #expect(throws: DiskError.self) {
             try BackupFolder(folder / "none", disk: disk, onFault: Self.onFault) { _ in 0 }
                 .entries()
         }
+    }
+}
+
+extension BackupFolder {
+    fileprivate init(
+        _ path: String, disk: any Disk, onFault: @escaping @Sendable (BackendError) -> Never,
+        writtenSeconds: @escaping (String) -> Int64?
+    ) {
+        self.init(
+            DirectoryStore(path, disk: disk, writtenSeconds: writtenSeconds), onFault: onFault)
     }
 }

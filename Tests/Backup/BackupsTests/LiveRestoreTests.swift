@@ -164,8 +164,8 @@ import Testing
         if other == "127.64.0.4" {
             #expect(
                 refusals == [
-                    "services shop/web is not put back: services shop/other has got its address"
-                        + " 127.64.0.4 meanwhile"
+                    "services shop/web was not restored: services shop/other took its address"
+                        + " 127.64.0.4 during the restore"
                 ])
         } else {
             #expect(refusals.isEmpty)
@@ -327,7 +327,7 @@ import Testing
         #expect(found.count == (isOwnerNamed ? 3 : 0))
         let expected =
             "deployments.apps shop/web is gone, and configmaps shop/a, which it owns, would be"
-            + " deleted at once: put deployments.apps/web back first, or both together"
+            + " deleted at once: restore deployments.apps/web first, or both together"
         #expect(refusal == (isOwnerNamed ? "" : expected))
     }
 

@@ -110,8 +110,8 @@ import Testing
         )
         let note =
             isGone
-            ? "(its volume is gone: put persistentvolumes/disk back)"
-            : "(its volume disk has gone to shop/other)"
+            ? "(its volume is gone: restore persistentvolumes/disk)"
+            : "(its volume disk is now bound to shop/other)"
         #expect(steps.last?.line == "create persistentvolumeclaims shop/data " + note)
     }
 

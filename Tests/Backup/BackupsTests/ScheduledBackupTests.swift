@@ -1,126 +1,81 @@
+import BackupArchive
 import Backups
 import Environment
-import Logging
+import EtcdServer
 import Primitives
 import Storage
-import StoreModel
+import TestThreads
 import Testing
 
-@testable import EtcdServer
+@testable import BackupService
 
-/// A member that makes backups by itself.
-@Suite struct `Backups by the clock` {
+@Suite(.ownThreads) struct ScheduledBackupTests {
     let folder = TestFolder()
+    var location: String { folder / "made/here" }
 
-    private func settings() -> StoreSettings {
-        var settings = StoreSettings.embedded(
-            dataDirectory: folder / "data", segmentBytes: 1 << 20)
-        settings.backups.folder = folder / "made/here"
-        settings.backups.intervalNanoseconds = 1_000_000_000
-        settings.backups.count = 2
-        return settings
+    private func everySecond(_ settings: inout BackupSettings) {
+        settings.intervalNanoseconds = 1_000_000_000
+        settings.count = 2
     }
 
-    @Test(.timeLimit(.minutes(15)))
-    func `a member makes backups, keeps the newest and leaves other files alone`() async throws {
+    @Test func `retention keeps the newest, other files, and an emptied member's past`() async throws {
         let disk = PosixDisk()
-        try disk.createDirectory(folder / "made/here")
-        try disk.open(folder / "made/here/notes", .new).close()
-        let left = folder / "made/here/default-2026-01-01T00-00-00Z.snapshot.part"
-        try disk.open(left, .new).close()
-        let (lines, log) = BackupLog.make()
-        func node(_ settings: StoreSettings) -> StoreNode {
-            StoreNode(settings: settings, disk: disk, log: log) {
-                Issue.record("the node ended: \($0)")
-            }
+        try disk.createDirectory(location)
+        let old = "default-2020-01-01T00-00-00Z.snapshot"
+        for name in ["notes", old, old + ".part"] { try disk.open(location + "/" + name, .new).close() }
+        try await BackedUpStore(folder / "data", to: location, everySecond).run { store in
+            let revision = try await store.put("a")
+            try await store.waitForSnapshots(3)
+            try await store.wait(for: "the write") { $0.snapshotRevision == revision }
+            #expect(store.report.metrics(now: 0).contains("\nkeelson_backup_age_seconds 0\n"))
         }
-        // Before the first backup, which does not wait for a slow disk's first write.
-        var withoutBackups = settings()
-        withoutBackups.backups.folder = ""
-        let writer = node(withoutBackups)
-        try await writer.start()
-        _ = try await writer.client.transaction(
-            TransactionRequest(success: [.put(PutRequest(key: [1], value: [2]))]))
-        await writer.stop()
-        let keeper = node(settings())
-        try await keeper.start()
-        var made = 0
-        for await line in lines where line == "made backup" {
-            made += 1
-            if made == 4 { break }
+        let store = DirectoryStore(location)
+        let before = try store.scheduledSnapshots()
+        #expect(try disk.list(location).count == 4 && before.count == 2)
+
+        // The same flags on an emptied directory give the same cluster ID.
+        try disk.removeDirectory(folder / "data")
+        try await BackedUpStore(folder / "data", to: location, everySecond).run {
+            try await $0.waitForSnapshots(3)
         }
-        await keeper.stop()
-        let names = try disk.list(folder / "made/here")
-        #expect(names.count == 3 && names.contains("notes"), "\(names)")
-        for name in names where name != "notes" {
-            let image = try BackupImage(folder / "made/here/\(name)")
-            #expect(image.keyCount == 1)
+        #expect(try store.scheduledSnapshots().starts(with: before))
+        let all = try Timeline.all(in: store)
+        #expect(all.map(\.snapshots.count) == [2, 2])
+        let error = #expect(throws: ArchiveError.self) {
+            try Timeline.choose(from: all, cluster: nil, target: .newest, location: location)
         }
+        #expect(error?.description.contains("choose one with --cluster") == true)
     }
 
-    // Each attempt left one more, and later they were kept in the place of good ones.
-    @Test(.timeLimit(.minutes(15)))
-    func `a backup that is damaged when it is read back does not stay`() async throws {
-        let (lines, log) = BackupLog.make()
-        let node = StoreNode(settings: settings(), disk: DamagingDisk(), log: log) {
-            Issue.record("the node ended: \($0)")
+    @Test func `a restart keeps the schedule, unless the key has changed`() async throws {
+        try await BackedUpStore(folder / "data", to: location).run { try await $0.waitForSnapshots() }
+        try await BackedUpStore(folder / "data", to: location).run { store in
+            try await store.wait(for: "a listing") { $0.snapshotMilliseconds != nil }
         }
-        try await node.start()
-        for await line in lines {
-            if line == "backup failed" { break }
-        }
-        await node.stop()
-        #expect(try PosixDisk().list(folder / "made/here").isEmpty)
+        #expect(try DirectoryStore(location).scheduledSnapshots().count == 1)
+        try PosixDisk().open(folder / "key", .new).write(Bytes(repeating: 1, count: 32), at: 0)
+        try await BackedUpStore(folder / "data", to: location, { $0.keyFile = folder / "key" })
+            .run { try await $0.waitForSnapshots() }
+        #expect(try Timeline.all(in: DirectoryStore(location)).map(\.snapshots.count) == [2])
     }
 
-    @Test func `a folder that cannot be made is told at the start`() async throws {
+    @Test func `a snapshot that is damaged when read back is a failure and does not stay`()
+        async throws
+    {
+        let open: BackupService.StoreOpener = { [location] _ in
+            FaultyStore(location, onRead: { $0[$0.count - 1] ^= 1 })
+        }
+        try await BackedUpStore(folder / "data", to: location, open: open).run { store in
+            try await store.wait(for: "a failure") { $0.problems[.snapshot] != nil }
+            #expect(store.report.problems[.snapshot]?.contains("checksum") == true)
+        }
+        #expect(try PosixDisk().list(location).isEmpty)
+    }
+
+    @Test func `a directory that cannot be made stops the start`() async throws {
         try PosixDisk().open(folder / "made", .new).close()
-        let (_, log) = BackupLog.make()
-        let node = StoreNode(settings: settings(), disk: PosixDisk(), log: log) { _ in }
-        await #expect(throws: StartError.self) { try await node.start() }
-    }
-}
-
-/// A disk on which a bit of each backup is flipped before somebody reads it.
-private final class DamagingDisk: Disk {
-    private let disk = PosixDisk()
-
-    func open(_ path: String, _ mode: OpenMode) throws(DiskError) -> any DiskFile {
-        if mode == .reading, path.hasSuffix(".snapshot") {
-            let file = try disk.open(path, .existing)
-            defer { file.close() }
-            let byte = try file.read(at: 130, count: 1)
-            try file.write([byte[0] ^ 1], at: 130)
+        await #expect(throws: ArchiveError.self) {
+            try await BackedUpStore(folder / "data", to: location)
         }
-        return try disk.open(path, mode)
     }
-
-    func createDirectory(_ path: String) throws(DiskError) { try disk.createDirectory(path) }
-    func list(_ path: String) throws(DiskError) -> [String] { try disk.list(path) }
-    func exists(_ path: String) -> Bool { disk.exists(path) }
-    func remove(_ path: String) throws(DiskError) { try disk.remove(path) }
-    func removeDirectory(_ path: String) throws(DiskError) { try disk.removeDirectory(path) }
-    func syncDirectory(_ path: String) throws(DiskError) { try disk.syncDirectory(path) }
-    func rename(_ path: String, to newPath: String) throws(DiskError) {
-        try disk.rename(path, to: newPath)
-    }
-}
-
-/// Tells what a node logs.
-private struct BackupLog: LogHandler {
-    private let said: AsyncStream<String>.Continuation
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.info
-
-    static func make() -> (AsyncStream<String>, Logger) {
-        let (lines, said) = AsyncStream<String>.makeStream()
-        return (lines, Logger(label: "test") { _ in BackupLog(said: said) })
-    }
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-        get { metadata[key] }
-        set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) { said.yield("\(event.message)") }
 }

@@ -1,10 +1,11 @@
 """A small S3 service on loopback that checks signatures and injects faults. It ends with stdin.
 
 POST /_faults with a JSON list queues one fault for each of the next requests: "503", "cut" (half
-of a response), "lost" (done, but no response), "late" (an error behind status 200) or "" (none).
+of a response), "lost" (done, but no response), "late" (an error behind status 200), "garbled"
+(a damaged request body) or "" (none). Uploads need Content-MD5, as with Object Lock.
 POST /_down and /_up refuse and resume all requests. Listings have pages of three keys.
 """
-import hashlib, hmac, json, os, re, sys, threading, time
+import base64, hashlib, hmac, json, os, re, sys, threading, time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, quote, unquote
 from xml.sax.saxutils import escape
@@ -71,6 +72,11 @@ class Handler(BaseHTTPRequestHandler):
             return self.error(200, "InternalError")
         if not self.is_signed(path, query, body):
             return self.error(403, "SignatureDoesNotMatch")
+        if self.fault == "garbled":
+            body += b"x"
+        md5 = base64.b64encode(hashlib.md5(body).digest()).decode()
+        if self.command == "PUT" and self.headers.get("Content-MD5") != md5:
+            return self.error(400, "BadDigest")
         bucket, _, key = path[1:].partition("/")
         if bucket != "bucket":
             return self.error(404, "NoSuchBucket")

@@ -64,7 +64,7 @@ import Testing
 
     @Test func `a multipart upload appears whole or not at all`() throws {
         let upload = S3Upload(client, object, partBytes: 10_000)
-        try server.inject(["", "503", "lost"])
+        try server.inject(["", "503", "garbled", "lost"])
         try upload.write(data)
         #expect(try client.head(object) == nil)
         try server.inject(["late", "lost"])

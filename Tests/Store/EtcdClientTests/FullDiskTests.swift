@@ -1,10 +1,10 @@
 import Environment
 import EtcdAPI
-import Logging
 import NIOCore
 import Primitives
 import Storage
 import StoreModel
+import TestThreads
 import Testing
 import Transport
 import Wire
@@ -43,24 +43,18 @@ import Wire
     }
 
     // There were no more backups, and the log did not say so.
-    @Test(.timeLimit(.minutes(15)))
-    func `a backup that a full disk prevents is logged as failed`() async throws {
+    @Test(.timeLimit(.minutes(15)), .ownThreads)
+    func `a backup that a full disk prevents fails with that reason`() async throws {
         try await withFolder { folder in
-            var settings = StoreSettings.embedded(
-                dataDirectory: folder + "/data", segmentBytes: 1 << 20)
-            settings.backups.folder = folder + "/made"
-            settings.backups.intervalNanoseconds = 1_000_000_000
-            settings.backups.count = 2
-            let (lines, said) = AsyncStream<String>.makeStream()
-            let log = Logger(label: "test") { _ in LogLines(said: said) }
-            let node = StoreNode(settings: settings, disk: PosixDisk(), log: log) {
-                Issue.record("the node ended: \($0)")
-            }
+            let node = makeNode(folder) { _ in }
             try await node.start()
             try await fillDisk(of: node)
-            for await line in lines {
-                if line == "backup failed" { break }
+            _ = try await node.client.transaction(
+                TransactionRequest(success: [.put(PutRequest(key: [1], value: [2]))]))
+            let error = #expect(throws: BackupSource.Failure.self) {
+                try BackupSource(node).snapshot(start: { _ in }, write: { _ in })
             }
+            #expect(error?.description.contains("disk is full") == true)
             await node.stop()
         }
     }
@@ -80,18 +74,4 @@ import Wire
             }.get()
         }
     }
-}
-
-/// Tells what a node logs.
-private struct LogLines: LogHandler {
-    let said: AsyncStream<String>.Continuation
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.info
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-        get { metadata[key] }
-        set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) { said.yield("\(event.message)") }
 }

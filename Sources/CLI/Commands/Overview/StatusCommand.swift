@@ -21,18 +21,21 @@ struct StatusCommand: ClusterCommand {
                 ?? LocalStore.endpoint(ProcessInfo.processInfo.environment),
             ProcessInfo.processInfo.environment)
         var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
+        var backups = BackupOverview()
         var version: String?
         var problems = store.problems
         do {
             let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
             version = answer["gitVersion"].stringValue
             overview = try self.overview(session)
+            backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
         } catch {
             // What the store has said may be the reason.
             problems.append("API: " + session.text(error).trimmingPrefix("error: "))
         }
         Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
+        show("Backups", BackupOverview.columns, backups.rows)
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
         show(
             "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],
@@ -43,7 +46,7 @@ struct StatusCommand: ClusterCommand {
         show(
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
             overview.serviceRows)
-        problems += overview.problems
+        problems += backups.problems + overview.problems
         Standard.say("")
         guard !problems.isEmpty else { return Standard.say(Colour.green("All is well.")) }
         Standard.say(Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"))

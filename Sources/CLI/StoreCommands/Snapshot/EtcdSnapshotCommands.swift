@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import Environment
 internal import EtcdSnapshots
 internal import FoundationEssentials
@@ -10,8 +11,10 @@ struct SnapshotExportCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "export", abstract: "Convert a snapshot into one that etcdutl restores.")
     @Option(help: "The format to write: etcd.") var format: String
-    @Argument(help: "An uncompressed, unencrypted file of `snapshot save`.") var file: String
+    @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Argument(help: "The file to write.") var output: String
+    @OptionGroup var moment: MomentOptions
+    @OptionGroup var key: KeyOptions
 
     func run() throws {
         let command: SnapshotExportCommand = self
@@ -22,9 +25,11 @@ struct SnapshotExportCommand: ParsableCommand {
             }
             let disk: PosixDisk = PosixDisk()
             guard !disk.exists(command.output) else { throw DiskError.exists(path: command.output) }
+            let local: LocalSnapshot = try BackupOpener(keys: try command.key.keys()).snapshot(
+                command.file, at: try command.moment.target(), cluster: command.moment.cluster)
             let (revision, keyCount): (Revision, Int) = try EtcdSnapshot.export(
                 SnapshotBackend(
-                    path: command.file, disk: disk, ending: .any, onFault: endOnFault()),
+                    path: local.path, disk: local.disk, ending: .any, onFault: endOnFault()),
                 to: command.output, disk: disk)
             print("exported \(command.output): \(keyCount) keys, revision \(revision)")
         }

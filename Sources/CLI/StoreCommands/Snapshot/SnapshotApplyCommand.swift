@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import Backups
 internal import EtcdClient
-internal import Kinds
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -9,21 +9,25 @@ internal import StoreModel
 struct SnapshotApplyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "apply",
-        abstract: "Put objects of a backup back into a running store.",
+        abstract: "Restore objects from a backup into a running store.",
         discussion: """
-            KIND/NAME names an object, as in configmaps/a or deployments.apps/web; without any, \
-            all objects of --namespace are meant, or all with --all. Objects that others make \
-            again from their owners, events and leases are only counted then, unless \
-            --include-owned is given; claims and volumes always go back. Nothing is removed. Each \
-            object is written only if it is still as the plan saw it. --dry-run prints the plan \
-            alone.
+            KIND/NAME names an object, as in configmaps/a or deployments.apps/web. Without names, \
+            all objects of --namespace are restored, or all with --all; objects that controllers \
+            recreate from their owners, Events and Leases are then skipped unless --include-owned \
+            is given. Claims and volumes are always restored. Nothing is deleted, and an object \
+            that changes during the run is left alone. Exits with 1 if that happens, or if a claim \
+            does not get its old volume.
             """)
-    @Argument(help: "The backup.") var file: String
+    @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Argument(help: "Objects, as KIND/NAME.") var objects: [String] = []
     @Option(name: .shortAndLong, help: "Only objects of this namespace.") var namespace: String?
+    @Option(help: "Restore copies of the objects of --namespace into this one.")
+    var toNamespace: String?
     @Flag(help: "All objects of the backup.") var all = false
-    @Flag(help: "Objects that have an owner, events and leases too.") var includeOwned = false
-    @Flag(help: "Only say what would be done.") var dryRun = false
+    @Flag(help: "Also objects that have an owner, Events and Leases.") var includeOwned = false
+    @Flag(help: "Print the changes without making them.") var dryRun = false
+    @OptionGroup var moment: MomentOptions
+    @OptionGroup var key: KeyOptions
     @OptionGroup var connection: ConnectionOptions
 
     func run() throws {
@@ -36,7 +40,16 @@ struct SnapshotApplyCommand: ParsableCommand {
             throw CommandFailure.badArguments("name objects, or give --namespace or --all")
         }
         guard !all || (namespace == nil && objects.isEmpty) else {
-            throw CommandFailure.badArguments("--all means everything: give no names with it")
+            throw CommandFailure.badArguments("--all cannot be combined with names or --namespace")
+        }
+        if let toNamespace {
+            guard namespace != nil else {
+                throw CommandFailure.badArguments("--to-namespace needs --namespace")
+            }
+            guard toNamespace.wholeMatch(of: #/[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?/#) != nil else {
+                throw CommandFailure.badArguments(
+                    "invalid --to-namespace \"\(toNamespace)\": expected a DNS label")
+            }
         }
         var selection = RestoreSelection()
         selection.namespace = namespace
@@ -51,23 +64,19 @@ struct SnapshotApplyCommand: ParsableCommand {
         return selection
     }
 
-    /// A kind in the plural, however kubectl lets it be named; an unknown one as it is.
-    private static func resource(_ text: String, in image: BackupImage) throws -> String {
-        let name = String(text.prefix { $0 != "." })
-        let group = text.dropFirst(name.count)
-        let known = BuiltInKinds.all.first {
-            ($0.resource == name || $0.singular == name || $0.shortNames.contains(name))
-                && (group.isEmpty || group == "." + $0.group)
-        }
-        return try known.map { $0.resource + group } ?? image.customKind(text)
-    }
-
     private func apply() async throws {
         var named = try selection()
         let settings = try connection.settings(processEnvironment)
-        let image = try BackupImage.open(file)
-        named.objects = try named.objects.map { (try Self.resource($0.kind, in: image), $0.name) }
-        let selection = named
+        var saved = try BackupOpener(keys: try key.keys())
+            .image(file, at: try moment.target(), cluster: moment.cluster)
+        named.objects = try named.objects.map {
+            (try builtInResource($0.kind) ?? saved.customKind($0.kind), $0.name)
+        }
+        if let namespace, let toNamespace, toNamespace != namespace {
+            saved = try saved.moving(namespace, to: toNamespace, onFault: endOnFault())
+            named.namespace = toNamespace
+        }
+        let (image, selection) = (saved, named)
         try await withClient(settings) { client in
             let plan = RestorePlan(image, selection, client: client)
             if !selection.objects.isEmpty { try await checkNames(plan, selection) }
@@ -82,7 +91,7 @@ struct SnapshotApplyCommand: ParsableCommand {
                 }
                 counts.add(step, isDone)
                 if !isDone {
-                    complain("Error: \(step.name) was changed meanwhile and is left as it is")
+                    complain("Error: \(step.name) changed during the restore and was left as it is")
                 }
             }
             if !raced.isEmpty {
@@ -92,7 +101,7 @@ struct SnapshotApplyCommand: ParsableCommand {
                     let isDone: Bool = try await again.perform(step)
                     counts.add(step, isDone)
                     if !isDone {
-                        complain("Error: \(step.name) was changed meanwhile and is left as it is")
+                        complain("Error: \(step.name) changed during the restore and was left as it is")
                     }
                 }
             }
@@ -101,17 +110,19 @@ struct SnapshotApplyCommand: ParsableCommand {
             }
             print(counts.line(dryRun))
             for warning in counts.warnings { complain("Warning: \(warning)") }
-            if counts.missed > 0 { throw CommandFailure(message: "") }
+            if counts.missed > 0 || (!dryRun && !counts.warnings.isEmpty) {
+                throw CommandFailure(message: "")
+            }
         }
     }
 
-    /// What is skipped is only counted, and a tie belongs to a step that has been shown.
     /// A controller creates these as soon as their namespace is back, and may be faster.
     private static func isNamespaceDefault(_ name: ObjectName) -> Bool {
         (name.kind == "configmaps" && name.name == "kube-root-ca.crt")
             || (name.kind == "serviceaccounts" && name.name == "default")
     }
 
+    /// What is skipped is only counted, and a tie belongs to a step that has been shown.
     private func show(_ step: RestoreStep) {
         let would = dryRun ? "would " : ""
         switch step.action {
@@ -121,6 +132,7 @@ struct SnapshotApplyCommand: ParsableCommand {
         case .change(let fields):
             print(would + step.line)
             for field in fields { print("    \(field)") }
+            if fields.isEmpty { print("    (the value is not JSON)") }
         }
     }
 
@@ -133,14 +145,14 @@ struct SnapshotApplyCommand: ParsableCommand {
             guard !meant.isEmpty else {
                 throw CommandFailure(
                     message: "\(file) has no \(kind)/\(name)"
-                        + (selection.namespace.map { " in namespace \($0)" } ?? ""))
+                        + (namespace.map { " in namespace \($0)" } ?? ""))
             }
             guard meant.count == 1 else {
                 let choice = Set(meant.map(\.kind)).count > 1 ? "its group" : "--namespace"
                 throw CommandFailure(
                     message: "\(kind)/\(name) may be "
                         + meant.map(\.description).joined(separator: " or ")
-                        + ": say which with \(choice)")
+                        + ": choose one with \(choice)")
             }
         }
     }

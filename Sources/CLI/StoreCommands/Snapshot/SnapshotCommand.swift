@@ -1,5 +1,4 @@
 package import ArgumentParser
-internal import Backups
 internal import EtcdServer
 internal import Environment
 internal import FoundationEssentials
@@ -12,12 +11,12 @@ internal import Wire
 package struct SnapshotCommand: ParsableCommand {
     /// How the command is called.
     package static let configuration = CommandConfiguration(
-        commandName: "snapshot", abstract: "Save, check, compare and restore backups of a store.",
+        commandName: "snapshot", abstract: "Save, verify, compare and restore backups of the store.",
         subcommands: [
-            SnapshotExportCommand.self,
             SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotVerifyCommand.self,
             SnapshotListCommand.self, SnapshotPruneCommand.self, SnapshotDiffCommand.self,
-            SnapshotRestoreCommand.self, SnapshotApplyCommand.self,
+            SnapshotRestoreCommand.self, SnapshotApplyCommand.self, SnapshotLogCommand.self,
+            SnapshotDrillCommand.self, SnapshotExportCommand.self,
         ])
 
     /// Nothing given.
@@ -26,7 +25,7 @@ package struct SnapshotCommand: ParsableCommand {
 
 /// How the commands on backups print.
 struct BackupOutputOptions: ParsableArguments, Sendable {
-    @Option(name: [.customShort("w"), .long], help: "simple, table or json.")
+    @Option(name: [.customShort("w"), .long], help: "Output format: simple, table or json.")
     var writeOut = "simple"
 
     /// - Throws: if there is no such format here.
@@ -58,19 +57,11 @@ extension CommandFailure {
     /// Gives what can go wrong with backups a text.
     init(any error: any Error) {
         switch error {
+        case let error as CommandFailure: self = error
         case let error as DiskError: self.init(message: error.text)
         case let error as KeyValueFailure: self.init(message: error.text)
         default: self.init(message: "\(error)")
         }
-    }
-}
-
-extension BackupImage {
-    /// Reads and verifies a backup on this machine.
-    /// - Parameter faultCode: what the process ends with if the disk fails later.
-    static func open(_ path: String, faultCode: Int32 = 1) throws -> BackupImage {
-        try BackupImage(
-            path: path, disk: PosixDisk(), ending: .any, onFault: endOnFault(faultCode))
     }
 }
 

@@ -1,21 +1,31 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import Backups
-internal import FoundationEssentials
-internal import NIOCore
+internal import Primitives
+internal import ResourceModel
 internal import Storage
 
 struct SnapshotListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the backups in a folder, the newest first.")
-    @Argument(help: "The folder.") var folder: String
+        commandName: "list", abstract: "List and verify the snapshots of a location, newest first.",
+        discussion: """
+            For continuous backups, the revisions and times that can be restored follow on \
+            standard error. Needs no encryption key.
+            """)
+    @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
+    var folder: String
     @OptionGroup var output: BackupOutputOptions
 
     func run() throws {
         let (folder, output) = (folder, output)
         try runOnBackups {
             let format = try output.format()
-            let entries = try BackupFolder.onDisk(folder).entries()
+            let store = try openLocation(folder)
+            let entries = try BackupFolder(store, onFault: endOnFault()).entries()
             for line in Self.lines(entries, format) { print(line) }
+            for timeline in try Timeline.all(in: store) where !timeline.segments.isEmpty {
+                for window in timeline.windows { complain(window.line(of: timeline)) }
+            }
         }
     }
 
@@ -35,74 +45,94 @@ struct SnapshotListCommand: ParsableCommand {
 
 struct SnapshotPruneCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "prune", abstract: "Remove old backups from a folder.",
+        commandName: "prune", abstract: "Remove old backups from a location.",
         discussion: """
-            --keep removes all but so many good backups, and damaged ones that are older than a \
-            good one; --max-age removes what is older, damaged or not. The newest good backup \
-            always stays, and other files are left alone.
+            --keep removes all but that many good snapshots, and damaged ones older than a good \
+            one; --max-age removes older snapshots, damaged or not. The daily, weekly and monthly \
+            rules keep snapshots that those two would remove. The newest good snapshot always \
+            stays, as do other clusters' backups and other files. Segments go with the snapshot \
+            that they build on.
             """)
-    @Argument(help: "The folder.") var folder: String
-    @Option(help: "How many good backups to keep.") var keep: Int?
-    @Option(help: "How old a backup may become, such as 36h or 30d.") var maxAge: String?
-    @Flag(help: "Only say what would be removed.") var dryRun = false
+    @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
+    var folder: String
+    @Option(help: "Number of good snapshots to keep.") var keep: Int?
+    @Option(help: "Maximum age of a snapshot, such as 36h or 30d.") var maxAge: String?
+    @Option(help: "Also keep the last snapshot of this many days.") var keepDaily = 0
+    @Option(help: "Also keep the last snapshot of this many weeks.") var keepWeekly = 0
+    @Option(help: "Also keep the last snapshot of this many months.") var keepMonthly = 0
+    @Option(help: "The cluster, if the location has several.") var cluster: String?
+    @Flag(help: "Only print what would be removed.") var dryRun = false
 
     func run() throws {
         let command = self
         try runOnBackups { try command.prune() }
     }
 
-    private func prune() throws {
-        guard keep != nil || maxAge != nil else {
-            throw CommandFailure.badArguments("give --keep, --max-age or both")
+    private func retention() throws -> BackupFolder.Retention {
+        let calendar = [keepDaily, keepWeekly, keepMonthly]
+        guard calendar.allSatisfy({ $0 >= 0 }) else {
+            throw CommandFailure.badArguments("a number of snapshots must not be negative")
+        }
+        guard keep != nil || maxAge != nil || calendar.contains(where: { $0 > 0 }) else {
+            throw CommandFailure.badArguments(
+                "give --keep, --max-age or both, or --keep-daily, --keep-weekly or --keep-monthly")
         }
         if let keep, keep < 1 { throw CommandFailure.badArguments("--keep must be 1 or more") }
         let age = try maxAge.map { text in
-            guard let age = Self.seconds(text) else {
+            guard let age = ageSeconds(text) else {
                 throw CommandFailure.badArguments(
-                    "--max-age \"\(text)\" is no duration such as 36h or 30d")
+                    "--max-age \"\(text)\" is not a duration such as 36h or 30d")
             }
             return age
         }
-        let backups = BackupFolder.onDisk(folder)
-        let surplus = BackupFolder.surplus(
-            try backups.entries(), .init(count: keep, ageSecondsMax: age), nowSeconds: nowSeconds)
-        for entry in surplus {
-            if !dryRun { try backups.remove(entry) }
-            let reason = entry.isDamaged ? " (damaged)" : ""
-            print("\(dryRun ? "would remove" : "removed") \(entry.name)\(reason)")
-        }
-        if !dryRun, !surplus.isEmpty { try backups.sync() }
+        var retention = BackupFolder.Retention(
+            count: keep ?? (age == nil ? 1 : nil), ageSecondsMax: age)
+        (retention.daily, retention.weekly, retention.monthly) = (keepDaily, keepWeekly, keepMonthly)
+        return retention
     }
 
-    /// Reads `30d`, or what Go takes for a duration of at least a second.
-    private static func seconds(_ text: String) -> Int64? {
-        if text.hasSuffix("d") {
-            guard let days = Int64(text.dropLast()), 1...100_000 ~= days else { return nil }
-            return days * 86_400
+    private func prune() throws {
+        let retention = try retention()
+        let store = try openLocation(folder)
+        let all = try Timeline.all(in: store)
+        let chosen = all.filter { $0.cluster == cluster ?? $0.cluster }
+        guard chosen.count == 1 || (all.isEmpty && cluster == nil) else {
+            let problem = cluster.map { "no backups of cluster \($0)" }
+            throw CommandFailure(
+                message: "\(folder) has "
+                    + (problem ?? "backups of several clusters: choose one with --cluster")
+                    + all.map { "\n  \($0.summary)" }.joined())
         }
-        return GoDuration.parse(text).map { $0.nanoseconds / 1_000_000_000 }.flatMap {
-            $0 > 0 ? $0 : nil
+        let backups = BackupFolder(store, onFault: endOnFault())
+        // Snapshots whose names tell no cluster are a group of their own.
+        let groups: [Timeline?] = chosen.map { Optional($0) } + (cluster == nil ? [nil] : [])
+        let verb = dryRun ? "would remove" : "removed"
+        for group in groups {
+            let plan = RetentionPlan(
+                try backups.entries { SnapshotName($0.name)?.cluster == group?.cluster },
+                segments: group?.segments ?? [], retention, nowSeconds: nowSeconds)
+            if !dryRun { try plan.perform(in: store) }
+            if let first = plan.segments.first, let last = plan.segments.last {
+                print(
+                    "\(verb) \(counted(plan.segments.count, "segment")): revisions "
+                        + "\(first.first) to \(last.last)")
+            }
+            for entry in plan.snapshots {
+                print("\(verb) \(entry.name)\(entry.isDamaged ? " (damaged)" : "")")
+            }
         }
     }
 }
 
-extension BackupFolder {
-    /// A folder of this machine.
-    static func onDisk(_ path: String) -> BackupFolder {
-        BackupFolder(path, disk: PosixDisk(), onFault: endOnFault()) { file in
-            // A copy was written later than what it is a copy of.
-            PosixDisk.writtenSeconds(of: file).map { min($0, namedSeconds(file) ?? $0) }
-        }
-    }
+func openLocation(_ text: String) throws -> any BackupStore {
+    guard !text.isEmpty else { throw CommandFailure.badArguments("the location has no name") }
+    return try openBackupStore(text)
+}
 
-    /// When a server made a backup, as the name says that it gave it.
-    private static func namedSeconds(_ path: String) -> Int64? {
-        let name = #/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)\.snapshot$/#
-        guard let parts = path.firstMatch(of: name)?.output else { return nil }
-        let text = "\(parts.1):\(parts.2):\(parts.3)"
-        // A day that no calendar has says nothing.
-        let date = try? Date.ISO8601FormatStyle().parse(text)
-        return date.map { Int64($0.timeIntervalSince1970) }
+extension Timeline.Window {
+    func line(of timeline: Timeline) -> String {
+        "cluster \(timeline.cluster) can be restored to revisions \(first) to \(last), "
+            + "\(ArchiveTime.text(firstMilliseconds)) to \(ArchiveTime.text(lastMilliseconds))"
     }
 }
 
@@ -110,8 +140,7 @@ extension BackupFolder.Entry {
     /// What a table shows.
     fileprivate var cells: [String] {
         switch state {
-        case .success(let summary):
-            [name, written, sizeText(Int64(summary.sizeBytes)), "good"]
+        case .success(let size): [name, written, sizeText(Int64(size)), "good"]
         case .failure(let error): [name, written, "-", "\(error)"]
         }
     }
@@ -121,17 +150,19 @@ extension BackupFolder.Entry {
         fields.add("name", name)
         fields.add("written", written)
         switch state {
-        case .success(let summary):
+        case .success(let size):
             fields.addRaw("good", "true")
-            fields.add("totalSize", summary.sizeBytes)
+            fields.add("totalSize", size)
         case .failure(let error):
             fields.addRaw("good", "false")
             fields.add("problem", "\(error)")
         }
+        if let described = SnapshotName(name) {
+            fields.add("cluster", described.cluster)
+            fields.add("revision", described.revision.rawValue)
+        }
         return fields.text
     }
 
-    private var written: String {
-        Date(timeIntervalSince1970: Double(writtenSeconds)).formatted(.iso8601)
-    }
+    private var written: String { Timestamp.text(seconds: writtenSeconds) }
 }

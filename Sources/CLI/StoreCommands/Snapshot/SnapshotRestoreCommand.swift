@@ -1,4 +1,6 @@
 internal import ArgumentParser
+internal import BackupArchive
+internal import Environment
 internal import EtcdServer
 internal import Primitives
 internal import ReplicatedStore
@@ -6,32 +8,34 @@ internal import Storage
 
 struct SnapshotRestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "restore", abstract: "Make a new member's data folder from a backup.",
+        commandName: "restore", abstract: "Create a new member's data directory from a backup.",
         discussion: """
-            Every member of the new cluster is restored from the same file, with the same \
-            --initial-cluster and --initial-cluster-token, and then started on its folder. \
-            Revisions step up and what came before counts as compacted, so that clients that \
-            remember the old cluster list anew.
+            Restore every member of the new cluster from the same snapshot or revision, with the \
+            same --initial-cluster and --initial-cluster-token, then start each on its directory. \
+            The revision is bumped and earlier history is marked compacted, so that clients of the \
+            old cluster list again.
             """)
-    @Argument(help: "The backup.") var file: String
-    @Option(help: "The folder to make (NAME.etcd).") var dataDir = ""
+    @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
+    @Option(help: "The data directory to create (NAME.etcd).") var dataDir = ""
     @Option(help: "The member's name.") var name = "default"
     @Option(help: "All members, as NAME=URL,NAME=URL.")
     var initialCluster: String?
     @Option(
         name: .customLong("initial-advertise-peer-urls"),
-        help: "Where other members reach this one.")
+        help: "This member's peer URLs.")
     var advertisePeerURLs: String?
-    @Option(help: "Tells clusters with equal addresses apart.")
+    @Option(help: "Distinguishes clusters with equal addresses.")
     var initialClusterToken = "etcd-cluster"
-    @Option(help: "How far revisions step up: more than the writes since the backup.")
+    @Option(help: "Added to the revision: more than the writes since the backup.")
     var bumpRevision: Int64?
     @Flag(
         inversion: .prefixedNo,
-        help: "Let what came before the new revision count as compacted.")
+        help: "Mark history before the new revision as compacted.")
     var markCompacted: Bool?
-    @Flag(help: "Take an image without a sum at its end, such as one from a data folder.")
+    @Flag(help: "Accept an image without a trailing SHA-256, such as one from a data directory.")
     var skipHashCheck = false
+    @OptionGroup var moment: MomentOptions
+    @OptionGroup var key: KeyOptions
 
     func run() throws {
         let command = self
@@ -47,13 +51,21 @@ struct SnapshotRestoreCommand: ParsableCommand {
         guard !compacts || step > 0 else {
             throw CommandFailure.badArguments("--mark-compacted needs --bump-revision above 0")
         }
-        var restoration = Restoration(path: file)
+        let settings = try settings()
+        let local = try BackupOpener(keys: try key.keys(), isOnePass: true)
+            .snapshot(file, at: try moment.target(), cluster: moment.cluster)
+        var restoration = Restoration(path: local.path)
         restoration.revisionStep = step
         restoration.compacts = compacts
         restoration.ending = skipHashCheck ? .any : .sum
-        let report = try StoreRestore(
-            restoration, settings: try settings(), disk: PosixDisk(), onFault: endOnFault()
-        ).run()
+        let report: StoreRestore.Report
+        do {
+            report = try StoreRestore(
+                restoration, settings: settings, disk: local.disk, onFault: endOnFault()
+            ).run()
+        } catch {
+            throw local.pack?.failure ?? error
+        }
         let content = report.content
         print(
             "restored \(file) to \(report.folder): \(content.keyCount) keys, "

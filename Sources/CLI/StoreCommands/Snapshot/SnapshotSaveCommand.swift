@@ -1,17 +1,23 @@
 internal import ArgumentParser
+internal import BackupArchive
+internal import EtcdAPI
 internal import EtcdClient
-internal import Storage
+internal import Synchronization
 
 struct SnapshotSaveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "save", abstract: "Save a running store to a file.",
+        commandName: "save", abstract: "Save a snapshot of a running store.",
         discussion: """
-            The file is what `etcdctl snapshot save` would write: an image of the store as of one \
-            moment, with a sum at its end. It is written under another name, verified as a whole \
-            and then renamed.
+            The snapshot is consistent as of one revision, and gets its name only when it is \
+            complete and its SHA-256 is right. With --compression none and no key, the file is \
+            what `etcdctl snapshot save` writes.
             """)
-    @Argument(help: "The file to write.") var file: String
-    @Flag(help: "Replace the file if it is there.") var force = false
+    @Argument(help: "A file or s3://BUCKET/KEY; with a trailing slash, the time is its name.")
+    var file: String
+    @Flag(help: "Replace an existing file.") var force = false
+    @Option(help: "zstd or none (default: zstd with a key or a bucket, else none).")
+    var compression: String?
+    @OptionGroup var key: KeyOptions
     @OptionGroup var connection: ConnectionOptions
 
     func run() throws {
@@ -21,22 +27,74 @@ struct SnapshotSaveCommand: ParsableCommand {
 
     private func save() async throws {
         let settings = try connection.settings(processEnvironment)
-        let disk = PosixDisk()
-        let writer = try BackupWriter(path: file, replaces: force, disk: disk)
+        guard !file.isEmpty else { throw CommandFailure.badArguments("the file has no name") }
+        let isPacked: Bool = isBucketLocation(file) || key.encryptionKeyFile != nil
+        let compression: String = compression ?? (isPacked ? "zstd" : "none")
+        guard ["zstd", "none"].contains(compression) else {
+            throw CommandFailure.badArguments(
+                "invalid --compression \"\(compression)\": expected zstd or none")
+        }
+        let (path, keys) = (path, try key.keys())
+        let transfer: Transfer = Transfer(isPacked: compression == "zstd" || !keys.isEmpty)
+        try transfer.state.withLock { state in
+            let (store, name) = try openBackupFile(path)
+            state.upload = SnapshotUpload(
+                try store.create(name, replaces: force), keys: keys,
+                compresses: compression == "zstd", checksSum: true)
+        }
+        defer { transfer.state.withLock { $0.upload?.abort() } }
         do {
-            let progress = ProgressLine("saving \(file)")
+            let progress = ProgressLine("saving \(path)")
+            defer { progress.end() }
             try await withClient(settings) { client in
-                try await client.snapshot { part in
-                    try writer.take(part)
-                    progress.show(writer.progress)
-                }
+                try await client.snapshot { progress.show(try transfer.take($0)) }
             }
-            progress.end()
-            let summary = try writer.finish()
-            print("Snapshot saved at \(file): \(sizeText(Int64(summary.sizeBytes)))")
-        } catch {
-            writer.abandon()
-            throw error
+        }
+        let size = try transfer.state.withLock { state in
+            try state.upload?.finish()
+            return state.upload?.storedBytes ?? 0
+        }
+        print("Snapshot saved at \(path): \(sizeText(Int64(size)))")
+    }
+
+    private var path: String {
+        let isBucket = isBucketLocation(file) && file.count { $0 == "/" } == 2
+        guard isBucket || file.hasSuffix("/") else { return file }
+        let time = ArchiveTime.text(nowMilliseconds).dropLast(5).map { $0 == ":" ? "-" : $0 }
+        return file + (isBucket ? "/" : "") + String(time) + "Z.snapshot"
+    }
+}
+
+/// Shared with the client's thread, on which the parts arrive.
+private final class Transfer: Sendable {
+    struct State {
+        var upload: SnapshotUpload?
+        var receivedBytes = 0
+        var expectedBytes = 0
+    }
+
+    let state = Mutex(State())
+    private let isPacked: Bool
+
+    init(isPacked: Bool) {
+        self.isPacked = isPacked
+    }
+
+    func take(_ part: WireSnapshotPart) throws -> (done: Int, all: Int) {
+        try state.withLock { state in
+            if state.receivedBytes == 0 {
+                // Neither etcdutl nor `snapshot restore` could read it.
+                guard !isPacked || PackHeader.isSnapshot(part.blob) else {
+                    throw CommandFailure(
+                        message: "the endpoint is not a Keelson store: save its snapshot with"
+                            + " --compression none and no key")
+                }
+                // The store does not count the sum at the end.
+                state.expectedBytes = part.blob.count + Int(clamping: part.remainingBytes) + 32
+            }
+            try state.upload?.write(part.blob)
+            state.receivedBytes += part.blob.count
+            return (state.receivedBytes, state.expectedBytes)
         }
     }
 }

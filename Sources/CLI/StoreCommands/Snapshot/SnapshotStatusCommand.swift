@@ -1,18 +1,23 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import Backups
 internal import Storage
 
 struct SnapshotStatusCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Say what a backup holds.")
-    @Argument(help: "The backup.") var file: String
+        commandName: "status", abstract: "Show a backup's hash, revision, size and objects.")
+    @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @OptionGroup var output: BackupOutputOptions
+    @OptionGroup var moment: MomentOptions
+    @OptionGroup var key: KeyOptions
 
     func run() throws {
-        let (file, output) = (file, output)
+        let (file, output, moment, key) = (file, output, moment, key)
         try runOnBackups {
             let format = try output.format()
-            for line in BackupStatus(try BackupImage.open(file)).lines(format) { print(line) }
+            let image = try BackupOpener(keys: try key.keys())
+                .image(file, at: try moment.target(), cluster: moment.cluster)
+            for line in BackupStatus(image).lines(format) { print(line) }
         }
     }
 }
@@ -64,58 +69,37 @@ private struct BackupStatus {
     }
 }
 
-struct SnapshotVerifyCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "verify", abstract: "Check every chunk of backups, and the whole.")
-    @Argument(help: "The backups.") var files: [String]
-
-    func run() throws {
-        let files = files
-        try runOnBackups {
-            var isBad = false
-            for file in files {
-                do {
-                    let image = try BackupImage.open(file)
-                    let chunks = image.summary.chunkCount
-                    // It may be an image of a data folder, or a backup that was cut there.
-                    let ending =
-                        image.summary.hasSum
-                        ? "" : ", without a sum at its end: restore needs --skip-hash-check"
-                    print(
-                        "\(file): good (\(sizeText(Int64(image.summary.sizeBytes))), "
-                            + "\(chunks) chunk\(chunks == 1 ? "" : "s"), "
-                            + "revision \(image.revision), \(image.keyCount) keys)\(ending)")
-                } catch where files.count > 1 {
-                    complain("Error: \(CommandFailure(any: error).message)")
-                    isBad = true
-                }
-            }
-            if isBad { throw CommandFailure(message: "") }
-        }
-    }
-}
-
 struct SnapshotDiffCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "diff", abstract: "Say which objects differ between two backups.",
+        commandName: "diff", abstract: "Show which objects differ between two backups.",
         discussion: """
-            + created, - removed, ~ changed, with the fields that changed. Exits with 1 if there \
-            is a difference and with 2 if something is wrong.
+            + created, - removed, ~ changed, with the fields that changed. A location stands for \
+            its newest state; --to-revision and --to-time apply to the first location given. With \
+            one location alone, that moment is compared with its newest state. Exits with 1 if \
+            there is a difference and with 2 on an error.
             """)
-    @Argument(help: "The older backup.") var old: String
-    @Argument(help: "The newer backup.") var new: String
+    @Argument(help: "The older snapshot or location.") var old: String
+    @Argument(help: "The newer snapshot or location.") var new: String?
     @Option(name: .shortAndLong, help: "Only objects of this namespace.") var namespace: String?
     @Flag(help: "Only the names of the objects.") var nameOnly = false
+    @OptionGroup var moment: MomentOptions
+    @OptionGroup var key: KeyOptions
 
     /// 1 would say that there are differences.
     private static let failureCode: Int32 = 2
+
+    func validate() throws {
+        guard new != nil || moment.toRevision != nil || moment.toTime != nil else {
+            throw ValidationError("Missing expected argument '<new>'")
+        }
+    }
 
     func run() throws {
         let command = self
         try runOnBackups {
             do {
                 try command.compare()
-            } catch let failure as CommandFailure {
+            } catch let failure as CommandFailure where failure.message.isEmpty {
                 throw failure
             } catch {
                 throw CommandFailure(
@@ -126,9 +110,16 @@ struct SnapshotDiffCommand: ParsableCommand {
 
     private func compare() throws {
         var isEqual = true
+        let opener = BackupOpener(keys: try key.keys(), faultCode: Self.failureCode)
+        let (new, target) = (new ?? old, try moment.target())
+        let (isOldLocation, isNewLocation) =
+            (try BackupOpener.isLocation(old), try BackupOpener.isLocation(new))
+        let movesOld = isOldLocation || !isNewLocation
         let images = (
-            try BackupImage.open(old, faultCode: Self.failureCode),
-            try BackupImage.open(new, faultCode: Self.failureCode)
+            try opener.image(
+                old, at: movesOld ? target : .newest, cluster: movesOld ? moment.cluster : nil),
+            try opener.image(
+                new, at: movesOld ? .newest : target, cluster: isNewLocation ? moment.cluster : nil)
         )
         BackupDifference.all(from: images.0, to: images.1) { difference in
             guard namespace == nil || difference.namespace == namespace else { return }

@@ -1,12 +1,20 @@
-/// Backups that a member makes by itself.
+/// The flags of scheduled and continuous backups. The module `BackupService` acts on them.
 package struct BackupSettings: Sendable, Equatable {
-    /// Where to; empty for none.
-    package var folder = ""
-    /// How often.
-    package var intervalNanoseconds: Int64 = 3_600_000_000_000
-    /// How many of this member's are kept.
-    package var count = 24
+    /// A directory or `s3://BUCKET/PREFIX`; empty for no backups.
+    package var location: String = ""
+    /// Nil for an hour, unless there is a `schedule`.
+    package var intervalNanoseconds: Int64?
+    /// A cron expression.
+    package var schedule: String = ""
+    package var count: Int = 24
+    package var ageNanosecondsMax: Int64?
+    package var daily: Int = 0
+    package var weekly: Int = 0
+    package var monthly: Int = 0
+    package var isContinuous: Bool = false
+    package var segmentNanoseconds: Int64 = 1_000_000_000
+    package var compresses: Bool = true
+    package var keyFile: String = ""
 
-    /// None.
     package init() {}
 }

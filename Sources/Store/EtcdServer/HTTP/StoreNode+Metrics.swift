@@ -15,7 +15,7 @@ extension StoreNode {
         writePeers(&page)
         writeCalls(&page)
         writeProcess(&page)
-        return page.text
+        return page.text + (backupTap.metrics?() ?? "")
     }
 
     private func writeServer(_ page: inout MetricsPage, _ status: MemberStatus) {

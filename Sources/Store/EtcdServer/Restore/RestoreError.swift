@@ -28,9 +28,9 @@ package enum RestoreError: Error, Equatable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .notEmpty(let path):
-            "data-dir \"\(path)\" not empty or could not be read: a restore makes a new folder"
-        case .noFolder(let path): "data-dir \"\(path)\" is there already, and no folder"
-        case .underWay(let path): "another restore to \"\(path)\" is under way"
+            "data-dir \"\(path)\" not empty or could not be read: restore needs a new or empty directory"
+        case .noFolder(let path): "data-dir \"\(path)\" exists and is not a directory"
+        case .underWay(let path): "another restore to \"\(path)\" is in progress"
         case .refused(let text): text
         }
     }

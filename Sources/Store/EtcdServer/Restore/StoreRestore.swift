@@ -45,17 +45,15 @@ package struct StoreRestore {
         target = path
     }
 
-    /// Does it. The backup is verified as a whole before anything is written.
+    /// Does it, reading the backup once. The store gets its name only after all is verified.
     /// - Throws: `RestoreError`; the data folder's place is as it was.
     package func run() throws(RestoreError) -> Report {
         do {
             var record = try MemberRecord(forming: settings)
             let isNew = try !checkTarget()
-            let summary = try SnapshotFile.verify(
-                path: restoration.path, disk: disk, ending: restoration.ending)
-            record.clusterID = clusterID(record, summary)
+            try disk.open(restoration.path, .reading).close()
             do {
-                let content = try restore(record)
+                let content = try restore(&record)
                 return Report(
                     folder: target, memberID: record.memberID, clusterID: record.clusterID,
                     content: content)
@@ -63,6 +61,9 @@ package struct StoreRestore {
                 throw error
             } catch {
                 cleanUp(isNew: isNew)
+                // If the backup is the cause, this throws it with file and offset.
+                _ = try SnapshotFile.verify(
+                    path: restoration.path, disk: disk, ending: restoration.ending)
                 throw error
             }
         } catch {
@@ -95,10 +96,10 @@ package struct StoreRestore {
         return true
     }
 
-    private func restore(_ record: MemberRecord) throws -> RestoredContent {
+    private func restore(_ record: inout MemberRecord) throws -> RestoredContent {
         let lock = try takeFreePlace()
         defer { lock.close() }
-        let content = try build(record)
+        let content = try build(&record)
         try disk.syncDirectory(side)
         try disk.rename(side + "/member", to: target + "/member")
         do throws(DiskError) {
@@ -164,7 +165,7 @@ package struct StoreRestore {
         try? disk.removeDirectory(isOurs ? target : side)
     }
 
-    private func build(_ record: MemberRecord) throws -> RestoredContent {
+    private func build(_ record: inout MemberRecord) throws -> RestoredContent {
         let folder = DataDirectory(disk: disk, root: side)
         try folder.prepare()
         var configuration = MemberConfiguration(
@@ -175,7 +176,11 @@ package struct StoreRestore {
         let content = try Member.restore(
             restoration, configuration: configuration, disk: disk,
             backends: LMDBBackendProvider(
-                directory: folder.backendPath, disk: disk, onFault: onFault))
+                directory: folder.backendPath, disk: disk, onFault: onFault)
+        ) { summary in
+            record.clusterID = clusterID(record, summary)
+            return record.clusterID
+        }
         try folder.write(record)
         return content
     }

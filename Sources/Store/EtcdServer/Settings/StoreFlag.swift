@@ -100,19 +100,6 @@ package struct StoreFlag: Sendable {
         places + cluster + limits + keepAlive + clientTLS + peerTLS + backups
         + security + authentication + operation
 
-    /// Not of etcd.
-    private static let backups: [StoreFlag] = [
-        text("backup-dir", "folder in which backups are made by the clock") {
-            $0.backups.folder = $1
-        },
-        duration("backup-interval", "how often (1h)", atLeast: 1_000_000_000) {
-            $0.backups.intervalNanoseconds = $1
-        },
-        number("backup-keep", "how many of this member's backups are kept (24)") {
-            $0.backups.count = $1
-        },
-    ]
-
     private static let places: [StoreFlag] = [
         text("name", "this member's name") { $0.name = $1 },
         text("data-dir", "data directory (default NAME.etcd)") { $0.dataDirectory = $1 },

@@ -93,7 +93,8 @@ package enum StoreFlags {
         if !file.isEmpty { try read(file, &settings, &compaction) }
         for (name, value, variable) in given where name != "config-file" {
             // Beside a file etcd reads no flag of its own; those that it lacks still count here.
-            let isOwn: Bool = name.hasPrefix("backup-") || name == "wal-segment-bytes"
+            let isOwn: Bool =
+                StoreFlag.backups.contains { $0.name == name } || name == "wal-segment-bytes"
             if isKnown(name), file.isEmpty || isOwn {
                 try set(name, value, &settings, &compaction)
             } else {

@@ -14,6 +14,8 @@ import Testing
         "image import": "needs containerd; ContainerTests run it",
         "image list": "needs containerd; ContainerTests run it",
         "image remove": "needs containerd; ContainerTests run it",
+        "snapshot log": "needs a continuous backup; BucketTests run it",
+        "snapshot drill": "prints times; BucketTests run it",
         "check perf": "loads a store for a minute; EtcdClientTests compare it with etcdctl's",
         "check datascale": "writes for minutes; EtcdClientTests compare it with etcdctl's",
         "member add": "EtcdClientTests compare what it prints with etcdctl's",

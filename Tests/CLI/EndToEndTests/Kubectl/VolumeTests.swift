@@ -91,8 +91,9 @@ struct VolumeTests {
         #expect(try plane.shell("keelson snapshot save before").exitCode == 0)
         try Self.scale(plane, to: 0)
         try plane("delete", "pvc", "data-db-0", "--timeout=100s")
-        let said = try plane.shell("keelson snapshot apply before pvc/data-db-0").output
-        #expect(said.contains("data-db-0 (its volume is gone: it gets an empty one)"))
+        let said = try plane.shell("keelson snapshot apply before pvc/data-db-0")
+        #expect(said.exitCode == 1)
+        #expect(said.output.contains("data-db-0 (its volume is gone: it gets an empty one)"))
         try Self.scale(plane, to: 1)
         try Self.awaitLog(plane, "db-0", "db-0\n")
     }

@@ -1,0 +1,168 @@
+package import BackupArchive
+internal import Dispatch
+internal import Environment
+package import EtcdServer
+internal import FoundationEssentials
+package import Logging
+internal import Primitives
+internal import Synchronization
+
+/// The backups of a running member: scheduled snapshots with retention, the continuous archive, and
+/// their status. Each has a thread of its own, so that none waits for another and no write waits
+/// for any (docs/BACKUPS.md).
+package final class BackupService: Sendable {
+    package typealias StoreOpener =
+        @Sendable (_ isStopped: @escaping () -> Bool) throws -> any BackupStore
+
+    /// How long `stop` lets the last segment take.
+    private static let graceSeconds: Int = 3
+
+    let settings: BackupSettings
+    let member: String
+    let keys: BackupKeys
+    let schedule: BackupSchedule
+    let log: Logger
+    let openStore: StoreOpener
+    let report: Mutex<BackupReport> = Mutex(BackupReport())
+    /// Set by the archiver when its segments have no snapshot to build on: the least revision.
+    let wantedRevision: Mutex<Revision?> = Mutex(nil)
+    private let stopping: DispatchGroup = DispatchGroup()
+    private let running: DispatchGroup = DispatchGroup()
+    private let phase: Atomic<Int> = Atomic(0)
+    private let knownIdentity: Mutex<String?> = Mutex(nil)
+
+    /// Nil without `--backup-dir`. Checks everything that needs no network, and creates a local
+    /// directory.
+    package init?(_ store: StoreSettings, log: Logger, openStore: StoreOpener? = nil) throws {
+        let settings: BackupSettings = store.backups
+        guard !settings.location.isEmpty else {
+            // `--backup-interval` and `--backup-keep` have always been accepted alone.
+            var others: BackupSettings = settings
+            (others.intervalNanoseconds, others.count) = (nil, BackupSettings().count)
+            guard others == BackupSettings() else {
+                throw ArchiveError.failed("the backup flags need --backup-dir")
+            }
+            return nil
+        }
+        self.settings = settings
+        self.log = log
+        member = store.name
+        schedule = try BackupSchedule(settings)
+        keys = try BackupKeys(file: settings.keyFile.isEmpty ? nil : settings.keyFile)
+        let standard: StoreOpener = {
+            try openBackupStore(settings.location, isPersistent: true, isStopped: $0)
+        }
+        self.openStore = openStore ?? standard
+        stopping.enter()
+        do {
+            let disk: (any Disk)? = try self.openStore { false }.localDisk
+            try disk?.createDirectory(settings.location)
+        } catch {
+            throw ArchiveError.failed("--backup-dir: \(Self.text(error))")
+        }
+    }
+
+    deinit {
+        // Dispatch traps on a group that is freed while entered.
+        if phase.load(ordering: .relaxed) == 0 { stopping.leave() }
+    }
+
+    /// - Parameter publishes: whether the store serves an API server, which can show status and
+    ///   Events.
+    package func start(_ node: StoreNode, publishes: Bool) throws {
+        let source: BackupSource = BackupSource(node)
+        try source.setMetrics { [weak self] in
+            guard let self else { return "" }
+            return report.withLock { $0.metrics(now: Self.now) }
+        }
+        spawn("snapshots") { SnapshotTaker(self, source).run() }
+        if settings.isContinuous { spawn("archive") { Archiver(self, source).run() } }
+        if publishes { spawn("status") { StatusPublisher(self, source).run() } }
+    }
+
+    /// Archives the last changes and cancels a snapshot under way. Blocks; call it before the node
+    /// stops.
+    package func stop() {
+        guard phase.compareExchange(expected: 0, desired: 1, ordering: .relaxed).exchanged else {
+            return
+        }
+        stopping.leave()
+        _ = running.wait(timeout: .now() + .seconds(Self.graceSeconds))
+        phase.store(2, ordering: .relaxed)
+        _ = running.wait(timeout: .now() + .seconds(Self.graceSeconds))
+    }
+
+    static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
+
+    var isStopping: Bool { phase.load(ordering: .relaxed) >= 1 }
+
+    /// The grace period is over.
+    var isStopped: Bool { phase.load(ordering: .relaxed) == 2 }
+
+    /// False, at once, if the service is stopping.
+    func sleep(milliseconds: Int64) -> Bool {
+        stopping.wait(timeout: .now() + .milliseconds(Int(max(0, milliseconds)))) == .timedOut
+    }
+
+    /// The name of this cluster's history, which the first member that needs one chooses.
+    func identity(_ source: BackupSource) throws -> String {
+        try knownIdentity.withLock { known in
+            var state: BackupSource.State = try source.state()
+            // A follower leaves the choice to a leader that makes backups too.
+            for _ in 0..<50 where state.identity == nil && !state.isLeader {
+                guard sleep(milliseconds: 100) else { throw BackupSource.Failure.stopped }
+                state = try source.state()
+            }
+            if state.identity == nil {
+                try source.catchUp()
+                if try source.state().identity == nil {
+                    // A leader of the first release forgets the entry; it is set again as it was.
+                    try source.setIdentity(known ?? SnapshotName.newCluster())
+                }
+                state = try source.state()
+            }
+            guard let identity = state.identity else {
+                throw BackupSource.Failure.unavailable("the cluster has no backup identity yet")
+            }
+            known = identity
+            return identity
+        }
+    }
+
+    /// Whether backups named for this cluster are ahead of its store: its data directory was rolled
+    /// back, or it was forced into a new cluster. It then continues under a new identity.
+    func forksIfBehind(_ revision: Revision, _ source: BackupSource) throws -> Bool {
+        guard try source.state().revision < revision else { return false }
+        try source.catchUp()
+        guard try source.state().revision < revision else { return false }
+        log.warning("backups are ahead of the store: continuing under a new cluster identity")
+        try source.setIdentity(SnapshotName.newCluster())
+        return true
+    }
+
+    func succeeded(_ job: BackupReport.Job) {
+        report.withLock { $0.problems[job] = nil }
+    }
+
+    func failed(_ job: BackupReport.Job, _ error: any Error) {
+        guard !isStopping else { return }
+        let text: String = Self.text(error)
+        let isNew: Bool = report.withLock { report in
+            report.failures[job, default: 0] += 1
+            report.notice(
+                "BackupFailed", "\(job.rawValue): \(text)", isWarning: true, now: Self.now)
+            return report.problems.updateValue(text, forKey: job) != text
+        }
+        // Segments are retried every second.
+        guard isNew || job != .segment else { return }
+        log.error("backup failed", metadata: ["kind": "\(job.rawValue)", "error": "\(text)"])
+    }
+
+    private static func text(_ error: any Error) -> String {
+        (error as? DiskError)?.text ?? "\(error)"
+    }
+
+    private func spawn(_ name: String, _ body: @escaping @Sendable () -> Void) {
+        DispatchQueue(label: "keelson.backup.\(name)").async(group: running, execute: body)
+    }
+}

@@ -1,0 +1,168 @@
+internal import BackupArchive
+internal import Backups
+internal import Environment
+internal import EtcdServer
+internal import Logging
+internal import Primitives
+internal import Synchronization
+
+/// Takes snapshots on schedule and applies retention. Each member takes its own; with continuous
+/// backup only the leader does, for the whole cluster.
+final class SnapshotTaker {
+    private static let pollMilliseconds: Int64 = 200
+
+    private let service: BackupService
+    private let source: BackupSource
+    private var store: (any BackupStore)?
+    /// Nil until the location has been listed.
+    private var due: Int64?
+    private var failures: Int = 0
+    private var retry: ContinuousClock.Instant = .now
+
+    init(_ service: BackupService, _ source: BackupSource) {
+        self.service = service
+        self.source = source
+    }
+
+    func run() {
+        repeat {
+            do {
+                try step()
+            } catch {
+                failures += 1
+                // Opening it again picks up rotated credentials.
+                store = nil
+                retry = .now + .milliseconds(service.schedule.retryDelay(failures: failures))
+                service.failed(.snapshot, error)
+            }
+        } while service.sleep(milliseconds: Self.pollMilliseconds)
+    }
+
+    private func step() throws {
+        let state: BackupSource.State = try source.state()
+        let isActive: Bool = state.isLeader || !service.settings.isContinuous
+        service.report.withLock { report in
+            report.isActive = isActive
+            if !isActive { report.problems = [:] }
+        }
+        guard isActive else {
+            (due, failures, retry) = (nil, 0, .now)
+            return
+        }
+        // Without a leader, this member's data may be stale.
+        guard state.hasLeader, ContinuousClock.now >= retry else { return }
+        let wanted: Revision? = service.wantedRevision.withLock { $0 }
+        guard wanted != nil || BackupService.now >= due ?? .min else { return }
+
+        let store: any BackupStore =
+            try self.store ?? service.openStore { [service] in service.isStopping }
+        self.store = store
+        let cluster: String = try service.identity(source)
+        var own: [SnapshotName] = try store.scheduledSnapshots().filter { isOwn($0, cluster) }
+        if try service.forksIfBehind(own.map(\.revision).max() ?? .zero, source) { return }
+        note(own)
+        if try isDue(own, wanted, store) {
+            let name: SnapshotName = try take(cluster, store)
+            own = own.filter { $0 != name } + [name]
+            note(own)
+            prune(own, cluster, store)
+        }
+        service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
+        failures = 0
+        service.succeeded(.snapshot)
+    }
+
+    private func isOwn(_ name: SnapshotName, _ cluster: String) -> Bool {
+        name.cluster == cluster
+            && (service.settings.isContinuous || name.member == SnapshotName.plain(service.member))
+    }
+
+    private func isDue(
+        _ own: [SnapshotName], _ wanted: Revision?, _ store: any BackupStore
+    ) throws -> Bool {
+        guard let newest = own.last, BackupService.now < due ?? .min,
+            newest.revision >= wanted ?? .zero
+        else { return true }
+        // A changed key takes effect with a new snapshot; so does an unreadable header.
+        let start: Bytes = try store.start(of: newest.text)
+        guard PackHeader.isPack(start) else { return !service.keys.isEmpty }
+        return (try? PackHeader(start, path: ""))?.isCurrent(service.keys) != true
+    }
+
+    private func note(_ own: [SnapshotName]) {
+        let now: Int64 = BackupService.now
+        due = service.schedule.next(after: own.map(\.milliseconds), now: now)
+        let newest: SnapshotName? = own.last { $0.milliseconds <= now }
+        service.report.withLock { report in
+            report.snapshotMilliseconds = newest?.milliseconds
+            report.snapshotRevision = newest?.revision ?? .zero
+        }
+    }
+
+    private func take(_ cluster: String, _ store: any BackupStore) throws -> SnapshotName {
+        let member: String = SnapshotName.plain(service.member)
+        if let directory = store as? DirectoryStore {
+            try directory.localDisk?.createDirectory(directory.path(of: ""))
+            try directory.removeLeftovers(in: "") {
+                $0.hasPrefix(member + "-") && $0.hasSuffix(".snapshot")
+            }
+        }
+        var name: SnapshotName = SnapshotName(
+            member: member, milliseconds: 0, cluster: cluster, revision: .zero)
+        var upload: SnapshotUpload?
+        defer { upload?.abort() }
+        try source.snapshot { [service] revision in
+            (name.revision, name.milliseconds) = (revision, BackupService.now)
+            upload = SnapshotUpload(
+                try store.create(name.text, replaces: true), keys: service.keys,
+                compresses: service.settings.compresses, checksSum: false)
+        } write: { [service] bytes in
+            guard !service.isStopping else { throw BackupSource.Failure.stopped }
+            try upload?.write(bytes)
+        }
+        try upload?.finish()
+        // Only a snapshot that reads back may displace older ones.
+        let bytes: Int
+        do {
+            guard let size = try store.check(name.text), size == upload?.storedBytes else {
+                throw ArchiveError.failed("\(store.path(of: name.text)) reads back differently")
+            }
+            bytes = size
+        } catch {
+            // The first error is the one to report.
+            if !service.isStopping { try? store.remove([name.text]) }
+            throw error
+        }
+        service.log.info("made backup", metadata: ["name": "\(name.text)", "bytes": "\(bytes)"])
+        let (message, time): (String, Int64) =
+            ("saved \(store.path(of: name.text))", name.milliseconds)
+        service.report.withLock { report in
+            report.snapshotBytes = bytes
+            report.notice("BackupCompleted", message, isWarning: false, now: time)
+        }
+        return name
+    }
+
+    private func prune(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
+        let settings: BackupSettings = service.settings
+        var retention: BackupFolder.Retention = BackupFolder.Retention(
+            count: settings.count,
+            ageSecondsMax: settings.ageNanosecondsMax.map { $0 / 1_000_000_000 })
+        (retention.daily, retention.weekly, retention.monthly) =
+            (settings.daily, settings.weekly, settings.monthly)
+        // The one just taken comes first, whatever the clock said for the others.
+        let entries: [BackupFolder.Entry] = own.reversed().map {
+            BackupFolder.Entry(
+                name: $0.text, state: .success(0), writtenSeconds: $0.milliseconds / 1_000)
+        }
+        do {
+            try RetentionPlan(
+                entries, segments: try store.segments(of: cluster), retention,
+                nowSeconds: BackupService.now / 1_000
+            ).perform(in: store)
+            service.succeeded(.retention)
+        } catch {
+            service.failed(.retention, error)
+        }
+    }
+}

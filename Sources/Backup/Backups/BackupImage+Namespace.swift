@@ -1,0 +1,137 @@
+internal import BackupArchive
+package import Environment
+internal import MVCC
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+
+extension BackupImage {
+    /// An image with the objects of one namespace, as copies that can live in another beside the
+    /// originals. Their UIDs derive from the old ones, so that applying twice changes nothing.
+    package func moving(
+        _ namespace: String, to target: String,
+        onFault: @escaping @Sendable (BackendError) -> Never
+    ) throws -> BackupImage {
+        var move: NamespaceMove = NamespaceMove(source: namespace, target: target)
+        try forEachObject(in: namespace) { _, _, object in
+            if let uid = object["metadata"]["uid"].stringValue { move.rename(uid) }
+        }
+        let backend: OverlayBackend = try OverlayBackend(over: nil, onFault: onFault)
+        var copy: StateMachine = try StateMachine(limits: StoreLimits(), backend: backend)
+        func apply(_ command: Command) throws {
+            _ = try copy.apply(command, at: copy.appliedIndex.next, term: Term(1)).result.get()
+            guard copy.uncommittedBytes >= 8 << 20, let batch = copy.takeBatch() else { return }
+            try backend.commit(batch)
+            copy.batchCommitted()
+        }
+        try forEachObject(in: namespace) { saved, name, object in
+            var name: ObjectName = name
+            if name.namespace == nil { name.name = target } else { name.namespace = target }
+            if let ttl = ttlSeconds(of: saved.lease), !copy.hasLease(saved.lease) {
+                try apply(.leaseGrant(saved.lease, ttlSeconds: ttl))
+            }
+            let value: Bytes = move.copy(object, name).encoded
+            try apply(.put(PutRequest(key: Bytes(name.key.utf8), value: value, lease: saved.lease)))
+        }
+        return BackupImage(summary: summary, store: copy)
+    }
+
+    private func forEachObject(
+        in namespace: String, _ body: (KeyValue, ObjectName, JSON) throws -> Void
+    ) throws {
+        var selection: RestoreSelection = RestoreSelection()
+        selection.namespace = namespace
+        var reader: BackupReader = BackupReader(self, range: .prefix(ObjectName.root))
+        while let saved = reader.next() {
+            guard let name = ObjectName(key: saved.key), selection.wants(name) else { continue }
+            // The error of the parser would not name the object.
+            guard let object = try? JSON(parsing: saved.value) else {
+                throw BackupError(description: "\(name) is not JSON and cannot be copied")
+            }
+            try body(saved, name, object)
+        }
+    }
+}
+
+private struct NamespaceMove {
+    let source: String
+    let target: String
+    var uids: [String: String] = [:]
+
+    mutating func rename(_ uid: String) {
+        var digest: Digest = Digest()
+        digest.update(Bytes("\(uid)/\(target)".utf8))
+        var rest: Substring = digest.text[...]
+        uids[uid] = [8, 4, 4, 4, 12].map { count in
+            defer { rest = rest.dropFirst(count) }
+            return String(rest.prefix(count))
+        }.joined(separator: "-")
+    }
+
+    /// - Parameter name: the new one.
+    func copy(_ original: JSON, _ name: ObjectName) -> JSON {
+        var object: JSON = original
+        // Owner references, and the labels by which a Job knows its pods.
+        object["metadata"] = object["metadata"].map(renamed)
+        if name.kind == "jobs.batch" { object["spec"] = object["spec"].map(renamed) }
+        object["metadata"][name.namespace == nil ? "name" : "namespace"] = .string(target)
+        switch name.kind {
+        case "namespaces":
+            object["metadata"]["labels"]["kubernetes.io/metadata.name"] = .string(target)
+        case "services":
+            // The original keeps its address and its node ports.
+            var spec: JSON = object["spec"] ?? .emptyObject
+            if spec["clusterIP"] != "None" {
+                spec["clusterIP"] = nil
+                spec["clusterIPs"] = nil
+            }
+            spec["healthCheckNodePort"] = nil
+            spec["ports"] = spec["ports"].arrayValue.map { ports in
+                .array(ports.map { Self.removing("nodePort", from: $0) })
+            }
+            object["spec"] = spec
+        case "persistentvolumeclaims":
+            // A volume serves one claim; the copy gets a new one.
+            object["spec"]["volumeName"] = nil
+            object["status"] = ["phase": "Pending"]
+            if var annotations = object["metadata"]["annotations"].objectValue {
+                annotations.removeAll {
+                    $0.name.hasPrefix("pv.kubernetes.io/")
+                        || $0.name == "volume.kubernetes.io/selected-node"
+                }
+                object["metadata"]["annotations"] = .object(annotations)
+            }
+        case "pods":
+            object["spec"]["nodeName"] = nil
+            object["status"] = ["phase": "Pending"]
+        case "rolebindings.rbac.authorization.k8s.io":
+            guard var subjects = object["subjects"].arrayValue else { break }
+            for index in subjects.indices where subjects[index]["namespace"] == .string(source) {
+                subjects[index]["namespace"] = .string(target)
+            }
+            object["subjects"] = .array(subjects)
+        default: break
+        }
+        return object
+    }
+
+    private static func removing(_ name: String, from value: JSON) -> JSON {
+        var value: JSON = value
+        value[name] = nil
+        return value
+    }
+
+    private func renamed(_ value: JSON) -> JSON {
+        switch value {
+        case .string(let text): .string(uids[text] ?? text)
+        case .array(let items): .array(items.map(renamed))
+        case .object(let object):
+            .object(
+                JSONObject(
+                    uniqueMembers: object.members.map {
+                        JSONObject.Member($0.name, renamed($0.value))
+                    }))
+        default: value
+        }
+    }
+}

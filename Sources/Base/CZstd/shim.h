@@ -1,0 +1,4 @@
+#ifndef KEELSON_CZSTD_SHIM_H
+#define KEELSON_CZSTD_SHIM_H
+#include <zstd.h>
+#endif

@@ -1,0 +1,185 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import Backups
+internal import Environment
+internal import FoundationEssentials
+internal import NIOCore
+internal import Primitives
+internal import Storage
+
+struct KeyOptions: ParsableArguments, Sendable {
+    @Option(help: ArgumentHelp("File with the encryption key.", valueName: "file"))
+    var encryptionKeyFile: String?
+
+    /// Read it once: the file may be a pipe.
+    func keys() throws -> BackupKeys { try BackupKeys(file: encryptionKeyFile) }
+}
+
+/// Which moment of a backup location a command means.
+struct MomentOptions: ParsableArguments, Sendable {
+    @Option(help: ArgumentHelp("The state at this revision.", valueName: "revision"))
+    var toRevision: Int64?
+    @Option(
+        help: ArgumentHelp(
+            "The state at this time: RFC 3339, or an age such as 10m.", valueName: "time"))
+    var toTime: String?
+    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    var cluster: String?
+
+    func target() throws -> RestoreTarget {
+        guard toRevision == nil || toTime == nil else {
+            throw CommandFailure.badArguments("give --to-revision or --to-time, not both")
+        }
+        if let toTime {
+            let time: Int64 = try pastTime(toTime, flag: "--to-time")
+            // Most likely a local time written as UTC; it would restore the newest state.
+            guard time <= nowMilliseconds + 60_000 else {
+                throw CommandFailure.badArguments(
+                    "--to-time \(toTime) is in the future: it is "
+                        + "\(ArchiveTime.text(nowMilliseconds)) now")
+            }
+            return .time(milliseconds: time)
+        }
+        guard let toRevision else { return .newest }
+        guard toRevision >= 1 else {
+            throw CommandFailure.badArguments("--to-revision must be 1 or more")
+        }
+        return .revision(Revision(toRevision))
+    }
+}
+
+/// Seconds of `30d`, or of a Go duration of at least a second.
+func ageSeconds(_ text: String) -> Int64? {
+    if text.hasSuffix("d") {
+        guard let days = Int64(text.dropLast()), 1...100_000 ~= days else { return nil }
+        return days * 86_400
+    }
+    return GoDuration.parse(text).map { $0.nanoseconds / 1_000_000_000 }.flatMap {
+        $0 > 0 ? $0 : nil
+    }
+}
+
+/// Milliseconds since 1970 of an RFC 3339 time, or of an age.
+func pastTime(_ text: String, flag: String) throws -> Int64 {
+    if let time = ArchiveTime.milliseconds(text) { return time }
+    guard let age = ageSeconds(text) else {
+        throw CommandFailure.badArguments(
+            "invalid \(flag) \"\(text)\": expected a time such as 2026-01-31T12:00:00Z, or an age"
+                + " such as 10m")
+    }
+    return nowMilliseconds - age * 1_000
+}
+
+var nowMilliseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
+
+/// Turns what a user names (a file, an object, a directory or a bucket prefix) into a snapshot that
+/// can be read.
+struct BackupOpener {
+    var keys: BackupKeys
+    /// The exit code if the disk fails later.
+    var faultCode: Int32 = 1
+    /// Whether the snapshot will only be read from start to end.
+    var isOnePass: Bool = false
+
+    /// Whether the text names a directory or a prefix, not one file.
+    static func isLocation(_ text: String) throws -> Bool {
+        guard isBucketLocation(text) else {
+            return !text.isEmpty && PosixDisk().exists(text + "/.")
+        }
+        let (store, name): (any BackupStore, String) = try openBackupFile(text)
+        guard !name.isEmpty, !name.hasSuffix("/") else { return true }
+        // Some services show a prefix as an empty object.
+        return try store.size(of: name) ?? 0 == 0
+    }
+
+    func image(
+        _ text: String, at target: RestoreTarget = .newest, cluster: String? = nil
+    ) throws -> BackupImage {
+        try image(of: try snapshot(text, at: target, cluster: cluster))
+    }
+
+    func image(of local: LocalSnapshot) throws -> BackupImage {
+        try BackupImage(
+            path: local.path, disk: local.disk, ending: .any, onFault: endOnFault(faultCode))
+    }
+
+    func snapshot(
+        _ text: String, at target: RestoreTarget = .newest, cluster: String? = nil
+    ) throws -> LocalSnapshot {
+        let local: LocalSnapshot
+        if try Self.isLocation(text) {
+            local = try rebuild(text, target, cluster)
+        } else {
+            let (store, name): (any BackupStore, String) = try openBackupFile(text)
+            guard try (target == .newest && cluster == nil) || store.size(of: name) == nil else {
+                throw CommandFailure.badArguments(
+                    "\(text) is a single snapshot: --to-revision, --to-time and --cluster need a"
+                        + " backup directory or bucket prefix")
+            }
+            local = try fetch(name, store)
+        }
+        if !keys.isEmpty, !local.wasEncrypted {
+            complain("Warning: \(local.path) is not encrypted, so the key does not authenticate it")
+        }
+        return local
+    }
+
+    private func rebuild(
+        _ location: String, _ target: RestoreTarget, _ cluster: String?
+    ) throws -> LocalSnapshot {
+        let store: any BackupStore = try openBackupStore(location)
+        let all: [Timeline] = try Timeline.all(in: store)
+        if target == .newest, cluster == nil,
+            let name = try newestSaved(in: store, after: all.last?.newestMilliseconds)
+        {
+            complain("using \(store.path(of: name))")
+            return try fetch(name, store)
+        }
+        guard !all.isEmpty else {
+            let kind: String = target == .newest && cluster == nil ? "" : "scheduled "
+            throw CommandFailure(message: "no \(kind)backups found in \(location)")
+        }
+        let timeline: Timeline = try Timeline.choose(
+            from: all, cluster: cluster, target: target, location: location)
+        var restorer: PointInTime = PointInTime(
+            store, timeline, keys: keys, onFault: endOnFault(faultCode))
+        let lines: [ProgressLine] = [
+            ProgressLine("reading the snapshot"), ProgressLine("segments", countsBytes: false),
+        ]
+        restorer.onProgress = { lines[$0 == "segments" ? 1 : 0].show(($1, $2)) }
+        let result: PointInTime.Result
+        do {
+            defer { lines[0].end() }
+            result = try restorer.rebuild(target)
+        }
+        for warning in result.warnings { complain("Warning: \(warning)") }
+        complain(
+            "using revision \(result.revision) of \(ArchiveTime.text(result.milliseconds)): "
+                + "\(result.base.text) and \(counted(result.segmentCount, "segment"))")
+        return result.snapshot
+    }
+
+    /// The newest snapshot whose name does not describe it, if it is newer than all that do: one
+    /// from `snapshot save`, or from the first release.
+    private func newestSaved(in store: any BackupStore, after newest: Int64?) throws -> String? {
+        let folder: BackupFolder = BackupFolder(store, onFault: endOnFault(faultCode))
+        return try folder.entries { file in
+            SnapshotName(file.name) == nil && file.writtenSeconds * 1_000 > newest ?? .min
+        }.first(where: \.isGood)?.name
+    }
+
+    private func fetch(_ name: String, _ store: any BackupStore) throws -> LocalSnapshot {
+        let isRemote: Bool = store.localDisk == nil
+        let size: Int = isRemote ? try store.size(of: name) ?? 0 : 0
+        let progress: ProgressLine = ProgressLine("downloading \(store.path(of: name))")
+        defer { if isRemote { progress.end() } }
+        let show: (Int) -> Void = { progress.show(($0, size)) }
+        return isOnePass
+            ? try store.fetchForOnePass(name, keys: keys, onProgress: show)
+            : try store.fetch(name, keys: keys, onProgress: show)
+    }
+}
+
+func counted(_ count: Int, _ noun: String) -> String {
+    "\(count) \(noun)\(count == 1 ? "" : "s")"
+}

@@ -1,0 +1,83 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import Backups
+internal import Environment
+internal import EtcdServer
+internal import FoundationEssentials
+internal import Logging
+internal import Primitives
+internal import ReplicatedStore
+internal import Storage
+
+struct SnapshotDrillCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "drill", abstract: "Rehearse a restore, and report how long it takes.",
+        discussion: """
+            Restores the newest backup into a scratch directory, starts a member on it that opens \
+            no port, compares its hash with the backup's, and removes the directory.
+            """)
+    @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var location: String
+    @Option(help: "Where to create the scratch directory (default: $TMPDIR or /var/tmp).")
+    var scratchDir: String?
+    @OptionGroup var moment: MomentOptions
+    @OptionGroup var key: KeyOptions
+
+    func run() throws {
+        let command: SnapshotDrillCommand = self
+        try runOnBackups { try await command.drill() }
+    }
+
+    private func drill() async throws {
+        let disk: PosixDisk = PosixDisk()
+        let parent: String = scratchDir ?? ScratchFile.directory
+        guard disk.exists(parent) else {
+            throw CommandFailure(message: "the directory \(parent) does not exist")
+        }
+        let start: ContinuousClock.Instant = .now
+        let opener: BackupOpener = BackupOpener(keys: try key.keys())
+        let local: LocalSnapshot = try opener.snapshot(
+            location, at: try moment.target(), cluster: moment.cluster)
+        let fetched: ContinuousClock.Instant = .now
+
+        let scratch: String = "\(parent)/keelson-drill-\(UUID().uuidString)"
+        defer {
+            do {
+                try disk.removeDirectory(scratch)
+            } catch {
+                complain("Warning: cannot remove \(scratch)")
+            }
+        }
+        let settings: StoreSettings = .embedded(dataDirectory: scratch)
+        var restoration: Restoration = Restoration(path: local.path)
+        (restoration.revisionStep, restoration.compacts) = (0, false)
+        let content: RestoredContent = try StoreRestore(
+            restoration, settings: settings, disk: local.disk, onFault: endOnFault()
+        ).run().content
+        let restored: ContinuousClock.Instant = .now
+
+        let log: Logger = Logger(label: "drill") { _ in SwiftLogNoOpLogHandler() }
+        let node: StoreNode = StoreNode(settings: settings, disk: disk, log: log) { _ in }
+        try await node.start()
+        let started: ContinuousClock.Instant = .now
+        let served: Result<UInt32?, any Error> = Result {
+            try BackupSource(node).historyHash(at: content.revision)
+        }
+        await node.stop()
+
+        let expected: UInt32 = try opener.image(of: local).historyHash()
+        guard try served.get() == expected else {
+            throw CommandFailure(message: "drill failed: the restored member has a different hash")
+        }
+        print(
+            "drill passed: revision \(content.revision), \(content.keyCount) keys, hash \(expected)"
+        )
+        print(
+            "took \(Self.text(started - start)): fetch \(Self.text(fetched - start)), "
+                + "restore \(Self.text(restored - fetched)), start \(Self.text(started - restored))"
+        )
+    }
+
+    private static func text(_ duration: Duration) -> String {
+        "\((duration / .milliseconds(10)).rounded() / 100)s"
+    }
+}

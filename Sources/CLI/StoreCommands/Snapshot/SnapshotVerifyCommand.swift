@@ -1,0 +1,122 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import Backups
+internal import Primitives
+internal import Storage
+
+struct SnapshotVerifyCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "verify", abstract: "Verify snapshots, or everything in a backup location.",
+        discussion: """
+            In a location, every snapshot and segment is read, and missing segments are named. \
+            Exits with 1 if anything is wrong.
+            """)
+    @Argument(help: "Snapshots, backup directories or s3://BUCKET/PREFIX.") var files: [String]
+    @OptionGroup var key: KeyOptions
+
+    func run() throws {
+        let command: SnapshotVerifyCommand = self
+        try runOnBackups {
+            var check: Check = Check(opener: BackupOpener(keys: try command.key.keys()))
+            for file in command.files { check.verify(file) }
+            if check.hasFailed { throw CommandFailure(message: "") }
+        }
+    }
+}
+
+private struct Check {
+    let opener: BackupOpener
+    var hasFailed: Bool = false
+
+    mutating func verify(_ text: String) {
+        do {
+            if try BackupOpener.isLocation(text) {
+                try verify(location: text)
+            } else {
+                try verify(snapshot: text)
+            }
+        } catch {
+            fail(CommandFailure(any: error).message)
+        }
+    }
+
+    private func verify(snapshot path: String) throws {
+        let image: BackupImage = try opener.image(path)
+        // It may be an image from a data directory, or a backup that was cut there.
+        let ending: String =
+            image.summary.hasSum
+            ? "" : ", without a sum at its end: restore needs --skip-hash-check"
+        print(
+            "\(path): good (\(sizeText(Int64(image.summary.sizeBytes))), "
+                + "\(counted(image.summary.chunkCount, "chunk")), "
+                + "revision \(image.revision), \(image.keyCount) keys)\(ending)")
+    }
+
+    private mutating func verify(location: String) throws {
+        let store: any BackupStore = try openLocation(location)
+        let names: [String] = try store.list("", after: nil).map(\.name).filter { name in
+            try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
+        }
+        guard !names.isEmpty else { return fail("no backups found in \(location)") }
+        var bad: Set<String> = []
+        for name in names {
+            do {
+                try verify(snapshot: store.path(of: name))
+            } catch {
+                bad.insert(name)
+                fail(CommandFailure(any: error).message)
+            }
+        }
+        for timeline in try Timeline.all(in: store) where !timeline.segments.isEmpty {
+            let segments: [SegmentName] = try goodSegments(of: timeline, store)
+            let snapshots: [SnapshotName] = timeline.snapshots.filter { !bad.contains($0.text) }
+            guard !snapshots.isEmpty else { continue }
+            for window in Timeline(snapshots: snapshots, segments: segments).windows {
+                print(window.line(of: timeline))
+            }
+        }
+    }
+
+    private mutating func goodSegments(
+        of timeline: Timeline, _ store: any BackupStore
+    ) throws -> [SegmentName] {
+        let directory: String = SegmentName.directory(timeline.cluster)
+        for file in try store.list(directory, after: nil)
+        where SegmentName(file.name, cluster: timeline.cluster) == nil {
+            complain("Warning: \(store.path(of: directory))/\(file.name) is not named as a segment")
+        }
+        var reached: Revision?
+        var good: [SegmentName] = []
+        let progress: ProgressLine = ProgressLine("segments", countsBytes: false)
+        defer { progress.end() }
+        for (index, segment) in timeline.segments.enumerated() {
+            progress.show((index, timeline.segments.count))
+            // Before the first segment, the newest snapshot that retention kept for it.
+            let before: Revision? =
+                reached ?? timeline.snapshots.last { $0.revision < segment.first }?.revision
+            if let before, segment.first > before.next {
+                fail(
+                    "\(store.path(of: directory)): the segments for revisions \(before.next) to "
+                        + "\(segment.first.previous) are missing")
+            } else if let reached, segment.first <= reached {
+                complain(
+                    "Warning: \(store.path(of: segment.text)) repeats revisions \(segment.first) "
+                        + "to \(min(reached, segment.last))")
+            }
+            reached = max(reached ?? .zero, segment.last)
+            do {
+                _ = try store.changes(in: segment, keys: opener.keys)
+                good.append(segment)
+            } catch let error as SnapshotError {
+                fail("\(error)")
+            }
+        }
+        print("\(store.path(of: directory)): \(good.count) of \(timeline.segments.count) good")
+        return good
+    }
+
+    private mutating func fail(_ message: String) {
+        complain("Error: \(message)")
+        hasFailed = true
+    }
+}
