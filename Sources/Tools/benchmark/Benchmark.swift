@@ -8,7 +8,7 @@ struct Benchmark: ParsableCommand {
         abstract: "Measures the parts of Keelson; prints size, rate and percentiles.",
         subcommands: [
             Core.self, EtcdComparison.self, APIBenchmark.self, BackupBenchmark.self,
-            ReconcileBenchmark.self,
+            ContinuousBackupBenchmark.self, ReconcileBenchmark.self,
         ])
 }
 
