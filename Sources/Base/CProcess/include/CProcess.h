@@ -101,6 +101,27 @@ int keelson_make_set(void);
 /* Adds a descriptor that is waited for until it can be read, or else be written. */
 int keelson_add_to_set(int set, int descriptor, int is_to_be_written);
 
+/* A container that a shim has started. */
+struct keelson_shim {
+    /* The shim's first argument, and the container's state directory. */
+    const char *program;
+    const char *folder;
+    const char *log_path;
+    int64_t log_size_max;
+    int files_max;
+    pid_t main;
+    /* Descriptors: of keelson_watch_children, the lock, the log, and both outputs, non-blocking. */
+    int children;
+    int lock;
+    int log;
+    int outputs[2];
+};
+
+/* Closes standard output, and writes the container's log until none of its processes is left.
+   Then the process becomes `program container-shim FOLDER WAIT_STATUS`. Returns only if it cannot
+   begin. */
+int keelson_supervise(const struct keelson_shim *shim);
+
 /* The calls below return -1 with errno set on failure. */
 
 /* The steps of a start that enforce a securityContext; safe between vfork and exec. */

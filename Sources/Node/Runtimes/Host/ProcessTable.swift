@@ -67,11 +67,6 @@ enum ProcessTable {
     /// The numbers of all processes.
     static func all() -> [Int32] { HostFiles.names(in: "/proc").compactMap { Int32($0) } }
 
-    /// The children of a process, also those that have ended and are not waited for.
-    static func children(of parent: Int32) -> [Int32] {
-        all().filter { facts($0)?.parent == parent }
-    }
-
     /// The processes whose environment has this setting, `NAME=value`.
     static func withSetting(_ setting: String) -> [Int32] {
         let wanted = Bytes(setting.utf8)

@@ -14,6 +14,7 @@ internal import Primitives
 ///   output or learn its exit any more. Its own children don't, as the kernel clears the setting
 ///   on fork; the agent finds those by the setting that they inherit, and by their cgroup.
 /// - It ignores all signals but SIGKILL, and has no terminal, so that only that ends it early.
+/// - While the container runs it is a loop in C that keeps next to no memory (Supervise.c).
 /// - It talks to the agent by files alone, and by closing its standard output once the container
 ///   runs or has failed.
 package enum ContainerShim {
@@ -22,19 +23,26 @@ package enum ContainerShim {
 
     /// Runs the shim if the program's arguments ask for one, and ends the process.
     package static func runIfAsked(_ arguments: [String]) {
-        guard arguments.count == 3, arguments[1] == verb else { return }
-        exit(run(ContainerFolder(path: arguments[2])))
+        guard (3...4).contains(arguments.count), arguments[1] == verb else { return }
+        let status = arguments.dropFirst(3).first.flatMap { Int32($0) }
+        exit(run(arguments[0], ContainerFolder(path: arguments[2]), endedWith: status))
     }
 
-    private static func run(_ folder: ContainerFolder) -> Int32 {
+    private static func run(
+        _ program: String, _ folder: ContainerFolder, endedWith status: Int32?
+    ) -> Int32 {
         do {
+            if let status {
+                try Supervision.finish(folder, ProcessEnd(status))
+                return 0
+            }
             let signals = try HostCalls.check("signalfd", "") { keelson_watch_children() }
             let children = Descriptor(signals)
             try HostCalls.check("prctl", "") { keelson_adopt_orphans() }
             // Whoever holds the lock has dealt with the container, or does.
             guard let lock = try folder.lock(), folder.exit() == nil else { return 0 }
             guard let (spec, _) = folder.spec() else { return 1 }
-            var supervision: Supervision
+            let supervision: Supervision
             do {
                 supervision = try Supervision(folder, spec, children: children)
             } catch {
@@ -42,9 +50,7 @@ package enum ContainerShim {
                     ContainerExit.neverStarted(error.description, at: HostClock.now()))
                 return 0
             }
-            try supervision.run()
-            // Held until here.
-            _ = lock
+            try supervision.run(program: program, lock: lock)
             return 0
         } catch {
             ShimLog.write("\(error)")

@@ -1,20 +1,19 @@
+internal import CProcess
 internal import Glibc
 internal import Primitives
 
 /// One container from its start to its end, as its shim sees it.
 ///
-/// SAFETY: buffers passed to the kernel are locals that outlive the call.
+/// SAFETY: the strings passed to C are copies that last until the process ends.
 struct Supervision {
     private let folder: ContainerFolder
     private let children: Descriptor
     private let main: Int32
     private let startedAt: Int64
-    /// The read ends of the container's outputs; nil once a stream has ended.
-    private var outputs: [Descriptor?]
-    private var log: LogWriter
-    private var hasLostOutput = false
-    private var mainEnd: ProcessEnd?
-    private var chunk = Bytes(repeating: 0, count: 64 << 10)
+    /// The read ends of the container's outputs.
+    private let outputs: [Descriptor]
+    private let policy: LogPolicy
+    private let log: Descriptor
 
     /// Starts the container and says so.
     init(
@@ -22,10 +21,14 @@ struct Supervision {
     ) throws(RuntimeFailure) {
         self.folder = folder
         self.children = children
+        policy = spec.log
         let standard: [Descriptor]
         do throws(HostFailure) {
             try folder.keepRoomForExit()
-            log = try LogWriter(spec.log)
+            if let slash = spec.log.path.lastIndex(of: "/") {
+                try HostFiles.makeFolder(String(spec.log.path[..<slash]))
+            }
+            log = try HostFiles.open(spec.log.path, O_WRONLY | O_APPEND | O_CREAT)
             let pipes = [try Pipe(), try Pipe()]
             for pipe in pipes { try pipe.reader.makeNonBlocking() }
             outputs = pipes.map(\.reader)
@@ -77,96 +80,34 @@ struct Supervision {
         return spec.effectiveMounts
     }
 
-    /// Watches over the container until nothing of it is left, and writes down how it ended.
-    mutating func run() throws(HostFailure) {
+    /// Watches over the container until nothing of it is left; then this process runs the program
+    /// anew, which calls `finish`.
+    func run(program: String, lock: Descriptor) throws(HostFailure) {
         guard let shim = ProcessTable.facts(getpid())?.identity,
             let main = ProcessTable.facts(main)?.identity
         else { throw HostFailure("read", "/proc", ENOENT) }
         try folder.write(
             RunningState(
                 bootID: ProcessTable.bootID(), shim: shim, main: main, startedAt: startedAt))
-        // The agent waits for this.
-        close(STDOUT_FILENO)
-        while mainEnd == nil { waitForNews(milliseconds: -1) }
-        endTheRest()
-        drainOutputs()
-        writeLog { (log) throws(HostFailure) in try log.finish(at: HostClock.now()) }
+        let paths: [String] = [program, folder.path, policy.path]
+        let texts: [UnsafeMutablePointer<CChar>?] = unsafe paths.map { unsafe strdup($0) }
+        var container = unsafe keelson_shim(
+            program: texts[0], folder: texts[1], log_path: texts[2],
+            log_size_max: Int64(policy.sizeBytesMax), files_max: Int32(clamping: policy.filesMax),
+            main: self.main, children: children.number, lock: lock.number, log: log.number,
+            outputs: (outputs[0].number, outputs[1].number))
+        try HostCalls.check("supervise", folder.path) { unsafe keelson_supervise(&container) }
+        withExtendedLifetime((self, lock)) {}
+    }
+
+    /// Writes down how a container ended, of which no process is left.
+    static func finish(_ folder: ContainerFolder, _ end: ProcessEnd) throws(HostFailure) {
         let groups = folder.groups()
-        let exit = exit(hasRunOutOfMemory: groups.hasRunOutOfMemory)
+        let exit = ContainerExit(
+            code: end.code, signal: end.signal,
+            reason: end.code == 0 ? .completed : groups.hasRunOutOfMemory ? .outOfMemory : .error,
+            startedAt: folder.runningState()?.startedAt ?? 0, finishedAt: HostClock.now())
         groups.remove()
         try folder.write(exit)
-    }
-
-    /// Waits for output or the end of a child, and deals with it.
-    private mutating func waitForNews(milliseconds: Int32) {
-        var polled = [pollfd(fd: children.number, events: Int16(POLLIN), revents: 0)]
-        polled += outputs.map { pollfd(fd: $0?.number ?? -1, events: Int16(POLLIN), revents: 0) }
-        guard unsafe poll(&polled, nfds_t(polled.count), milliseconds) > 0 else { return }
-        for (index, stream) in LogWriter.Stream.allCases.enumerated()
-        where polled[index + 1].revents != 0 {
-            _ = readOutput(stream)
-        }
-        if polled[0].revents != 0 { reap() }
-    }
-
-    /// Reads once from a stream; false if nothing was there.
-    private mutating func readOutput(_ stream: LogWriter.Stream) -> Bool {
-        guard let output = outputs[stream.rawValue] else { return false }
-        let count = unsafe read(output.number, &chunk, chunk.count)
-        if count > 0 {
-            let now = HostClock.now()
-            let bytes = chunk[..<count]
-            writeLog { (log) throws(HostFailure) in try log.take(bytes, from: stream, at: now) }
-            return true
-        }
-        if count == 0 || (errno != EAGAIN && errno != EINTR) { outputs[stream.rawValue] = nil }
-        return false
-    }
-
-    /// Reads what is still in the pipes. Their writers have ended, or are no process of this
-    /// container and hold an end that was handed to them; those are not waited for.
-    private mutating func drainOutputs() {
-        for stream in LogWriter.Stream.allCases { while readOutput(stream) {} }
-    }
-
-    /// Waits for all children that have ended; false if there are no children left.
-    @discardableResult
-    private mutating func reap() -> Bool {
-        // What the signals say is asked of the kernel below.
-        while unsafe read(children.number, &chunk, chunk.count) > 0 {}
-        while true {
-            var status: Int32 = 0
-            let child = unsafe waitpid(-1, &status, WNOHANG)
-            if child == 0 { return true }
-            if child < 0 { return errno == EINTR }
-            if child == main { mainEnd = ProcessEnd(status) }
-        }
-    }
-
-    /// Ends all descendants: the children, then those that become children by that.
-    private mutating func endTheRest() {
-        while reap() {
-            for child in ProcessTable.children(of: getpid()) { kill(child, SIGKILL) }
-            waitForNews(milliseconds: 100)
-        }
-    }
-
-    private func exit(hasRunOutOfMemory: Bool) -> ContainerExit {
-        let end = mainEnd ?? ProcessEnd(0)
-        return ContainerExit(
-            code: end.code, signal: end.signal,
-            reason: end.code == 0 ? .completed : hasRunOutOfMemory ? .outOfMemory : .error,
-            startedAt: startedAt, finishedAt: HostClock.now())
-    }
-
-    /// A log that cannot be written, as on a full disk, loses lines; it must not hold up the
-    /// container. The first failure goes to shim.log.
-    private mutating func writeLog(_ write: (inout LogWriter) throws(HostFailure) -> Void) {
-        do {
-            try write(&log)
-        } catch {
-            if !hasLostOutput { ShimLog.write("\(error)") }
-            hasLostOutput = true
-        }
     }
 }
