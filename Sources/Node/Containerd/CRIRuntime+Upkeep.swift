@@ -131,7 +131,8 @@ extension CRIRuntime {
 
     private nonisolated func collectImages() async {
         var collector: ImageCollector = ImageCollector()
-        await every(.seconds(300)) {
+        let start: ContinuousClock.Instant = .now
+        await every(.seconds(10)) {
             var disk: statvfs = statvfs()
             let directory: String = try await client.imageDirectory()
             guard unsafe statvfs(directory, &disk) == 0 else { return }
@@ -142,7 +143,8 @@ extension CRIRuntime {
             let victims: [String] = collector.round(
                 pulled.map { ImageCollector.Image($0.id, $0.sizeBytes, isUsed: $0.isAmong(used)) },
                 capacityBytes: Int64(disk.f_blocks) * Int64(disk.f_frsize),
-                freeBytes: Int64(disk.f_bavail) * Int64(disk.f_frsize))
+                freeBytes: Int64(disk.f_bavail) * Int64(disk.f_frsize), at: start.duration(to: .now)
+            )
             for id in victims {
                 try await client.removeImage(id)
                 log.info("removed unused image to free disk space", metadata: ["image": "\(id)"])

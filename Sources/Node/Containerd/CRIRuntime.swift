@@ -92,7 +92,7 @@ package actor CRIRuntime: ContainerRuntime {
             name: version.text(2), version: String(version.text(3).trimmingPrefix("v")),
             requests: CRIRequests(
                 owner: nodeDirectory, cgroupParent: usesSystemd ? "keelson.slice" : "/keelson-pods",
-                seccompDirectory: nodeDirectory + "/seccomp"))
+                seccompDirectory: nodeDirectory + "/seccomp", hasOwnPause: daemon != nil))
         knownEngine = engine
         return engine
     }

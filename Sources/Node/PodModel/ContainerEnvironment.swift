@@ -128,7 +128,7 @@ package struct ContainerEnvironment: Sendable, Equatable {
         if let reference = source["secretKeyRef"] {
             return try entry(reference, "secret", "Secret", namespace, surroundings.secrets)
         }
-        throw ConfigurationFailure("a variable has no known source")
+        throw ConfigurationFailure("an environment variable has an unsupported valueFrom source")
     }
 
     private static func entry(

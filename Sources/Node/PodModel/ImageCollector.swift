@@ -13,28 +13,33 @@ package struct ImageCollector: Sendable {
         }
     }
 
-    private var rounds: Int = 0
-    /// The round in which each image was last used, or first seen.
-    private var lastUses: [String: Int] = [:]
+    /// How long an image that no container has used yet is kept: its first may be about to be made.
+    private static let minimumAge: Duration = .seconds(120)
+
+    /// When each image was last used, or else first seen.
+    private var lastUses: [String: (time: Duration, wasUsed: Bool)] = [:]
 
     package init() {}
 
-    /// The IDs to remove now. An image that is new since the last round stays: its container may
-    /// be about to be made.
+    /// The IDs to remove now.
     package mutating func round(
-        _ images: [Image], capacityBytes: Int64, freeBytes: Int64
+        _ images: [Image], capacityBytes: Int64, freeBytes: Int64, at now: Duration
     ) -> [String] {
-        rounds += 1
-        lastUses = Dictionary(
-            images.map { ($0.id, $0.isUsed ? rounds : lastUses[$0.id] ?? rounds) }
-        ) { first, _ in first }
+        var uses: [String: (time: Duration, wasUsed: Bool)] = [:]
+        for image in images {
+            uses[image.id] = image.isUsed ? (now, true) : lastUses[image.id] ?? (now, false)
+        }
+        lastUses = uses
         guard freeBytes < capacityBytes / 100 * 15 else { return [] }
         var missingBytes: Int64 = capacityBytes / 100 * 20 - freeBytes
         var victims: [String] = []
         let oldestFirst: [Image] = images.sorted {
-            (lastUses[$0.id] ?? 0, $0.id) < (lastUses[$1.id] ?? 0, $1.id)
+            (uses[$0.id]?.time ?? now, $0.id) < (uses[$1.id]?.time ?? now, $1.id)
         }
-        for image in oldestFirst where missingBytes > 0 && lastUses[image.id] != rounds {
+        for image in oldestFirst where missingBytes > 0 && !image.isUsed {
+            guard let use = uses[image.id], use.wasUsed || now - use.time >= Self.minimumAge else {
+                continue
+            }
             victims.append(image.id)
             missingBytes -= image.sizeBytes
         }

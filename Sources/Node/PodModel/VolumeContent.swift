@@ -106,7 +106,7 @@ package enum VolumeContent: Sendable, Equatable {
             self = content
         } else {
             throw ConfigurationFailure(
-                "volume \(GoText.quoted(name)) is of a kind that this node does not offer")
+                "volume \(GoText.quoted(name)) has an unsupported volume type")
         }
     }
 

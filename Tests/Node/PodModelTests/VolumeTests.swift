@@ -48,7 +48,7 @@ import Testing
             #"{"persistentVolumeClaim": {"claimName": "no"}}"#,
             "persistentvolumeclaim \"no\" has no volume on this node"
         ),
-        (#"{"name": "v", "nfs": {}}"#, "volume \"v\" is of a kind that this node does not offer"),
+        (#"{"name": "v", "nfs": {}}"#, "volume \"v\" has an unsupported volume type"),
     ])
     func `what is missing or not offered is named`(_ volume: String, _ message: String) {
         let failure = #expect(throws: ConfigurationFailure.self) { try content(volume) }

@@ -122,7 +122,7 @@ import Testing
             add(.invalid("no command specified")) { $0.command = [] }
             add(.invalid("path \"a\" is not absolute")) { $0.workingDirectory = "a" }
             add(.invalid("environment \"A\" is not NAME=value")) { $0.environment = ["A"] }
-            add(.invalid("a text has a NUL")) { $0.command = ["a\0b"] }
+            add(.invalid("an argument, variable or path contains a NUL byte")) { $0.command = ["a\0b"] }
             for (spec, failure) in wrong {
                 await #expect(throws: failure) { try await shop.runtime.makeContainer(spec) }
             }

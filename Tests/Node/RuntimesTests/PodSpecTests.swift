@@ -37,7 +37,7 @@ import Testing
         (#"{"name": "a"}"#, "no command specified"),
         (
             #"{"command": ["a"], "volumeMounts": [{"name": "x", "mountPath": "/a"}]}"#,
-            "no volume \"x\" for a mount"
+            "volumeMount \"x\" names no volume"
         ),
         (
             #"{"command": ["a"], "volumeMounts": [{"name": "v", "subPath": "../x"}]}"#,

@@ -92,7 +92,7 @@ import Testing
             #expect(answer.message.hasPrefix("dial tcp ::1:\(server.port): "), "\(answer)")
             let nowhere = ProbeAction.tcp(host: "a b", port: Int(server.port))
             let odd = await probes.run(nowhere, timeout: patience)
-            #expect(odd.message == "\"a b\" is no numeric address")
+            #expect(odd.message == "\"a b\" is not an IP address")
         }
     }
 

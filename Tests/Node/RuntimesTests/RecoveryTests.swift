@@ -97,7 +97,7 @@ import Testing
             if isAway { try await shop.restart() }
             let exit = try await shop.exit(of: id)
             #expect(exit.code == 137 && exit.reason == .unknown && exit.startedAt == startedAt)
-            #expect(exit.message == "its shim ended before the container")
+            #expect(exit.message == "the container shim exited before the container")
             #expect(shop.processes().isEmpty)
             try await shop.restart()
             #expect(try await shop.runtime.container(id).state.exit?.code == 137)

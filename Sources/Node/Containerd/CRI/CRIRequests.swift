@@ -25,6 +25,8 @@ struct CRIRequests: Sendable {
     let cgroupParent: String
     /// Holds the seccomp profiles of type `Localhost`.
     let seccompDirectory: String
+    let hasOwnPause: Bool
+    private let hasCgroupV2: Bool = HostFiles.status("/sys/fs/cgroup/cgroup.controllers") != nil
 
     func write(_ spec: SandboxSpec, to config: inout ProtobufWriter) {
         config.message(1) {
@@ -54,7 +56,14 @@ struct CRIRequests: Sendable {
             $0.message(2) {
                 $0.message(1) { write(spec.isolation, to: &$0) }
                 $0.write(6, spec.isolation.isPrivileged)
-                $0.message(9) { write(.runtimeDefault, below: "", to: &$0) }
+                // runc compiles the filter at each start. It protects nothing in our own pause
+                // program unless a container can reach that process.
+                let isReachable: Bool = spec.isolation.sharesPID || spec.isolation.hasHostPID
+                $0.message(9) {
+                    write(
+                        hasOwnPause && !isReachable ? .unconfined : .runtimeDefault, below: "",
+                        to: &$0)
+                }
             }
             $0.map(3, spec.isolation.sysctls)
         }
@@ -117,6 +126,8 @@ struct CRIRequests: Sendable {
         resources.write(3, max(2, min(spec.cpuRequestThousandths, 256_000) * 1_024 / 1_000))
         resources.write(4, spec.limits.memoryBytesMax ?? 0)
         resources.write(5, spec.oomScoreAdjustment)
+        // As the kubelet has it: an OOM kill ends the whole container. runc refuses it on v1.
+        if hasCgroupV2 { resources.map(8, ["memory.oom.group": "1"]) }
     }
 
     private func writeSecurity(

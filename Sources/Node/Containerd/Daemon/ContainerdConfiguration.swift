@@ -63,10 +63,13 @@ package enum ContainerdConfiguration {
     /// - Parameter restrictsOOMScores: the server lacks CAP_SYS_RESOURCE, without which no process
     ///   can get a lower OOM score than its own.
     package static func text(
-        _ paths: ContainerdPaths, majorVersion: Int, pluginDirectory: String,
+        _ paths: ContainerdPaths, version: (major: Int, minor: Int), pluginDirectory: String,
         restrictsOOMScores: Bool
     ) -> String {
-        let isSplit: Bool = majorVersion >= 2
+        let isSplit: Bool = version.major >= 2
+        // From 2.1 on `bin_dir` is deprecated, and pulls go through the transfer service by default.
+        let isRecent: Bool = version >= (2, 1)
+        let plugins: String = tomlString(pluginDirectory)
         let runtime: String = isSplit ? "io.containerd.cri.v1.runtime" : "io.containerd.grpc.v1.cri"
         let images: String = isSplit ? "io.containerd.cri.v1.images" : runtime
         let pause: String = tomlString(PauseImage.name)
@@ -82,13 +85,15 @@ package enum ContainerdConfiguration {
             "[plugins.\"\(runtime)\"]", "restrict_oom_score_adj = \(restrictsOOMScores)",
             "enable_unprivileged_ports = true", "enable_unprivileged_icmp = true",
         ]
+        if isRecent { lines += ["[plugins.\"\(images)\"]", "use_local_image_pull = true"] }
         if isSplit {
             lines += ["[plugins.\"\(images)\".pinned_images]", "sandbox = \(pause)"]
         } else {
             lines.append("sandbox_image = \(pause)")
         }
         lines += [
-            "[plugins.\"\(runtime)\".cni]", "bin_dir = \(tomlString(pluginDirectory))",
+            "[plugins.\"\(runtime)\".cni]",
+            isRecent ? "bin_dirs = [\(plugins)]" : "bin_dir = \(plugins)",
             "conf_dir = \(tomlString(paths.cni))",
             "[plugins.\"\(images)\".registry]", "config_path = \(tomlString(paths.registries))",
         ]

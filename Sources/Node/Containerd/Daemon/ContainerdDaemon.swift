@@ -61,7 +61,7 @@ package actor ContainerdDaemon {
             version >= (1, 6)
         else { throw .unsupported("containerd 1.6 or later is required") }
         let text: String = ContainerdConfiguration.text(
-            paths, majorVersion: version.major, pluginDirectory: plugins,
+            paths, version: version, pluginDirectory: plugins,
             restrictsOOMScores: !ProcessRuntime.hasCapability(24))
         // Containers go on while it restarts.
         if HostFiles.text(paths.configuration) != text { stop() }

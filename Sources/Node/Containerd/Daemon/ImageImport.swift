@@ -23,8 +23,12 @@ package struct ImageImport: Sendable {
         name: String? = nil, next: () throws(HostFailure) -> [UInt8]?
     ) throws(RuntimeFailure) -> (changed: [String], hasImages: Bool) {
         let before: [String: Substring] = try digests()
-        let naming: [String] = name.map { ["--index-name", $0] } ?? []
-        let output: String = try images(["import"] + naming + ["-"], input: next)
+        var options: [String] = name.map { ["--index-name", $0] } ?? []
+        // From 2.0 on ctr imports through the transfer service by default, which prints progress
+        // bars in place of names. 1.6 does not know the flag.
+        let help: String = try images(["import", "--help"])
+        if help.contains("--local ") { options.append("--local") }
+        let output: String = try images(["import"] + options + ["-"], input: next)
         var changed: Set<String> = []
         for (given, digest) in try digests()
         where before[given] != digest && !given.hasPrefix("sha256:") {

@@ -2,6 +2,8 @@
 package struct CgroupLayout: Equatable, Sendable {
     /// Our own group in the one hierarchy of version 2; nil if it is not mounted.
     package private(set) var unified: String?
+    /// Where that hierarchy is mounted.
+    package private(set) var unifiedMount: String?
     /// Our own groups in the hierarchies of version 1, by controller.
     package private(set) var controllers: [String: String] = [:]
 
@@ -27,6 +29,7 @@ package struct CgroupLayout: Equatable, Sendable {
             case "cgroup2":
                 if unified == nil, let group = own[""] {
                     unified = Self.path(of: group, root: root, place: place)
+                    unifiedMount = place
                 }
             case "cgroup":
                 for option in kind[2].split(separator: ",") {

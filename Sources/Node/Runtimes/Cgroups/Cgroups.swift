@@ -2,7 +2,7 @@ internal import Glibc
 
 /// What cgroups are good for here: found out by trying, as permissions, kernels and whoever
 /// started us all have a say.
-struct Cgroups: Sendable {
+package struct Cgroups: Sendable {
     /// The folder of all containers' groups within our own group.
     static let folder = "keelson"
 
@@ -11,19 +11,28 @@ struct Cgroups: Sendable {
     private(set) var unifiedControllers: Set<String> = []
     /// The controllers of version 1 whose groups we may make.
     private(set) var writable: Set<String> = []
-    /// Whether groups of the one hierarchy can be made.
-    private(set) var hasUnified = false
+    /// The group of the one hierarchy below which groups can be made.
+    private var unifiedParent: String?
+    var hasUnified: Bool { unifiedParent != nil }
     /// Why something is missing, in the kernel's words.
     private(set) var problem = ""
 
     /// Tries it out.
-    init(_ layout: CgroupLayout) {
+    package init(_ layout: CgroupLayout) {
         self.layout = layout
-        if let unified = layout.unified {
+        // Only the root may have both processes and controllers for its children. Elsewhere `memory`
+        // is refused, and `cpu` or `pids` turns the group into a thread root, whose children take no
+        // process. So limits need the root, and our own group serves only to find processes.
+        if let root = layout.unifiedMount, HostFiles.status(root + "/cgroup.type") == nil,
+            HostFiles.text(root + "/cgroup.controllers")?.contains("memory") == true,
+            (try? Self.makeFolder(in: root)) != nil
+        {
+            unifiedParent = root
+            unifiedControllers = Self.enable(in: root)
+        } else if let unified = layout.unified {
             do {
                 try Self.makeFolder(in: unified)
-                hasUnified = true
-                unifiedControllers = Self.enable(in: unified)
+                unifiedParent = unified
             } catch {
                 problem = error.description
             }
@@ -51,14 +60,14 @@ struct Cgroups: Sendable {
     }
 
     /// Whether a controller can hold containers to a limit.
-    func limits(_ controller: String) -> Bool {
+    package func limits(_ controller: String) -> Bool {
         unifiedControllers.contains(controller) || writable.contains(controller)
     }
 
     /// The groups that a container with these limits is to be in.
-    func paths(of id: String, _ limits: ContainerLimits) -> [String] {
+    package func paths(of id: String, _ limits: ContainerLimits) -> [String] {
         var paths: [String] = []
-        if hasUnified, let unified = layout.unified {
+        if let unified = unifiedParent {
             paths.append(unified + "/" + Self.folder + "/" + id)
         }
         for controller in Self.needed(limits) where !unifiedControllers.contains(controller) {
@@ -89,8 +98,7 @@ struct Cgroups: Sendable {
         var enabled: Set<String> = []
         for controller in ["memory", "cpu", "pids"] {
             let isThere = [unified, unified + "/" + folder].allSatisfy { path in
-                // A group that has processes of its own may not hand controllers down: then there
-                // are no limits, which the status says.
+                // Without the permission there are no limits, which the status says.
                 (try? HostFiles.append("+\(controller)", to: path + "/cgroup.subtree_control"))
                     != nil
             }

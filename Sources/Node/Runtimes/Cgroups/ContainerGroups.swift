@@ -21,6 +21,8 @@ struct ContainerGroups: Sendable {
         var settings: [(String, String)] = []
         if let bytes = limits.memoryBytesMax {
             settings.append(("memory.max", "\(bytes)"))
+            // Without these, version 2 swaps at the limit and kills a single process.
+            settings += [("memory.swap.max", "0"), ("memory.oom.group", "1")]
             settings.append(("memory.limit_in_bytes", "\(bytes)"))
         }
         if let thousandths = limits.cpuThousandthsMax {

@@ -119,7 +119,7 @@ extension ContainerSpec {
         for mount in container["volumeMounts"].arrayValue ?? [] {
             let name = mount["name"].stringValue ?? ""
             guard var source = ground.volumes[name] else {
-                throw ConfigurationFailure("no volume \(GoText.quoted(name)) for a mount")
+                throw ConfigurationFailure("volumeMount \(GoText.quoted(name)) names no volume")
             }
             let path = mount["subPath"].stringValue
                 ?? mount["subPathExpr"].stringValue.map { environment.expand([$0])[0] } ?? ""

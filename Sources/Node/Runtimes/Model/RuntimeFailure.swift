@@ -26,7 +26,7 @@ package enum RuntimeFailure: Error, Equatable, Sendable, CustomStringConvertible
         switch self {
         case .unknown(let id): "container or sandbox \"\(id)\" not found"
         case .exists(let name, let attempt):
-            "container \"\(name)\", attempt \(attempt), exists already"
+            "container \"\(name)\", attempt \(attempt), already exists"
         case .wrongState(let id, let isRunning):
             "container \"\(id)\" is \(isRunning ? "running" : "not running")"
         case .start(let message), .invalid(let message), .unsupported(let message): message

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Starts and stops the gateway, which outlives the node agent as container shims do.
+/// Starts and stops the gateway and the DNS server, which outlive the node agent as shims do.
 package enum GatewayProcess {
     /// A gateway that finds another in its directory exits at once.
     /// - Returns: its process ID, for `hasEnded`.
@@ -22,14 +22,19 @@ package enum GatewayProcess {
     /// Reaps a gateway that this process started.
     package static func hasEnded(_ process: Int32) -> Bool { waitpid(process, nil, WNOHANG) != 0 }
 
-    /// Ends the gateway of a directory at once. The kernel says who holds its lock, so a stale
-    /// process ID is never signalled.
-    // SAFETY: the structure outlives the call that fills it.
+    /// Ends the gateway of a directory at once.
     package static func stop(directory: String) {
-        guard let file = try? HostFiles.open(directory + "/pid", O_RDONLY) else { return }
+        if let process = holder(directory: directory) { kill(process, SIGKILL) }
+    }
+
+    /// The process that serves a directory. The kernel says which holds its lock, so the ID is
+    /// never stale.
+    // SAFETY: the structure outlives the call that fills it.
+    package static func holder(directory: String) -> Int32? {
+        guard let file = try? HostFiles.open(directory + "/pid", O_RDONLY) else { return nil }
         var lock: flock = flock()
         lock.l_type = Int16(F_WRLCK)
         let result: Int32 = withExtendedLifetime(file) { unsafe fcntl(file.number, F_GETLK, &lock) }
-        if result == 0, lock.l_type != Int16(F_UNLCK), lock.l_pid > 0 { kill(lock.l_pid, SIGKILL) }
+        return result == 0 && lock.l_type != Int16(F_UNLCK) && lock.l_pid > 0 ? lock.l_pid : nil
     }
 }

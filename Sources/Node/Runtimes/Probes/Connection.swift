@@ -55,7 +55,7 @@ package final class Connection: Sendable {
         unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var found: UnsafeMutablePointer<addrinfo>?
         guard unsafe getaddrinfo(host, "\(port)", &hints, &found) == 0, let place = unsafe found
-        else { throw RuntimeFailure.invalid("\"\(host)\" is no numeric address") }
+        else { throw RuntimeFailure.invalid("\"\(host)\" is not an IP address") }
         defer { unsafe freeaddrinfo(found) }
         let kind = unsafe place.pointee.ai_socktype | Int32(SOCK_NONBLOCK.rawValue)
             | Int32(SOCK_CLOEXEC.rawValue)

@@ -23,7 +23,7 @@ extension ProcessRuntime {
         // The shim may be stopped or stuck. What it leaves behind is ended when it has gone.
         entries[id]?.shim?.signal(SIGKILL)
         if await waitForEnd(of: id, Self.killTime) { return }
-        throw .unsupported("container \"\(id)\" has processes that do not end")
+        throw .unsupported("container \"\(id)\" has processes that survive SIGKILL")
     }
 
     /// Waits for the end of a container, at most so long; whether it has ended or is gone.
@@ -50,7 +50,7 @@ extension ProcessRuntime {
     func bury(_ id: String) {
         guard let entry = entries[id] else { return }
         let startedAt = entry.folder.runningState()?.startedAt ?? 0
-        var message = "its shim ended before the container"
+        var message = "the container shim exited before the container"
         do {
             guard let lock = try entry.folder.lock() else {
                 // A shim that an earlier agent asked for has only now begun.
@@ -58,7 +58,7 @@ extension ProcessRuntime {
                 return
             }
             if !endOrphans(of: id, session: entry.live?.state.main.process) {
-                message += "; some of its processes do not end"
+                message += "; some of its processes survive SIGKILL"
             }
             entry.folder.groups().remove()
             try entry.folder.write(

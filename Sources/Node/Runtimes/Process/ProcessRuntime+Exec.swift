@@ -9,7 +9,7 @@ extension ProcessRuntime {
         let entry = try entry(id)
         guard let live = entry.live else { throw .wrongState(id: id, isRunning: false) }
         if spec.command.contains(where: { $0.utf8.contains(0) }) {
-            throw .invalid("a text has a NUL")
+            throw .invalid("an argument, variable or path contains a NUL byte")
         }
         let container = entry.record.spec
         let path = try ProgramSearch.path(

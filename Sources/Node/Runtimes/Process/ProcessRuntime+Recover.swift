@@ -10,7 +10,7 @@ extension ProcessRuntime {
     package func recover() async throws(RuntimeFailure) {
         let probe = keelson_open_process(getpid())
         guard probe >= 0 else {
-            throw .unsupported("processes cannot be followed: \(HostCalls.words(errno))")
+            throw .unsupported("the process runtime needs pidfd_open (Linux 5.3): \(HostCalls.words(errno))")
         }
         close(probe)
         try host { () throws(HostFailure) in

@@ -25,7 +25,7 @@ extension ProcessRuntime {
         await endSilentShim(of: id)
         guard let state = entries[id]?.record.state else { throw .unknown(id: id) }
         if state == .created {
-            throw Task.isCancelled ? .cancelled : .start("its shim does not answer")
+            throw Task.isCancelled ? .cancelled : .start("the container shim does not respond")
         }
         if let exit = state.exit, exit.reason == .startError || exit.reason == .unknown {
             throw .start(exit.message)

@@ -27,7 +27,7 @@ extension ProcessRuntime {
     }
 
     private func missing(_ cgroups: Cgroups) -> String {
-        cgroups.problem.isEmpty ? "no cgroup controller for it may be used" : cgroups.problem
+        cgroups.problem.isEmpty ? "its cgroup controller is not available" : cgroups.problem
     }
 
     /// Whether we have CAP_SYS_ADMIN, number 21.

@@ -101,7 +101,7 @@ package actor ProcessRuntime: ContainerRuntime {
             throw .invalid("path \"\(path)\" is not absolute")
         }
         let texts = spec.command + spec.environment + mounted + [spec.workingDirectory]
-        if texts.contains(where: { $0.utf8.contains(0) }) { throw .invalid("a text has a NUL") }
+        if texts.contains(where: { $0.utf8.contains(0) }) { throw .invalid("an argument, variable or path contains a NUL byte") }
         if let wrong = spec.environment.first(where: { !$0.dropFirst().contains("=") }) {
             throw .invalid("environment \"\(wrong)\" is not NAME=value")
         }

@@ -61,7 +61,7 @@ package struct PodVolumes: Sendable {
         let isMarked = HostFiles.status(VolumeMark.path(of: path)) != nil
         if isMarked, !HostFiles.isFolder(path) {
             throw .invalid(
-                "the folder \(path) was there and is missing: mount its disk, or make an empty one")
+                "the volume directory \(path) is missing: mount its disk, or recreate it empty")
         }
         try makeFolder(path)
         // On a full disk pods go on without it; it is tried again with the next one.

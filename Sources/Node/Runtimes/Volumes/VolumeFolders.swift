@@ -19,7 +19,7 @@ package actor VolumeFolders {
     package func remove(_ path: String) throws(RuntimeFailure) {
         let places = try host { () throws(HostFailure) in try Self.mounts(in: path) }
         if let place = places.first {
-            throw RuntimeFailure.invalid("something is mounted at \(place): unmount it first")
+            throw RuntimeFailure.invalid("\(place) is a mount point: unmount it first")
         }
         try host { () throws(HostFailure) in
             try HostFiles.removeTree(path, unless: { Task.isCancelled })
