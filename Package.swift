@@ -273,6 +273,7 @@ let node: [Module] = [
         """,
         exclude: ["Support/server.py"]),
     module(.node, "ContainerTests", .liveTests, "Containerd ResourceModel"),
+    module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
     module(.node, "OpenFilesTests", .tests, "NIOCore NIOPosix Runtimes Transport"),
 ]
@@ -280,7 +281,7 @@ let node: [Module] = [
 let network: [Module] = [
     module(.network, "ServiceModel", .vocabulary),
     module(.network, "NameService", .pure, "Primitives ServiceModel", release: "-Osize"),
-    module(.network, "NameServer", .library, "NIOCore NIOPosix NameService Primitives"),
+    module(.network, "NameServer", .library, "NIOCore NIOPosix NameService Primitives ServiceModel"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
     module(.network, "HostNetwork", .library, "ServiceModel ServiceRules", release: "-Osize"),
@@ -332,7 +333,7 @@ let cli: [Module] = [
         """
         BackupService
         APIServer ArgumentParser CBuildInfo Commands Console Containerd Controllers Environment
-        EtcdServer Gateway HTTPClient HostNetwork Logging NodeAgent Planning PodModel
+        EtcdServer Gateway HTTPClient HostNetwork Logging NameServer NodeAgent Planning PodModel
         Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
         """,
         release: "-Onone"),

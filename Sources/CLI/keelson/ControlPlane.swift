@@ -56,6 +56,7 @@ struct ControlPlane: Sendable {
             group.cancelAll()
         }
         if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/gateway") }
+        if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/dns") }
     }
 
     private func runNode(
@@ -74,7 +75,7 @@ struct ControlPlane: Sendable {
                     registries: machine.runtime.registries, hosts: processes, log: log)
             }
         } catch {
-            log.error("this machine cannot run pods", metadata: ["reason": "\(error)"])
+            log.error("failed to start the container runtime", metadata: ["reason": "\(error)"])
             return
         }
         let runtime: any ContainerRuntime = engine?.runtime ?? processes

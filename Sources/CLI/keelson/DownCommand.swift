@@ -52,6 +52,7 @@ struct DownCommand: ParsableCommand {
     private static func stopNode(_ directory: String, purges: Bool) async throws {
         guard FileManager.default.fileExists(atPath: directory) else { return }
         GatewayProcess.stop(directory: directory + "/gateway")
+        GatewayProcess.stop(directory: directory + "/dns")
         // A server that crashed, or that ran with --pods-on-exit keep, has left its pods running.
         let runtime: ProcessRuntime = ProcessRuntime(dataFolder: directory, shimProgram: "") { "" }
         try await runtime.recover()

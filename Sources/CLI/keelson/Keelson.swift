@@ -3,6 +3,7 @@ internal import Commands
 internal import Console
 internal import EtcdServer
 internal import Gateway
+internal import NameServer
 internal import Runtimes
 internal import StoreCommands
 
@@ -34,6 +35,7 @@ struct Keelson: ParsableCommand {
     static func main() {
         ContainerShim.runIfAsked(CommandLine.arguments)
         GatewayMain.runIfAsked(CommandLine.arguments)
+        DNSMain.runIfAsked(CommandLine.arguments)
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(
             ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))

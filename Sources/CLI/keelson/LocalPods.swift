@@ -100,7 +100,7 @@ final class LocalPods: PodStreams {
 
     private func present() throws(APIFailure) -> Way {
         guard let way = way.withLock({ $0 }) else {
-            throw .serviceUnavailable("the node agent is not there yet")
+            throw .serviceUnavailable("the node agent is not running on this server yet")
         }
         return way
     }

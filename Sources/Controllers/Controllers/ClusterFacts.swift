@@ -19,9 +19,10 @@ package struct ClusterFacts: Sendable {
     var planners: [any Planner] {
         let common: [any Planner] = [
             NamespaceDefaultsPlanner(), KubernetesServicePlanner(cluster: self),
+            ServiceFieldPlanner(mode: network.mode),
         ]
         switch network.mode {
-        case .loopback: return common + [LoopbackServicePlanner()]
+        case .loopback: return common
         case .pod: return common + [NodeSubnetPlanner(network: network), LoadBalancerPlanner()]
         }
     }

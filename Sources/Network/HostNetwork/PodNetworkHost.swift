@@ -224,6 +224,11 @@ package struct PodNetworkHost: Sendable {
         if (try? HostCommand.run(["ip", "link", "show", bridge])) != nil {
             try HostCommand.run(["ip", "link", "delete", bridge])
         }
+        // A machine without iptables has no such chains.
+        let listing: String = (try? HostCommand.run(["iptables", "-t", "nat", "-S"])) ?? ""
+        if let script = HostListings.hostPortCleanup(in: listing) {
+            try HostCommand.run(["iptables-restore", "--noflush"], input: script)
+        }
         // Without the file no pod starts before the next server has restored the rules.
         for path in [conflistPath, nodeDirectory + "/ipam"] {
             try? FileManager.default.removeItem(atPath: path)

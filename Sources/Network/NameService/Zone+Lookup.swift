@@ -152,14 +152,14 @@ struct TypedData: Hashable {
 extension DNSName {
     /// A text that is known to be a name.
     init(known text: String) {
-        guard let name = DNSName(text) else { invariantBroken("\(text) is no domain name") }
+        guard let name = DNSName(text) else { invariantBroken("\(text) is not a valid DNS name") }
         self = name
     }
 
     /// The same as `below` where it is known that there is such a name.
     func knownName(below prefix: [String]) -> DNSName {
         guard let name = below(prefix) else {
-            invariantBroken("\(prefix) below \(self) is no domain name")
+            invariantBroken("\(prefix) below \(self) is not a valid DNS name")
         }
         return name
     }

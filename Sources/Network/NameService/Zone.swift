@@ -134,7 +134,7 @@ package enum ZoneError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The error in words.
     package var description: String {
         switch self {
-        case .badName(let name): "\(name) is no domain name"
+        case .badName(let name): "\(name) is not a valid DNS name"
         }
     }
 }

@@ -102,7 +102,7 @@ struct NodeHeart {
         var conditions = status["conditions"].arrayValue ?? []
         set(
             "Ready", runtime.problem == nil, runtime.problem == nil ? "KeelsonReady" : "RuntimeNotReady",
-            runtime.problem ?? "the node agent runs", in: &conditions)
+            runtime.problem ?? "the node agent is ready", in: &conditions)
         for feature in runtime.features {
             set(
                 feature.name, feature.isAvailable, feature.isAvailable ? "Available" : "Missing",

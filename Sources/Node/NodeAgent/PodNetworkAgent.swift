@@ -2,10 +2,10 @@ internal import Environment
 internal import HostNetwork
 internal import Logging
 internal import NIOCore
-internal import NameServer
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
+internal import Runtimes
 internal import ServiceModel
 internal import ServiceProxy
 internal import ServiceRules
@@ -14,8 +14,6 @@ internal import ServiceRules
 /// All of it stays in the kernel when the server stops, and is left alone until the next server
 /// has listed the cluster's state.
 actor PodNetworkAgent {
-    /// The DNS server's port on the bridge. Port 53 is often taken on all addresses.
-    private static let dnsPort: UInt16 = 10_053
     private static let retryMilliseconds: Int64 = 1_000
     private static let checkMilliseconds: Int64 = 10_000
     /// Time for other nodes to remove an endpoint too, and for handshakes under way to finish.
@@ -24,7 +22,8 @@ actor PodNetworkAgent {
     private let settings: ServiceAgentSettings
     private let host: PodNetworkHost
     private let proxy: TrafficProxy
-    private let names: DNSServer?
+    let names: DNSSupervisor
+    private let healthChecks: HealthCheckPorts = HealthCheckPorts()
     private let clockwork: Clockwork
     private let log: Logger
     private let wakes: AsyncStream<Void>
@@ -32,6 +31,7 @@ actor PodNetworkAgent {
 
     /// Nil until Services and EndpointSlices have been listed.
     private var services: [ServiceKey: ServiceRecord]?
+    private var healthCheckPorts: [ServiceKey: UInt16] = [:]
     private var subnet: IPv4Range?
     private var peers: [IPv4Range: IPv4Address] = [:]
 
@@ -39,7 +39,6 @@ actor PodNetworkAgent {
     private var prepared: NodeNetwork?
     private var installed: ServiceRules?
     private var routed: [IPv4Range: IPv4Address]?
-    private var listeningOn: IPv4Address?
     private var relays: [ServiceKey: ServiceRecord] = [:]
     /// When endpoints left the rules, for the last minute.
     private var retired: [IPv4Address: MonotonicInstant] = [:]
@@ -47,13 +46,12 @@ actor PodNetworkAgent {
     private var reported: Set<String> = []
 
     init(
-        _ settings: ServiceAgentSettings, proxy: TrafficProxy, names: DNSServer?,
-        clockwork: Clockwork, log: Logger
+        _ settings: ServiceAgentSettings, proxy: TrafficProxy, clockwork: Clockwork, log: Logger
     ) {
         self.settings = settings
         host = PodNetworkHost(nodeDirectory: settings.nodeDirectory)
         self.proxy = proxy
-        self.names = names
+        names = DNSSupervisor(settings, clockwork: clockwork, log: log)
         self.clockwork = clockwork
         self.log = log
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -61,8 +59,9 @@ actor PodNetworkAgent {
 
     var bridgeAddress: IPv4Address? { prepared?.gateway }
 
-    func serve(_ services: [ServiceKey: ServiceRecord]) {
+    func serve(_ services: [ServiceKey: ServiceRecord], healthCheckPorts: [ServiceKey: UInt16]) {
         self.services = services
+        self.healthCheckPorts = healthCheckPorts
         wake.yield()
     }
 
@@ -99,6 +98,7 @@ actor PodNetworkAgent {
     func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.watchMachine() }
+            group.addTask { await self.names.run() }
             for await _ in wakes {
                 do {
                     try await sync()
@@ -109,6 +109,7 @@ actor PodNetworkAgent {
                 }
             }
         }
+        _ = await healthChecks.serve([:])
     }
 
     /// Waits until no rule leads to an endpoint and its connections have ended.
@@ -163,12 +164,18 @@ actor PodNetworkAgent {
             next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next
-        await listen(on: node.gateway)
         try await install(ServiceRules(records(services, node), on: node))
+        do throws(HostFailure) {
+            try await names.publish(on: node.gateway)
+        } catch {
+            // Tried again at the next sync. A full disk must not stop the rest.
+            report("cannot update the DNS server: \(error)")
+        }
         // Only now may pods start: they find DNS and Services at once.
         if isNew { try await HostCommand.offload { try host.publish(node) } }
         prepared = node
         await relay(services, node)
+        await serveHealthChecks(services, node)
         if routed != peers {
             let peers: [IPv4Range: IPv4Address] = peers
             for warning in try await HostCommand.offload({ try host.route(peers) }) {
@@ -215,19 +222,20 @@ actor PodNetworkAgent {
             ServiceRecord(
                 namespace: "", name: "dns", form: .virtual(network.dnsAddress),
                 ports: [ServicePort(number: 53), ServicePort(protocol: .udp, number: 53)],
-                endpoints: [Endpoint(address: node.gateway, ports: ["": Self.dnsPort])])
+                endpoints: [Endpoint(address: node.gateway, ports: ["": DNSSupervisor.port])])
         ]
     }
 
-    private func listen(on gateway: IPv4Address) async {
-        guard listeningOn != gateway, let names else { return }
-        listeningOn = gateway
-        do {
-            _ = try await names.bind(host: "\(gateway)", port: Int(Self.dnsPort)).get()
-        } catch {
-            report("the DNS server cannot listen on \(gateway):\(Self.dnsPort) yet: \(error)")
-            _ = names.bindOnceFree(host: "\(gateway)", port: Int(Self.dnsPort))
+    private func serveHealthChecks(
+        _ services: [ServiceKey: ServiceRecord], _ node: NodeNetwork
+    ) async {
+        var statuses: [UInt16: HealthCheckPorts.Status] = [:]
+        for (key, port) in healthCheckPorts {
+            let addresses: Set<IPv4Address> = Set(services[key]?.endpoints.map(\.address) ?? [])
+            statuses[port] = HealthCheckPorts.Status(
+                service: key, localEndpoints: addresses.count { node.isLocal($0) })
         }
+        for problem in await healthChecks.serve(statuses) { report(problem) }
     }
 
     /// The kernel does not translate from or to 127.0.0.1 unless `route_localnet` opens the

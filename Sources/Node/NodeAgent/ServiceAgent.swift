@@ -1,5 +1,4 @@
 package import APIClient
-internal import FoundationEssentials
 package import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -26,6 +25,8 @@ package actor ServiceAgent {
     private var zone: Zone?
     private var proxy: TrafficProxy?
 
+    private var healthCheckPorts: [ServiceKey: UInt16] = [:]
+    /// Nil in the pod network, whose DNS server is a process of its own.
     private var names: DNSServer?
     /// Nil in loopback mode.
     private var podNetwork: PodNetworkAgent?
@@ -66,13 +67,13 @@ package actor ServiceAgent {
         await withDiscardingTaskGroup { tasks in
             if settings.network.mode == .pod {
                 let agent: PodNetworkAgent = PodNetworkAgent(
-                    settings, proxy: proxy, names: names, clockwork: clockwork, log: log)
+                    settings, proxy: proxy, clockwork: clockwork, log: log)
                 podNetwork = agent
                 let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
                 tasks.addTask { await agent.run() }
                 tasks.addTask { await informer.run { await self.learnOfNodes($0) } }
             }
-            tasks.addTask { await self.followResolvConf() }
+            if names != nil { tasks.addTask { await self.followResolvConf() } }
             for (kind, part) in [
                 (GroupVersionKind.service, Part.service), (.endpointSlice, .slice),
             ] {
@@ -132,6 +133,7 @@ package actor ServiceAgent {
                 reverseRanges: network.mode == .pod ? [network.pods, network.services] : [.local])
         else { return }
         self.zone = zone
+        guard network.mode == .loopback else { return }
         names = DNSServer(loop: loop, zone: zone, upstreams: upstreams())
     }
 
@@ -144,10 +146,7 @@ package actor ServiceAgent {
     }
 
     private func upstreams() -> [SocketAddress] {
-        let text: String = (try? String(contentsOfFile: settings.resolvConf, encoding: .utf8)) ?? ""
-        return ResolvConf.nameservers(in: text, except: settings.network.dnsAddress).compactMap {
-            try? SocketAddress(ipAddress: $0, port: 53)
-        }
+        DNSServer.upstreams(inFile: settings.resolvConf, except: settings.network.dnsAddress)
     }
 
     private func listenOnLoopback() async {
@@ -184,14 +183,16 @@ package actor ServiceAgent {
     private func serve(_ keys: Set<ServiceKey>) async {
         for key in keys.sorted() { await serve(key) }
         if let zone { names?.serve(zone) }
-        await podNetwork?.serve(served)
+        await podNetwork?.serve(served, healthCheckPorts: healthCheckPorts)
     }
 
     private func serve(_ key: ServiceKey) async {
         let service = services[ObjectKey(key.namespace, key.name)]
         let record = service.flatMap { self.record(of: $0) }
+        healthCheckPorts[key] = service?.healthCheckPort
         guard record != served[key] else { return }
         served[key] = record
+        await podNetwork?.names.set(record, for: key)
         let proxy: TrafficProxy? = podNetwork == nil ? proxy : nil
         do {
             guard let record else {
@@ -224,6 +225,11 @@ package actor ServiceAgent {
 extension Resource {
     /// As the proxy names a service.
     fileprivate var serviceKey: ServiceKey { ServiceKey(namespace: namespace, name: name) }
+
+    fileprivate var healthCheckPort: UInt16? {
+        let number: Int64 = json["spec"]["healthCheckNodePort"].integerValue ?? 0
+        return number == 0 ? nil : UInt16(exactly: number)
+    }
 
     /// The service to which a slice belongs.
     fileprivate var sliceOf: ServiceKey? {

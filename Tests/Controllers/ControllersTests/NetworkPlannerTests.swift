@@ -57,12 +57,21 @@ import Testing
         #expect(text.contains("warn Service n/b PortInUse") && !text.contains("status Service n/b"))
     }
 
+    @Test func `a field that no mode honours is warned of`() {
+        let spec: JSON = ["type": "LoadBalancer", "loadBalancerIP": "192.0.2.9"]
+        let text = plan(ServiceFieldPlanner(mode: .pod), service("a", spec), among: [])
+        #expect(text.contains("spec.loadBalancerIP is ignored") && !text.contains("NeedsPod"))
+    }
+
     @Test func `loopback mode warns of what it does not serve`() {
         let spec: JSON = ["type": "NodePort", "ports": [["port": 53, "protocol": "UDP"]]]
-        let text = plan(LoopbackServicePlanner(), service("a", spec), among: [])
-        #expect(text.contains("NeedsPodNetwork") && text.contains("type NodePort, port 53/UDP"))
+        let text = plan(ServiceFieldPlanner(mode: .loopback), service("a", spec), among: [])
         #expect(
-            plan(LoopbackServicePlanner(), service("a", ["ports": [["port": 80]]]), among: []) == ""
+            text.contains("NeedsPodNetwork") && text.contains("type NodePort, ports.protocol UDP"))
+        #expect(
+            plan(
+                ServiceFieldPlanner(mode: .loopback), service("a", ["ports": [["port": 80]]]),
+                among: []) == ""
         )
     }
 

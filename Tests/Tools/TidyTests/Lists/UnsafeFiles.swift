@@ -59,6 +59,7 @@ let unsafeFiles: [String] = [
     "Sources/Network/Gateway/GatewayServer.swift",
     "Sources/Network/Gateway/HTTP2Link.swift",
     "Sources/Network/HostNetwork/HostCommand.swift",
+    "Sources/Network/NameServer/DNSMain.swift",
     "Sources/Network/ServiceProxy/TrafficProxy.swift",
     "Sources/Network/ServiceProxy/VirtualPort.swift",
     "Sources/Node/Containerd/CRIRuntime+Upkeep.swift",

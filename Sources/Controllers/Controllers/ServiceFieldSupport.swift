@@ -1,0 +1,97 @@
+internal import Planning
+internal import ResourceModel
+internal import ServiceModel
+
+/// What each network mode does with the fields of a ServiceSpec, so that none is accepted and
+/// silently ignored. docs/compatibility/pod-fields.md lists the same rows.
+package enum ServiceFieldSupport {
+    package struct Row: Sendable {
+        /// Below `spec`. It covers the fields below it.
+        package let path: String
+        /// Where it is not honoured, the Service gets a Warning event.
+        package let isHonouredOnLoopback: Bool
+        package let isHonouredInPodNetwork: Bool
+        /// Values that every mode honours.
+        fileprivate let neutral: [JSON]
+    }
+
+    private static func rows(
+        loopback: Bool, podNetwork: Bool, _ paths: String, unless neutral: JSON...
+    ) -> [Row] {
+        paths.split(whereSeparator: \.isWhitespace).map {
+            Row(
+                path: String($0), isHonouredOnLoopback: loopback,
+                isHonouredInPodNetwork: podNetwork, neutral: neutral)
+        }
+    }
+
+    package static let table: [Row] = [
+        rows(
+            loopback: true, podNetwork: true,
+            """
+            clusterIP clusterIPs externalName internalTrafficPolicy ipFamilies ipFamilyPolicy
+            ports.appProtocol ports.name ports.port ports.targetPort publishNotReadyAddresses
+            selector sessionAffinity sessionAffinityConfig
+            """),
+        rows(loopback: false, podNetwork: true, "type", unless: "ClusterIP", "ExternalName"),
+        rows(loopback: false, podNetwork: true, "ports.protocol", unless: "TCP"),
+        rows(loopback: false, podNetwork: true, "externalTrafficPolicy", unless: "Cluster"),
+        rows(
+            loopback: false, podNetwork: true,
+            """
+            allocateLoadBalancerNodePorts externalIPs healthCheckNodePort loadBalancerClass
+            loadBalancerSourceRanges ports.nodePort
+            """, unless: true),
+        rows(loopback: false, podNetwork: false, "loadBalancerIP trafficDistribution"),
+    ].flatMap { $0 }
+}
+
+/// Tells users, by events, which fields of a Service have no effect.
+struct ServiceFieldPlanner: Planner {
+    static let name: String = "service-controller"
+    static let reads: [GroupVersionKind] = [.service]
+
+    let mode: ClusterNetwork.Mode
+
+    func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
+        warnings(about: object).isEmpty ? [] : [object.reference]
+    }
+
+    func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan {
+        var plan: Plan = Plan()
+        guard let service = observed.object(reference) else { return plan }
+        for (reason, message) in warnings(about: service) {
+            plan.append(.warning(reason, message, about: service, by: Self.name))
+        }
+        return plan
+    }
+
+    private func warnings(about service: Resource) -> [(reason: String, message: String)] {
+        let spec: JSON? = service.json["spec"]
+        // Such a Service is only a name in DNS, which is the same in both modes.
+        let isNameOnly: Bool = spec["type"] == "ExternalName" || spec["clusterIP"] == "None"
+        var warnings: [(reason: String, message: String)] = []
+        var unserved: [String] = []
+        for row in ServiceFieldSupport.table where !row.isHonouredOnLoopback {
+            var values: [JSON] = [spec[row.path]].compactMap { $0 }
+            if row.path.hasPrefix("ports.") {
+                let name: String = String(row.path.dropFirst("ports.".count))
+                values = (spec["ports"].arrayValue ?? []).compactMap { $0[name] }
+            }
+            let unset: [JSON] = row.neutral + [.null, "", [], 0]
+            guard let value = values.first(where: { !unset.contains($0) }) else { continue }
+            if !row.isHonouredInPodNetwork {
+                // The controller of a class may read it.
+                if row.path == "loadBalancerIP", spec["loadBalancerClass"] != nil { continue }
+                warnings.append(("FieldIgnored", "spec.\(row.path) is ignored"))
+            } else if mode == .loopback, !isNameOnly {
+                unserved.append(row.path + (value.stringValue.map { " " + $0 } ?? ""))
+            }
+        }
+        guard !unserved.isEmpty else { return warnings }
+        let message: String =
+            "Not served in loopback mode: \(unserved.joined(separator: ", ")). "
+            + "This needs the pod network (--runtime containerd)"
+        return warnings + [("NeedsPodNetwork", message)]
+    }
+}

@@ -1,0 +1,116 @@
+internal import FoundationEssentials
+internal import Glibc
+internal import NIOCore
+internal import NIOPosix
+internal import NameService
+internal import ServiceModel
+
+/// The DNS process of the pod network. It serves the `DNSConfiguration` in its directory, so pods
+/// resolve names while the server is down. It exits when the settings change or the directory is
+/// removed; the node agent starts the next one.
+///
+/// SAFETY: paths and buffers passed to the C library outlive the calls.
+package struct DNSMain {
+    /// The hidden first argument of the program that makes it a DNS server.
+    package static let verb: String = "dns-server"
+    /// The process locks this file, and writes its ID to it once it listens.
+    package static let lockName: String = "pid"
+
+    /// The upstream servers change with the network that the machine is on.
+    private static let resolvConfMilliseconds: Int32 = 10_000
+
+    private let settings: DNSConfiguration.Settings
+    private let server: DNSServer
+    private var zone: Zone
+    /// The lines that the zone was made from.
+    private var served: [[UInt8]: ServiceKey] = [:]
+
+    private struct Failure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    /// Runs the DNS server if the program's arguments ask for one; then it does not return.
+    package static func runIfAsked(_ arguments: [String]) {
+        guard arguments.count == 3, arguments[1] == verb else { return }
+        do {
+            try run(in: arguments[2])
+            exit(0)
+        } catch {
+            let line: String = "keelson dns-server: \(error)\n"
+            _ = unsafe write(STDERR_FILENO, line, line.utf8.count)
+            exit(1)
+        }
+    }
+
+    private static func run(in directory: String) throws {
+        _ = signal(SIGPIPE, SIG_IGN)
+        guard unsafe chdir(directory) == 0 else {
+            throw IOError(errnoCode: errno, reason: directory)
+        }
+        let lock: Int32 = unsafe open(lockName, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard lock >= 0 else { throw IOError(errnoCode: errno, reason: lockName) }
+        // Another process serves this directory.
+        guard lockf(lock, F_TLOCK, 0) == 0 else { return }
+        _ = ftruncate(lock, 0)
+        let changes: Int32 = inotify_init1(Int32(O_CLOEXEC | O_NONBLOCK))
+        let isWatching: Bool =
+            unsafe inotify_add_watch(changes, ".", UInt32(IN_MOVED_TO | IN_DELETE)) >= 0
+        var process: DNSMain = try DNSMain()
+        guard try process.reload() else { return }
+        _ = try process.server.bind(host: process.settings.host, port: process.settings.port).wait()
+        let pid: String = "\(getpid())\n"
+        _ = unsafe write(lock, pid, pid.utf8.count)
+        var events: [UInt8] = [UInt8](repeating: 0, count: 4_096)
+        repeat {
+            // A machine that is out of inotify instances is polled.
+            var watched: pollfd = pollfd(
+                fd: isWatching ? changes : -1, events: Int16(POLLIN), revents: 0)
+            _ = unsafe poll(&watched, 1, isWatching ? resolvConfMilliseconds : 500)
+            while unsafe read(changes, &events, 4_096) > 0 {}
+        } while try process.reload()
+    }
+
+    private init() throws {
+        guard let first = Self.lines()?.first else {
+            throw Failure(description: "\(DNSConfiguration.fileName) is missing")
+        }
+        settings = try JSONDecoder().decode(DNSConfiguration.Settings.self, from: Data(first))
+        guard let address = IPv4Address(settings.serverAddress),
+            let domain = DNSName("cluster.local")
+        else { throw Failure(description: "invalid address \(settings.serverAddress)") }
+        zone = try Zone(
+            domain: domain, serverAddress: address,
+            reverseRanges: settings.reverseRanges.compactMap { IPv4Range(cidr: $0) })
+        server = DNSServer(loop: MultiThreadedEventLoopGroup(numberOfThreads: 1).next(), zone: zone)
+    }
+
+    private static func lines() -> [[UInt8]]? {
+        guard let data = FileManager.default.contents(atPath: DNSConfiguration.fileName) else {
+            return nil
+        }
+        return [UInt8](data).split(separator: UInt8(ascii: "\n")).map { [UInt8]($0) }
+    }
+
+    /// - Returns: false if the process should exit.
+    private mutating func reload() throws -> Bool {
+        let decoder: JSONDecoder = JSONDecoder()
+        guard let lines = Self.lines(), let first = lines.first,
+            try decoder.decode(DNSConfiguration.Settings.self, from: Data(first)) == settings
+        else { return false }
+        let wanted: Set<[UInt8]> = Set(lines.dropFirst())
+        for (line, key) in served where !wanted.contains(line) {
+            zone.remove(key)
+            served[line] = nil
+        }
+        for line in wanted where served[line] == nil {
+            let service: ServiceRecord = try decoder.decode(DNSEntry.self, from: Data(line)).record
+            // The node agent logs a Service whose name DNS cannot hold.
+            try? zone.replace(service)
+            served[line] = service.key
+        }
+        server.serve(zone)
+        server.forward(
+            to: DNSServer.upstreams(inFile: settings.resolvConf, except: zone.serverAddress))
+        return true
+    }
+}
