@@ -54,6 +54,8 @@ PIP := /usr/bin/python3 -m pip install --quiet --disable-pip-version-check $\
 	--root-user-action=ignore
 # For the package and its tests.
 TEST_PACKAGES += dpkg-dev systemd xz-utils
+# A test moves the server's clock with a preloaded library.
+TEST_PACKAGES += gcc
 # Models: archives are unpacked with libarchive, and the gateway is tested with a stock gRPC.
 PACKAGES += libarchive13
 TEST_PACKAGES += python3-grpcio
@@ -244,9 +246,15 @@ test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (F
 	@$(call build_only,EndToEndTests keelson copier websites)
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
 
-test-heavy: tools seaweedfs ## Runs the suites named Full... (FILTER=pattern)
+test-heavy: tools application-tools seaweedfs ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
 	$(TEST) --no-parallel --filter '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))'
+
+# nginx is only unpacked: installing it would start a web server on this machine.
+application-tools: tools ## Fetches nginx, Redis and helm for the container scenarios
+	@$(call install,redis-tools)
+	@[ -d $(TOOLS)/nginx ] || (cd $(TOOLS) && apt-get download nginx && dpkg-deb -x nginx_*.deb nginx && rm nginx_*.deb)
+	@$(call conda,helm,kubernetes-helm)
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 	@$(call build_only,EndToEndTests keelson)

@@ -6,17 +6,18 @@ import Testing
 /// Runs the scripts in Scenarios. Each has network, mount and PID namespaces of its own, with no
 /// route out, so nothing of the machine changes and no process outlives it.
 enum Scenario {
-    static func run(_ name: String) throws {
+    static func run(_ name: String, _ arguments: String...) throws {
         let log = NSTemporaryDirectory() + "keelson-scenario-" + UUID().uuidString
         _ = FileManager.default.createFile(atPath: log, contents: nil)
         defer { try? FileManager.default.removeItem(atPath: log) }
         let output = try FileHandle(forWritingTo: URL(fileURLWithPath: log))
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/bin/bash")
-        process.arguments = [
-            BuiltPrograms.root + "/Tests/Network/PodNetworkTests/Scenarios/\(name).sh",
-            BuiltPrograms.keelson,
-        ]
+        process.arguments =
+            [
+                BuiltPrograms.root + "/Tests/Network/PodNetworkTests/Scenarios/\(name).sh",
+                BuiltPrograms.keelson,
+            ] + arguments
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = output
         process.standardError = output
@@ -31,4 +32,24 @@ enum Scenario {
 struct PodNetworkTests {
     @Test(arguments: ["services", "lifecycle"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(arguments: ["process", "containerd"])
+    func `a pod gets its token, names, restrictions and probes`(runtime: String) throws {
+        try Scenario.run("pods", runtime)
+    }
+}
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
+struct FullApplicationTests {
+    @Test func `a node keeps DNS, collects images and survives a reboot`() throws {
+        try Scenario.run("node")
+    }
+
+    @Test(
+        .enabled(
+            if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/helm/bin/helm"),
+            "helm is not installed"))
+    func `the chart of helm create installs and passes its test`() throws {
+        try Scenario.run("helm")
+    }
 }

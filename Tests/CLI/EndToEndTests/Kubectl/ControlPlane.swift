@@ -15,6 +15,9 @@ final class ControlPlane {
     private var starter: [String] = []
     private var process: ChildProcess?
 
+    /// Set by Scenarios/end-to-end.sh of PodNetworkTests, which runs these tests on containerd.
+    private static let runtime = ProcessInfo.processInfo.environment["KEELSON_TEST_RUNTIME"]
+
     /// What everybody here sends to be the administrator.
     static let token = "e2e-administrator"
     /// What is known of a user who may do nothing.
@@ -73,7 +76,7 @@ final class ControlPlane {
 
     private init(_ kubectl: Programs.Tool, flags: [String]) throws {
         self.kubectl = kubectl
-        self.flags = flags
+        self.flags = flags + (Self.runtime.map { ["--runtime", $0] } ?? [])
         scratch = try Scratch()
         apiPort = try Ports.free()
         storeAddress = "http://127.0.0.1:\(try Ports.free())"
@@ -85,6 +88,14 @@ final class ControlPlane {
         try tokens.write(toFile: scratch.path + "/tokens", atomically: true, encoding: .utf8)
         try FileManager.default.createDirectory(
             atPath: scratch.path + "/home", withIntermediateDirectories: true)
+    }
+
+    deinit {
+        guard Self.runtime != nil else { return }
+        kill()
+        // What is left makes the next server refuse to start.
+        _ = try? ChildProcess.run(
+            [Programs.keelson, "down", "--purge", "--data-dir", scratch.path + "/data"])
     }
 
     var kubeconfig: String { scratch.path + "/data/kubeconfig" }

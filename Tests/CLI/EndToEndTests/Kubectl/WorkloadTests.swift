@@ -117,11 +117,11 @@ struct WorkloadTests {
         let plane = try ControlPlane(roles: nil)
         let pods = PodProcesses(of: plane)
         defer { pods.end() }
-        try plane("create", "job", "once", "--image=x", "--", "sh", "-c", "echo one; echo two")
+        try plane("create", "job", "once", "--image=host", "--", "sh", "-c", "echo one; echo two")
         try plane("wait", "--for=condition=Complete", "job/once", "--timeout=100s")
         #expect(try plane("logs", "job/once") == "one\ntwo\n")
         #expect(try plane("logs", "job/once", "--tail=1") == "two\n")
-        try plane("run", "bad", "--image=x", "--command", "--", "/nope")
+        try plane("run", "bad", "--image=host", "--command", "--", "/nope")
         try eventually("the reason") {
             let reason = try plane(
                 "get", "pod", "bad", "-o",
@@ -138,9 +138,9 @@ struct WorkloadTests {
         let pods = PodProcesses(of: plane)
         defer { pods.end() }
         let line = "echo said; echo run >> '\(plane.scratch.path)/runs'"
-        try plane("create", "job", "once", "--image=x", "--", "sh", "-c", line)
+        try plane("create", "job", "once", "--image=host", "--", "sh", "-c", line)
         try plane("wait", "--for=condition=Complete", "job/once", "--timeout=100s")
-        try plane("run", "long", "--image=x", "--restart=Never", "--command", "--", "sleep", "1000")
+        try plane("run", "long", "--image=host", "--restart=Never", "--command", "--", "sleep", "1000")
         try plane("wait", "--for=condition=Ready", "pod/long", "--timeout=100s")
         try plane.stop()
         #expect(pods.all.isEmpty)
@@ -158,7 +158,7 @@ struct WorkloadTests {
         let pods = PodProcesses(of: plane)
         defer { pods.end() }
         for (name, seconds) in [("one", "987001"), ("two", "987002")] {
-            try plane("run", name, "--image=x", "--command", "--", "sleep", seconds)
+            try plane("run", name, "--image=host", "--command", "--", "sleep", seconds)
             try plane("wait", "--for=condition=Ready", "pod/" + name, "--timeout=100s")
         }
         let running = pods.naming("sleep 987001")
@@ -207,7 +207,7 @@ struct WorkloadTests {
             ], variables: ["ETCDCTL_API": "3"])
         #expect(member.output == "OK\n", "\(member.errors)")
         let line = "grep CapEff /proc/self/status"
-        try plane("create", "job", "once", "--image=x", "--", "sh", "-c", line)
+        try plane("create", "job", "once", "--image=host", "--", "sh", "-c", line)
         try plane("wait", "--for=condition=Complete", "job/once", "--timeout=100s")
         #expect(try plane("logs", "job/once") == "CapEff:\t0000000000000000\n")
         try plane("delete", "job", "once")

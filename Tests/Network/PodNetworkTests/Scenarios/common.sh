@@ -1,9 +1,9 @@
-# Sourced by each scenario: `bash SCENARIO.sh PATH/TO/keelson`, as root.
+# Sourced by each scenario: `bash SCENARIO.sh PATH/TO/keelson [ARGUMENT...]`, as root.
 KEELSON=$(readlink -f "${1:?usage: $0 PATH/TO/keelson}")
 if [ "$$" != 1 ]; then
     exec env -i --default-signal PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 \
         PATIENCE="${PATIENCE:-180}" timeout --signal=KILL 1500 \
-        unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$KEELSON"
+        unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$KEELSON" "${@:2}"
 fi
 set -u
 HERE=$(dirname "$(readlink -f "$0")")

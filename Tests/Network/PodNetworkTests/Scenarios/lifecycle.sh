@@ -7,13 +7,27 @@ leftovers() {
     grep -E "$T|/run/(keelson|containerd|netns/cni)" /proc/mounts
     ip -o link | grep -E 'kbr0|veth'
     ip route | grep -E '^(unreachable )?10\.'
-    nft list ruleset | grep -E 'keelson|10\.2[45]'
+    nft list ruleset | grep -E 'keelson|CNI-|10\.2[45]'
 }
 
 step "wrong flags"
 must says 'expected an IPv4 range' k up --cluster-cidr 10.244.0.1/16
 must says 'needs --runtime containerd' k up --runtime process --service-cidr 10.96.0.0/16
 must says 'no server is running' k down --purge
+
+step "a machine that cannot run containers says why"
+# without_plugin COMMAND...: runs it where the CNI plugin portmap is missing.
+without_plugin() {
+    unshare --mount sh -c 'for d in /usr/lib/cni /usr/libexec/cni /opt/cni/bin; do
+        [ ! -d $d ] || { mount -t tmpfs tmpfs $d; touch $d/bridge $d/host-local $d/loopback; }; done; exec "$@"' sh "$@"
+}
+must says 'CNI plugins are missing \(portmap\).*install the package' without_plugin "$KEELSON" up --runtime containerd
+must test "$(wc -l < "$T/heard")" = 1
+touch /run/program && mount --bind "$KEELSON" /run/program && install -d -o nobody /run/home
+must says 'containerd needs root: run keelson with sudo' \
+    setpriv --reuid nobody env HOME=/run/home /run/program up --runtime containerd
+must test "$(wc -l < "$T/heard")" = 1
+umount /run/program
 
 step "loopback mode, with no store port"
 must says 'is up at https://127.0.0.1:6443 \(runtime: process\)' k up --runtime process
@@ -73,6 +87,9 @@ eventually web_answers
 eventually $CURL --cacert "$DATA/pki/ca.crt" https://10.112.0.1/readyz
 
 step "down --purge"
+must k patch deployment web --type json \
+    -p '[{"op": "add", "path": "/spec/template/spec/containers/0/ports/0/hostPort", "value": 8088}]'
+eventually says CNI-DN- nft list ruleset
 must k down --purge
 eventually not says . leftovers
 
