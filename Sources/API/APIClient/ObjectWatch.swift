@@ -30,7 +30,7 @@ package final class ObjectWatch: Sendable {
             if let line = lines.withLock({ $0.take() }) { return try Self.event(line) }
             guard let piece = try await answer.next() else { return nil }
             guard lines.withLock({ $0.append(piece) }) else {
-                throw .serviceUnavailable("an event does not end")
+                throw .serviceUnavailable("watch event is too long")
             }
         }
     }
@@ -45,7 +45,7 @@ package final class ObjectWatch: Sendable {
         do {
             json = try JSON(parsing: line)
         } catch {
-            throw .serviceUnavailable("an event is no JSON: \(error)")
+            throw .serviceUnavailable("an event is not valid JSON: \(error)")
         }
         let object = json["object"] ?? .null
         switch json["type"].stringValue {

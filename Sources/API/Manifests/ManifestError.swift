@@ -51,12 +51,12 @@ extension ManifestError: CustomStringConvertible {
         case .tooManyValues(let countMax): "aliases expand to more than \(countMax) values"
         case .duplicateKey(let key, let line, let column):
             "key \"\(key)\" is already set at line \(line), column \(column)"
-        case .invalidKey: "a key must be a text, a number or a boolean"
+        case .invalidKey: "a key must be a string, a number or a boolean"
         case .unknownAlias(let name): "unknown anchor '\(name)' referenced"
         case .recursiveAlias(let name): "anchor '\(name)' value contains itself"
         case .invalidMerge: "map merge requires map or sequence of maps as the value"
         case .wrongTag(let tag, let text): "cannot read \"\(text)\" as \(tag)"
-        case .noJSONNumber(let text): "\(text) is no number in JSON"
+        case .noJSONNumber(let text): "\(text) is not a valid JSON number"
         }
     }
 }

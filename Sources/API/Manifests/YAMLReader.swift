@@ -106,7 +106,7 @@ struct YAMLReader: ~Copyable {
     /// Why libyaml stopped, in its words.
     private func failure() -> ManifestError {
         let problem = unsafe parser.pointee.problem.map { unsafe String(cString: $0) }
-        let text = problem ?? "the text is no YAML"
+        let text = problem ?? "invalid YAML"
         // The decoder of characters knows the byte alone: it is counted in lines here.
         if unsafe parser.pointee.error == YAML_READER_ERROR {
             let offset = unsafe Int(parser.pointee.problem_offset)

@@ -288,7 +288,7 @@ package final class HTTPConnection: @unchecked Sendable {
         let place = HTTPFailure.place(of: request.address)
         switch code {
         case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL:
-            return .invalid("\(request.address) is no address of a server: \(why)")
+            return .invalid("\(request.address) is not a valid server URL: \(why)")
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost(place)
         case CURLE_COULDNT_CONNECT:
             let number = unsafe keelson_curl_get_long(easy, CURLINFO_OS_ERRNO)

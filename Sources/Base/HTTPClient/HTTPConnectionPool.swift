@@ -27,7 +27,7 @@ package final class HTTPConnectionPool: Sendable {
         }
         let answer = HTTPAnswer(transfer)
         guard case .head(let head)? = try await answer.nextPart() else {
-            throw .lost("the answer has no head")
+            throw .lost("the response has no headers")
         }
         answer.head.withLock { $0 = head }
         return answer

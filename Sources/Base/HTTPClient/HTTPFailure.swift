@@ -34,7 +34,7 @@ extension HTTPFailure: CustomStringConvertible {
         case .timedOut: "timed out"
         case .tooManyRedirects: "too many redirects"
         case .lost(let why): "connection lost: \(why)"
-        case .tooLarge(let bytesMax): "the answer is longer than \(bytesMax) bytes"
+        case .tooLarge(let bytesMax): "the response is longer than \(bytesMax) bytes"
         case .stopped: "stopped"
         }
     }

@@ -101,7 +101,7 @@ package final class UpgradedConnection {
         var bytes: Bytes = []
         while true {
             bytes += try wait(until: deadline)
-            guard bytes.count <= Self.headBytesMax else { throw .lost("the head does not end") }
+            guard bytes.count <= Self.headBytesMax else { throw .lost("response headers are too long") }
             while let end = bytes.firstIndex(of: 0x0A) {
                 let line = String(decoding: bytes[...end], as: UTF8.self)
                 bytes.removeSubrange(...end)

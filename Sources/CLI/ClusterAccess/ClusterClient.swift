@@ -69,7 +69,7 @@ package final class ClusterClient {
         do {
             return try JSON(parsing: body)
         } catch {
-            throw HTTPFailure.lost("the answer of \(request.path) is no JSON: \(error)")
+            throw HTTPFailure.lost("the response of \(request.path) is not valid JSON: \(error)")
         }
     }
 
@@ -142,7 +142,7 @@ package final class ClusterClient {
         var problem: (any Error)?
         try stream(request, timeout: timeout, onOpen: onOpen) { piece in
             do {
-                guard lines.append(piece) else { throw HTTPFailure.lost("an event does not end") }
+                guard lines.append(piece) else { throw HTTPFailure.lost("watch event is too long") }
                 while let line = lines.take() {
                     let event = try JSON(parsing: line)
                     let object = event["object"] ?? .null

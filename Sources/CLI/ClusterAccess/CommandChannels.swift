@@ -59,7 +59,7 @@ package struct CommandChannels: Sendable {
     package mutating func close() -> [Event] {
         guard !isOver else { return [] }
         isOver = true
-        return [.failed("the server did not say how the command ended")]
+        return [.failed("the server sent no exit status")]
     }
 
     /// What a message about the end says.

@@ -70,7 +70,7 @@ import Testing
     @Test func `a line without end fails the watch`() async throws {
         let piece = String(repeating: " ", count: 1 << 20)
         let watch = try await self.watch(Array(repeating: piece, count: 20))
-        await #expect(throws: APIFailure.serviceUnavailable("an event does not end")) {
+        await #expect(throws: APIFailure.serviceUnavailable("watch event is too long")) {
             try await watch.next()
         }
     }

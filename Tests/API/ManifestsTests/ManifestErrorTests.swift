@@ -20,9 +20,9 @@ import Testing
             "a:\n  <<: 1\n",
             "yaml: line 2, column 7: map merge requires map or sequence of maps as the value"
         ),
-        ("[a]: 1\n", "yaml: line 1, column 1: a key must be a text, a number or a boolean"),
-        ("~: 1\n", "yaml: line 1, column 1: a key must be a text, a number or a boolean"),
-        ("a: .nan\n", "yaml: line 1, column 4: .nan is no number in JSON"),
+        ("[a]: 1\n", "yaml: line 1, column 1: a key must be a string, a number or a boolean"),
+        ("~: 1\n", "yaml: line 1, column 1: a key must be a string, a number or a boolean"),
+        ("a: .nan\n", "yaml: line 1, column 4: .nan is not a valid JSON number"),
         ("a: !!int x\n", #"yaml: line 1, column 4: cannot read "x" as !!int"#),
         ("a: !!binary '*'\n", #"yaml: line 1, column 4: cannot read "*" as !!binary"#),
     ])

@@ -22,7 +22,7 @@ final class RemoteCommand {
         do {
             try socket.accept { connection.head[$0] }
         } catch {
-            throw HTTPFailure.lost("the server speaks no protocol for commands: \(error)")
+            throw HTTPFailure.lost("the server supports no exec protocol: \(error)")
         }
     }
 
@@ -51,7 +51,7 @@ final class RemoteCommand {
         try connection.flush()
         var events: [CommandChannels.Event] = []
         while !channels.isOver, let bytes = try connection.receive() {
-            guard !bytes.isEmpty else { throw HTTPFailure.lost("the command is out of reach") }
+            guard !bytes.isEmpty else { throw HTTPFailure.lost("lost the connection to the command") }
             for event in try socket.take(bytes) {
                 switch event {
                 case .ping(let payload): connection.send(socket.frame(.pong, payload))

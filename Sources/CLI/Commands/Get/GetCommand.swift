@@ -118,7 +118,7 @@ struct GetQuery {
             }
             guard command.selectors.fields.isEmpty else {
                 throw CommandFailure(
-                    "--field-selector does not choose among the objects of files")
+                    "--field-selector cannot be used with -f")
             }
             // A wrong selector is told once, and not for each object.
             _ = try LabelSelector(parsing: command.selectors.labels)

@@ -105,7 +105,7 @@ struct ClusterOverview {
             guard service["spec"]["selector"] != nil, endpointCount(of: service) == 0 else {
                 return nil
             }
-            return "\(Self.place(service)): no ready pod stands behind it"
+            return "\(Self.place(service)): no ready endpoints"
         }
         let missed = workloads.filter { $0["kind"] == "CronJob" }.compactMap(failure(ofCronJob:))
         return lost + short + missed + failing + empty

@@ -74,7 +74,7 @@ enum ObjectState {
         }
         let conditions = status["conditions"].arrayValue ?? []
         let unplaced = conditions.first { $0["type"] == "PodScheduled" && $0["status"] == "False" }
-        return unplaced.map { $0["message"].stringValue ?? "no node takes it" }
+        return unplaced.map { $0["message"].stringValue ?? "unschedulable" }
     }
 
     /// Names a container that has started and is not ready; nil if there is none.

@@ -24,7 +24,7 @@ struct StoreOverview: Sendable {
                 throw CommandFailure(error.description)
             }
         }
-        guard !places.isEmpty else { throw CommandFailure("--endpoints names no address") }
+        guard !places.isEmpty else { throw CommandFailure("--endpoints is empty") }
         let settings = settings(places, variables)
         let loop = MultiThreadedEventLoopGroup.singleton.any()
         return try loop.makeFutureWithTask { await overview(settings) }.wait()
@@ -54,7 +54,7 @@ struct StoreOverview: Sendable {
         guard case .success(let members) = members else {
             let places = settings.endpoints.map(\.description).joined(separator: ", ")
             overview.problems.append(
-                "store: no member answers at \(places) (--endpoints names others)")
+                "store: no member responds at \(places) (set others with --endpoints)")
             return overview
         }
         var isLed = false
@@ -71,11 +71,11 @@ struct StoreOverview: Sendable {
                 name, status == nil ? "does not answer" : role, address,
                 status.map { size($0.dbSizeBytes) } ?? "", status.map { "\($0.raftTerm)" } ?? "",
             ])
-            if status == nil { overview.problems.append("member \(name): does not answer") }
+            if status == nil { overview.problems.append("member \(name): not responding") }
             overview.problems += (status?.errors ?? []).map { "member \(name): \($0)" }
         }
         if !isLed {
-            overview.problems.append("store: has no leader, so that nothing can be written")
+            overview.problems.append("store: has no leader, so writes fail")
         }
         return overview
     }

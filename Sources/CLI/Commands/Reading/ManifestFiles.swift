@@ -196,7 +196,7 @@ enum ManifestFiles {
                 "the namespace from the provided object \(GoText.quoted(given)) does not match the"
                     + " namespace \(GoText.quoted(session.namespace)). You must pass "
                     + "'--namespace=\(given)' to perform this operation.")
-            let line = origin.place(of: "metadata.namespace") + ": another one than --namespace"
+            let line = origin.place(of: "metadata.namespace") + ": differs from --namespace"
             throw LocatedFailure(cause: words, lines: [line])
         }
         var value = value

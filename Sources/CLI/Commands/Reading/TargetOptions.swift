@@ -76,7 +76,7 @@ struct TargetOptions: ParsableArguments {
     private func placesOfFiles(_ session: Session) throws -> [ObjectPlace] {
         // Files do not have all fields; to pass the selector over would mean more than was said.
         guard selectors.fields.isEmpty else {
-            throw CommandFailure("--field-selector does not choose among the objects of files")
+            throw CommandFailure("--field-selector cannot be used with -f")
         }
         let wanted = try LabelSelector(parsing: selectors.labels)
         return try files.objects(session)

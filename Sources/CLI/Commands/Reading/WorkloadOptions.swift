@@ -18,7 +18,7 @@ struct WorkloadOptions: ParsableArguments {
         }
         let places = try targets.places(resources, session, typeMeansAll: true)
         if let other = places.first(where: { !Self.kinds.contains($0.kind.kind) }) {
-            throw CommandFailure("cannot \(verb) \(other.printed): it rolls nothing out")
+            throw CommandFailure("cannot \(verb) \(other.printed): this kind has no rollouts")
         }
         if places.isEmpty {
             Standard.complain("No resources found in \(session.namespace) namespace.")

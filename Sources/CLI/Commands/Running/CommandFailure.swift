@@ -39,7 +39,7 @@ struct CommandFailure: Error {
             "The connection to the server \(place) was refused"
                 + " - did you specify the right host or port?"
         case HTTPFailure.invalid(let why): "error: \(why)"
-        case HTTPFailure.timedOut: "error: the server did not answer in time"
+        case HTTPFailure.timedOut: "error: the server did not respond in time"
         case let failure as HTTPFailure: "Unable to connect to the server: \(failure)"
         case let failure as any CustomStringConvertible: "error: \(failure)"
         default: "error: \(error)"

@@ -25,7 +25,7 @@ struct LogStream: Sendable {
             while let line = lines.take() { say(line) }
             return !isTooLong
         }
-        guard !isTooLong else { throw CommandFailure("\(label)a line does not end") }
+        guard !isTooLong else { throw CommandFailure("\(label)log line is too long") }
         // The last words of a process need no end of line.
         if !lines.rest.isEmpty { say(lines.rest) }
     }

@@ -69,7 +69,7 @@ struct DiffCommand: ClusterCommand {
             try write(shown, to: live.appending(path: Self.fileName(place)))
         }
         let status = try run(on: [live.path, merged.path])
-        guard status <= 1 else { throw CommandFailure("the program for differences failed") }
+        guard status <= 1 else { throw CommandFailure("the diff program failed") }
         if status == 1 { throw CommandFailure.told }
     }
 

@@ -32,7 +32,7 @@ extension GarbageCollector {
             plan.append(Self.annotate(definition, [annotation: owner]))
             plan.emit(
                 .warning, "OrphansUnread",
-                "\(definition.name) cannot be read; those that it owns are let go once they can be",
+                "\(definition.name) cannot be read; its dependents are orphaned once it can be",
                 about: object, by: Self.name)
         }
         return plan

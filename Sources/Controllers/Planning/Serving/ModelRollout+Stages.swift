@@ -187,7 +187,7 @@ extension ModelRollout {
         let what: String =
             trouble == nil && !deployment.recreates
             ? "did not become ready in time" : "was rolled back"
-        tell(.warning, "RolledBack", "Revision \(name) \(what); \(stable) goes on serving")
+        tell(.warning, "RolledBack", "Revision \(name) \(what); \(stable) keeps serving")
     }
 
     private mutating func stayRolledBack(from name: String, to stable: String) {

@@ -138,6 +138,6 @@ extension ModelRollout {
         let failure = failure["message"].stringValue
         if !isServing { return (false, "NoReadyCopies", failure ?? "No replica is ready") }
         let message = failure.map { stable == targetName ? $0 : "An earlier revision serves: \($0)" }
-        return (true, "Serving", message ?? "The revision that is asked for serves")
+        return (true, "Serving", message ?? "The requested revision is serving")
     }
 }

@@ -180,7 +180,7 @@ struct ModelTests {
         for (reason, words) in [
             ("RevisionCreated", "Created revision iris-"), ("Promoted", "serves all requests"),
             ("ModelLoadFailed", "container server ended with exit code 1 (Error)"),
-            ("RolledBack", "goes on serving"),
+            ("RolledBack", "keeps serving"),
         ] {
             #expect(lines.contains { $0.contains(reason) && $0.contains(words) }, "\(events)")
         }
@@ -231,7 +231,7 @@ struct ModelTests {
         defer { iris.pods.end() }
         try iris.add(1, at: iris.site.address + "/late.json")
         try iris.plane("apply", "-f", "-", input: try IrisCluster.serving(1))
-        try eventually("the answer of the web server") {
+        try eventually("the response of the web server") {
             try iris.status("lastFailureInfo.message").contains("the server answers 404 Not Found")
                 ? true : nil
         }
