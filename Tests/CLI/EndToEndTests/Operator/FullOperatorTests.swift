@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import TestThreads
 import Testing
 
@@ -9,7 +10,8 @@ struct FullOperatorTests {
     }
 
     /// It builds the last commit, not the working tree.
-    @Test func `the example builds as a package of its own, without the store`() throws {
+    @Test(.enabled(if: TestHost.isRoot, "needs root to mount the service account"))
+    func `the example builds as a package of its own, without the store`() throws {
         let scratch = try Scratch()
         func run(_ words: String...) throws -> String {
             let inherited = ProcessInfo.processInfo.environment.filter {
@@ -47,6 +49,7 @@ struct FullOperatorTests {
         #expect(store.filter { built.contains($0 + ".swiftmodule") } == [])
         let program = package + "/.build/debug/outside"
         try WebsiteStory.run(on: try ControlPlane(), program: program)
+        try WebsiteStory.runInPod(program: program)
         try WebsiteStory.runOnKubernetes(program: program)
     }
 }

@@ -117,6 +117,35 @@ struct WebsiteStory {
         }
     }
 
+    static func runInPod(program: String? = nil) throws {
+        let plane = try ControlPlane.endingPods()
+        defer { try? plane.stop() }
+        var story = WebsiteStory(scratch: plane.scratch, kubeconfig: plane.kubeconfig)
+        story.program = program ?? story.program
+        try story.kubectl(
+            "apply -f -", input: try ChildProcess.run([story.program, "--print-crds"]).output)
+        try story.kubectl("apply -f \(Programs.root)/Sources/Tools/websites/rbac.yaml")
+        try story.kubectl(
+            "apply -f -",
+            input: """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: operator}
+                spec:
+                  serviceAccountName: websites
+                  containers:
+                  - {name: a, image: host, command: ["\(story.program)", --health-address, none]}
+                """)
+        do {
+            try story.apply("blog", "image: a, replicas: 0")
+            try story.kubectl("wait --for=condition=Ready website/blog --timeout=100s")
+            try story.kubectl("delete website blog --timeout=100s")
+            try story.waitForImages("")
+        } catch {
+            Issue.record(error, "\(try story.kubectl("logs operator"))")
+        }
+    }
+
     static func runOnKubernetes(program: String? = nil) throws {
         let cluster = try StoreCluster(
             .keelson, Setup(memberCount: 1, isSecure: true), flags: StoreCluster.calm)
