@@ -83,6 +83,8 @@ FIRST_SEED ?= 1
 SEED ?=
 # Operations a second that the simulator's clients keep up; nothing for each seed's own choice.
 RATE ?=
+# raft, multi-paxos, leaderless-paxos, or paxos for both.
+CONSENSUS ?= raft
 # Test modules with real clocks, sockets and processes. They run by themselves, a few tests at a
 # time, since a processor that is busy with a thousand others makes them late.
 LIVE_TESTS := ^($(shell sed -n 's/.*"\(.*\)", \.liveTests.*/\1/p' Package.swift | paste -sd '|'))\.
@@ -278,12 +280,15 @@ golden: ## Rewrites recorded outputs; read the diff before committing it
 	@$(call build_only,tests keelson)
 	KEELSON_REWRITE_GOLDEN=1 $(TEST) --filter '[Ss]cript|[Rr]ecorded|[Gg]olden'
 
-simulate: $(SIMULATE) ## Runs clusters in the simulator (SEEDS=count FIRST_SEED=n, or SEED=n)
-ifeq ($(SEED),)
-	$(SIMULATE) run --seeds $(SEEDS) --first-seed $(FIRST_SEED) $(if $(RATE),--rate $(RATE))
-else
-	$(SIMULATE) run --seed $(SEED) --trace $(if $(RATE),--rate $(RATE))
-endif
+simulate: $(SIMULATE) ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
+	@for consensus in $(if $(filter paxos,$(CONSENSUS)),multi-paxos leaderless-paxos,$(CONSENSUS)); do \
+	    echo "== $$consensus"; \
+	    $(SIMULATE) run --consensus $$consensus $(if $(RATE),--rate $(RATE)) \
+	        $(if $(SEED),--seed $(SEED) --trace,--seeds $(SEEDS) --first-seed $(FIRST_SEED)) || exit; \
+	done
+
+compare-consensus: $(SIMULATE) ## Measures Raft, Multi-Paxos and leaderless Paxos in the simulator
+	@$(SIMULATE) compare
 
 canary: $(SIMULATE) ## Checks that the checkers catch a build that forgets a write
 	$(SIMULATE) canary
@@ -292,7 +297,7 @@ determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
 	$(SIMULATE) determinism --seeds $(if $(IS_BUILT),20,$(SEEDS))
 
 mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
-	$(SIMULATE) mutants $(if $(ONLY),--only $(ONLY))
+	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
 
 benchmark: ## Measures the store core on this machine (ONLY=name)
 	$(BUILD) $(RELEASE) --product benchmark

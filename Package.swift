@@ -371,7 +371,9 @@ let cli: [Module] = [
 ]
 
 let tools: [Module] = [
-    module(.tools, "simulate", .executable, "ArgumentParser Primitives Simulator"),
+    module(.tools, "simulate", .executable, "ArgumentParser Paxos Primitives Simulator"),
+    module(.tools, "Paxos", .pure, "Primitives", hot: true),
+    module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(
         .tools, "benchmark", .executable,
         """
@@ -384,8 +386,8 @@ let tools: [Module] = [
     module(
         .tools, "Simulator", .library,
         """
-        Environment MVCC Primitives Raft ReplicatedStore SimulatedEnvironment StoreModel
-        Verification
+        Environment MVCC Paxos Primitives Raft ReplicatedStore SimulatedEnvironment StoreModel
+        Verification Watching WriteAheadLog
         """,
         hot: true),
     // The example controller sees only what is public.
@@ -403,7 +405,7 @@ let tools: [Module] = [
         "Environment Primitives SimulatedEnvironment"),
     module(
         .tools, "SimulatorTests", .tests,
-        "Primitives Raft ReplicatedStore Simulator StoreModel Verification"),
+        "Paxos Primitives Raft ReplicatedStore Simulator StoreModel Verification"),
     module(.tools, "BenchmarkTests", .liveTests, "EtcdAPI Primitives StoreModel Wire benchmark"),
     module(.tools, "TidyTests", .tests),
 ]

@@ -76,6 +76,7 @@ extension Simulation {
 
     /// The machine to ask: the same as ever, or another one now and then.
     private mutating func machine(for number: Int, using random: inout SplitMix64) -> Int? {
+        if let load = knobs.load { return machine(under: load, client: number) }
         let wantsOther = random.chance(0.05) || clients[number].wantsOther
         clients[number].wantsOther = false
         let draw = random.next()

@@ -69,6 +69,11 @@ package enum Landmark: Int, CaseIterable, Sendable {
     case commitRefused
     case commitRepeated
     case leaseGrantedAgain
+    case valueAdopted
+    case gapFilled
+    case proposerPreempted
+    case learnerCaughtUp
+    case duplicateSkipped
 
     /// The name in the table.
     package var name: String { "\(self)" }

@@ -44,6 +44,7 @@ extension SimulatedEvent {
         case .heal: return 13 << 56
         case .inspect: return 14 << 56
         case .rejoin: return 15 << 56
+        case .backoff(let slot, let epoch): return 16 << 56 | UInt64(slot) << 40 | epoch
         }
     }
 }

@@ -26,6 +26,7 @@ package struct Knobs: Sendable {
     /// Whether clients catch up on what trouble kept them from, so that the rate is held over the
     /// whole run; otherwise they send on time and no more than that.
     var keepsUp = false
+    var load: WriteLoad?
     var keys: Int
     var valueBytesMax: Int
     var clientTimeout: Int64

@@ -1,3 +1,4 @@
+internal import MVCC
 internal import Primitives
 internal import Raft
 internal import ReplicatedStore
@@ -31,6 +32,8 @@ final class Machine {
     var status = Status.waiting
     /// The member's process, if it runs.
     var process: MemberProcess?
+    /// In place of `process` in a run of Paxos.
+    var paxos: PaxosMember?
     /// Counts starts and ends of the process: what was meant for an earlier one is void.
     var epoch: UInt64 = 0
     var starts: UInt64 = 0
@@ -92,7 +95,20 @@ final class Machine {
     var isKilled: Bool { disk.isStopped || backends.isKilled }
 
     /// Whether the process runs, paused or not.
-    var isRunning: Bool { process != nil }
+    var isRunning: Bool { process != nil || paxos != nil }
+
+    var store: StateMachine? { process?.look { $0.store } ?? paxos?.store }
+
+    func receive(_ input: MemberInput) {
+        process?.member.receive(input)
+        paxos?.receive(input)
+    }
+
+    /// Nil if no process runs.
+    func perform(_ job: MemberJob) throws(MemberFailure) -> MemberJobResult? {
+        if let paxos { return try paxos.sync() }
+        return try process?.member.perform(job)
+    }
 }
 
 /// A process with a member in it.

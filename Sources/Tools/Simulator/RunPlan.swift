@@ -1,3 +1,4 @@
+package import Paxos
 package import Primitives
 
 /// What somebody wants simulated: a seed, and what to change in the run that it means.
@@ -17,6 +18,8 @@ package struct RunRequest: Sendable, Equatable {
     /// Operations a second that clients keep up; 0 for runs in which they don't, nil for the
     /// seed's own choice.
     package var rate: Int?
+    package var consensus: Consensus = .raft
+    package var paxosMutation: PaxosMutation?
 
     /// The plain run of a seed.
     package init(seed: UInt64, profile: Profile? = nil, mutation: Mutation? = nil) {
@@ -60,6 +63,9 @@ package struct RunPlan: Sendable {
         for ingredient in profile.forbidden { all.remove(ingredient) }
         var kept = all
         for ingredient in request.without { kept.remove(ingredient) }
+        for ingredient in all.all where !request.consensus.supports(ingredient) {
+            kept.remove(ingredient)
+        }
         var knobRandom = dice.generator(.plan, 1)
         var knobs = Knobs(profile, kept, using: &knobRandom)
         var rateRandom = dice.generator(.plan, 2)

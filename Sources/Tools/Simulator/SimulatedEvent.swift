@@ -1,5 +1,4 @@
 internal import Primitives
-internal import ReplicatedStore
 
 /// What can happen next in a run.
 enum SimulatedEvent {
@@ -8,7 +7,9 @@ enum SimulatedEvent {
     /// A member ends the turn in which it collected inputs.
     case turn(slot: Int, epoch: UInt64)
     /// A message arrives over a link. Boxed, since the rest is small and moved about in the heap.
-    indirect case message(link: Int, linkEpoch: UInt64, from: Int, to: Int, PeerMessage)
+    indirect case message(link: Int, linkEpoch: UInt64, from: Int, to: Int, Envelope)
+    /// A preempted Paxos proposer may try again.
+    case backoff(slot: Int, epoch: UInt64)
     /// A member learns that a connection broke.
     case unreachable(slot: Int, epoch: UInt64, PeerID)
     /// A job ends.

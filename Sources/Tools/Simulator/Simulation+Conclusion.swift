@@ -28,7 +28,7 @@ extension Simulation {
 
     /// S1: the hash that operators compare is the same on all.
     private mutating func checkHash(_ slot: Int) throws(RunFailure) {
-        guard let store = machines[slot].process?.member.store else { return }
+        guard let store = machines[slot].store else { return }
         let answer: (hash: UInt32, revision: Revision, compactRevision: Revision)
         do throws(StoreError) {
             answer = try store.hashKV(through: .zero)
@@ -110,7 +110,7 @@ extension Simulation {
     private func checkContents(
         _ slot: Int, _ reference: ReferenceStore
     ) throws(RunFailure) {
-        guard let store = machines[slot].process?.member.store else { return }
+        guard let store = machines[slot].store else { return }
         let floor = max(store.compactRevision, Revision(1))
         let newest = store.revision
         var random = dice.generator(.liveness, 2, UInt64(slot))

@@ -14,6 +14,7 @@ extension Simulation {
             lastEntry: machines[slot].position.syncingThrough ?? .zero,
             applied: machines[slot].position.committingThrough ?? .zero)
         if kind == .sync { machines[slot].shadow.beginSync(through: running.lastEntry.index) }
+        if kind == .sync, isMetering { meter?.syncs += 1 }
         machines[slot].jobs.append(running)
         var random = dice.generator(
             .job, UInt64(slot) << 40 | machines[slot].starts, number)
@@ -47,7 +48,7 @@ extension Simulation {
         hashes.add(UInt64(job.kind.rawValue))
         let result: MemberJobResult
         do {
-            guard let done = try machines[slot].process?.member.perform(job.job) else { return }
+            guard let done = try machines[slot].perform(job.job) else { return }
             result = done
         } catch {
             try memberFailed(slot, error)
@@ -71,7 +72,7 @@ extension Simulation {
             var random = dice.generator(.job, UInt64(slot) << 40 | 1 << 39, number)
             damageImage(slot, using: &random)
         }
-        machines[slot].process?.member.receive(.jobDone(result))
+        machines[slot].receive(.jobDone(result))
         if phase == .afterTurn {
             try endTurnUnheard(slot)
             try crashAtJob(slot)
@@ -82,6 +83,7 @@ extension Simulation {
 
     /// A turn of which nobody hears; its log may have changed, and that is all.
     private mutating func endTurnUnheard(_ slot: Int) throws(RunFailure) {
+        if let member = machines[slot].paxos { _ = try checkTurn(of: member, slot) }
         guard let process = machines[slot].process else { return }
         let output = process.member.finishTurn()
         machines[slot].earlier = machines[slot].position

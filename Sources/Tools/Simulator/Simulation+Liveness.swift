@@ -174,21 +174,10 @@ extension Simulation {
         if let stopped = members.first(where: { !machines[$0].isRunning }) {
             return "member \(stopped + 1) has not started"
         }
-        guard let leader = state.leader else { return "there is no leader" }
-        let position = machines[leader.slot].position
-        for slot in members {
-            if machines[slot].position.leader != machines[leader.slot].peer {
-                return "member \(slot + 1) does not follow leader \(leader.slot + 1)"
-            }
-            if machines[slot].position.appliedEntry.index != position.commitIndex
-                || machines[slot].shadow.last.index != position.commitIndex
-            {
-                let applied = machines[slot].position.appliedEntry.index
-                return "member \(slot + 1) has applied \(applied) of "
-                    + "\(machines[slot].shadow.last.index), the leader has committed "
-                    + "\(position.commitIndex)"
-            }
-        }
+        let disagreement: String? =
+            plan.request.consensus == .raft
+            ? raftProblem(members, state) : paxosProblem(members, leader: state.leader?.slot)
+        if let disagreement { return disagreement }
         if !state.hasWritten { return "no new write was acknowledged" }
         for slot in members {
             if machines[slot].position.waitsForSpace {
@@ -202,6 +191,25 @@ extension Simulation {
             let isWatching = watcher.watches.allSatisfy { $0.observed == nil || $0.watchID != nil }
             if watcher.stream == nil || !isWatching {
                 return "watcher \(watcher.number) is not connected"
+            }
+        }
+        return nil
+    }
+
+    private func raftProblem(_ members: [Int], _ state: Liveness) -> String? {
+        guard let leader = state.leader else { return "there is no leader" }
+        let position = machines[leader.slot].position
+        for slot in members {
+            if machines[slot].position.leader != machines[leader.slot].peer {
+                return "member \(slot + 1) does not follow leader \(leader.slot + 1)"
+            }
+            if machines[slot].position.appliedEntry.index != position.commitIndex
+                || machines[slot].shadow.last.index != position.commitIndex
+            {
+                let applied = machines[slot].position.appliedEntry.index
+                return "member \(slot + 1) has applied \(applied) of "
+                    + "\(machines[slot].shadow.last.index), the leader has committed "
+                    + "\(position.commitIndex)"
             }
         }
         return nil

@@ -26,7 +26,7 @@ extension Simulation {
 
     /// Starts a process on what its disk holds.
     mutating func start(_ slot: Int) throws(RunFailure) {
-        guard machines[slot].status == .stopped, machines[slot].process == nil else { return }
+        guard machines[slot].status == .stopped, !machines[slot].isRunning else { return }
         machines[slot].starts += 1
         var random = dice.generator(.start, UInt64(slot), machines[slot].starts)
         // A boot starts the monotonic clock anywhere, in the same direction as ever.
@@ -34,12 +34,16 @@ extension Simulation {
             trueNanoseconds: now,
             reading: MonotonicInstant(nanoseconds: random.between(0, 3_600) * second),
             ratePermille: machines[slot].clock.ratePermille)
+        let settings: MemberConfiguration = configuration(slot, seed: random.next())
         do {
-            let member = try Member.open(
-                configuration: configuration(slot, seed: random.next()),
-                disk: machines[slot].disk, backends: machines[slot].backends,
-                now: machines[slot].clock.reading(at: now))
-            machines[slot].process = MemberProcess(member)
+            if plan.request.consensus == .raft {
+                let member = try Member.open(
+                    configuration: settings, disk: machines[slot].disk,
+                    backends: machines[slot].backends, now: machines[slot].clock.reading(at: now))
+                machines[slot].process = MemberProcess(member)
+            } else {
+                try openPaxos(slot, settings)
+            }
         } catch {
             try failedToStart(slot, error)
             return
@@ -51,7 +55,11 @@ extension Simulation {
             machines[slot].excuses.hadDiskErrors = false
         }
         note(slot) { "starts" }
-        try observeStart(slot)
+        if let member = machines[slot].paxos {
+            try ledger.checkRestart(of: member.node)
+        } else {
+            try observeStart(slot)
+        }
         heap.push(
             .tick(slot: slot, epoch: machines[slot].epoch),
             at: now + random.between(1, knobs.tickNanoseconds))
@@ -156,7 +164,7 @@ extension Simulation {
         guard machines[slot].isRunning, !machines[slot].isKilled else { return }
         for job in machines[slot].jobs where random.chance(0.5) {
             do {
-                guard let result = try machines[slot].process?.member.perform(job.job) else {
+                guard let result = try machines[slot].perform(job.job) else {
                     continue
                 }
                 noteEffect(of: job, result, slot)
@@ -169,6 +177,7 @@ extension Simulation {
     /// Forgets all that belonged to a process.
     private mutating func endProcess(_ slot: Int) {
         machines[slot].process = nil
+        machines[slot].paxos = nil
         machines[slot].epoch += 1
         machines[slot].jobs = []
         machines[slot].hasCommitToRepeat = false

@@ -1,3 +1,4 @@
+internal import Paxos
 internal import Primitives
 internal import Raft
 internal import ReplicatedStore
@@ -7,7 +8,15 @@ extension Simulation {
     /// Puts a member's message on its way.
     mutating func send(_ message: PeerMessage, from slot: Int) throws(RunFailure) {
         try observe(message, slot)
+        route(.raft(message), from: slot)
+    }
+
+    mutating func route(_ message: Envelope, from slot: Int) {
         guard let to = self.slot(of: message.to), to != slot else { return }
+        if isMetering {
+            meter?.messages += 1
+            meter?.bytes += message.sizeBytes
+        }
         let number = Network.link(from: slot, to: to)
         network[number].ordinal += 1
         hashes.add(UInt64(number) << 32 | network[number].ordinal)
@@ -48,7 +57,7 @@ extension Simulation {
     }
 
     private mutating func transmit(
-        _ message: PeerMessage, from: Int, to: Int, delay: Int64
+        _ message: Envelope, from: Int, to: Int, delay: Int64
     ) {
         let number = Network.link(from: from, to: to)
         var arrival = max(now + delay, network[number].cloggedUntil)
@@ -69,13 +78,13 @@ extension Simulation {
 
     /// A message arrives, if it still can.
     mutating func arrive(
-        _ message: PeerMessage, link: Int, linkEpoch: UInt64, from: Int, to: Int
+        _ message: Envelope, link: Int, linkEpoch: UInt64, from: Int, to: Int
     ) throws(RunFailure) {
         guard network[link].epoch == linkEpoch else { return }
         network[link].inFlight -= 1
         guard network[link].cuts == 0, machines[to].isRunning else { return }
         switch message {
-        case .raft(let raft):
+        case .raft(.raft(let raft)):
             switch raft.body {
             case .readIndexResponse(let id, _), .readIndexRefused(let id):
                 if machines[to].openRead == id { machines[to].openRead = nil }
@@ -84,6 +93,10 @@ extension Simulation {
         default: break
         }
         note(to) { "gets \(describe(message)) from m\(from + 1)" }
-        try give(to, .peer(message))
+        switch message {
+        case .raft(let message): machines[to].receive(.peer(message))
+        case .paxos(let message): machines[to].paxos?.step(.message(message))
+        }
+        try turnSoon(to)
     }
 }

@@ -60,13 +60,13 @@ extension Simulation {
 
     /// Takes a hash of a member's whole state and compares it with others' at the same index.
     mutating func checkState(_ slot: Int, checker: String = "S1") throws(RunFailure) {
-        guard machines[slot].isRunning else { return }
+        guard let store = machines[slot].store else { return }
         try truth.record(
-            stateHash: machines[slot].process!.look { $0.store.stateHash() },
+            stateHash: store.stateHash(),
             at: machines[slot].position.appliedEntry.index, by: machines[slot].peer,
             checker: checker)
         guard machines[slot].position.appliedEntry.index == truth.committed.last else { return }
-        let found = machines[slot].process!.look { $0.store.leaseIDs }
+        let found = store.leaseIDs
         if found == leases.alive.keys.sorted() { return }
         throw RunFailure(
             "L1",

@@ -6,8 +6,8 @@ internal import ReplicatedStore
 extension Simulation {
     /// Hands an input to a member.
     mutating func give(_ slot: Int, _ input: MemberInput) throws(RunFailure) {
-        guard let process = machines[slot].process else { return }
-        process.member.receive(input)
+        guard machines[slot].isRunning else { return }
+        machines[slot].receive(input)
         try turnSoon(slot)
     }
 
@@ -27,6 +27,7 @@ extension Simulation {
     mutating func endTurn(_ slot: Int) throws(RunFailure) {
         let machine = machines[slot]
         machine.awaitsTurn = false
+        if let member = machine.paxos { return try endTurn(of: member, slot) }
         guard let process = machine.process else { return }
         let output = process.member.finishTurn()
         machine.earlier = machine.position
@@ -41,10 +42,18 @@ extension Simulation {
         try observe(slot, output)
         for entry in output.applied { try observe(entry, slot) }
         for message in output.messages { try send(message, from: slot) }
+        try dispatch(output, slot)
+        try observeState(slot, output)
+        try finishTurn(slot, failure: output.failure)
+    }
+
+    mutating func dispatch(_ output: MemberOutput, _ slot: Int) throws(RunFailure) {
         for (id, result) in output.responses { try answer(id, result, from: slot) }
         for delivery in output.deliveries { try deliver(delivery, from: slot) }
         for job in output.jobs { begin(job, slot) }
-        try observeState(slot, output)
+    }
+
+    mutating func finishTurn(_ slot: Int, failure: MemberFailure?) throws(RunFailure) {
         if machines[slot].position.hasWork, !machines[slot].awaitsTurn {
             // Watches that lag are served turn by turn, also when nothing else happens.
             machines[slot].awaitsTurn = true
@@ -52,7 +61,7 @@ extension Simulation {
                 .turn(slot: slot, epoch: machines[slot].epoch),
                 at: now + 100 * microsecond)
         }
-        if let failure = output.failure {
+        if let failure {
             try memberFailed(slot, failure)
         } else {
             try countTurnsOfLeader(slot)

@@ -1,3 +1,4 @@
+internal import Paxos
 internal import Primitives
 internal import Raft
 internal import ReplicatedStore
@@ -27,6 +28,8 @@ package struct Simulation {
     var watchers = Watchers()
     var leases = LeaseTruth()
     var admin = Admin()
+    var ledger: PaxosLedger = PaxosLedger()
+    var meter: Meter?
     /// Nil while there is trouble.
     var liveness: Liveness?
     var coverage = Coverage()
@@ -86,7 +89,7 @@ package struct Simulation {
         let plan = plan
         note { "seed \(plan.request.seed), profile \(plan.profile.rawValue)" }
         note { "contains: \(plan.ingredients)" }
-        try truth.bootstrap(entries: knobs.members)
+        if plan.request.consensus == .raft { try truth.bootstrap(entries: knobs.members) }
         for _ in 0..<knobs.members { addMachine(joins: false) }
         for slot in 0..<knobs.members { scheduleStart(slot, after: millisecond * Int64(slot)) }
         for position in plan.schedule.indices {
@@ -107,6 +110,10 @@ package struct Simulation {
         case .turn(let slot, let epoch):
             guard machines[slot].epoch == epoch else { return }
             try endTurn(slot)
+        case .backoff(let slot, let epoch):
+            guard machines[slot].epoch == epoch else { return }
+            machines[slot].paxos?.step(.backoffElapsed)
+            try turnSoon(slot)
         case .message(let link, let linkEpoch, let from, let to, let message):
             try arrive(message, link: link, linkEpoch: linkEpoch, from: from, to: to)
         case .unreachable(let slot, let epoch, let peer):
@@ -146,7 +153,7 @@ extension SimulatedEvent {
     var slot: Int? {
         switch self {
         case .tick(let slot, _), .turn(let slot, _), .unreachable(let slot, _, _),
-            .job(let slot, _, _), .message(_, _, _, let slot, _):
+            .job(let slot, _, _), .message(_, _, _, let slot, _), .backoff(let slot, _):
             return slot
         case .start, .client, .watcher, .fault, .faultEnds, .diskRecovers, .admin, .heal, .rejoin,
             .inspect:

@@ -49,6 +49,7 @@ extension Simulation {
         let maker = WishMaker(
             knobs: knobs, client: clients[number], ordinal: ordinal,
             mayLackSpace: has(.quota) || has(.noSpace))
+        if knobs.load != nil { return maker.put(using: &random) }
         switch random.weighted(weights) {
         case 0: return maker.put(using: &random)
         case 1: return maker.get(isSerializable: false, using: &random)
@@ -61,6 +62,7 @@ extension Simulation {
         case 8: return maker.oldRead(using: &random)
         case 9: return maker.compaction(using: &random)
         case 10: return leaseWish(of: number, maker, using: &random)
+        case _ where plan.request.consensus != .raft: return Wish(.readBarrier, .other)
         default: return maker.question(using: &random)
         }
     }

@@ -1,4 +1,5 @@
 public import ArgumentParser
+internal import Paxos
 public import Primitives
 internal import Simulator
 
@@ -23,6 +24,18 @@ struct RequestOptions: ParsableArguments {
         help: "Operations a second that clients complete; 0 for runs in which they don't catch up.")
     var rate: Int?
 
+    @Option(help: "The algorithm that replicates the store.")
+    var consensus: Consensus = .raft
+
+    @Option(help: "A deliberate bug that all Paxos members have.")
+    var paxosMutation: PaxosMutation?
+
+    func validate() throws {
+        guard consensus == .raft ? paxosMutation == nil : mutation == nil else {
+            throw ValidationError("--mutation is for Raft, and --paxos-mutation for Paxos")
+        }
+    }
+
     /// The run of a seed.
     func request(seed: UInt64) -> RunRequest {
         var request = RunRequest(seed: seed, profile: profile, mutation: mutation)
@@ -30,6 +43,8 @@ struct RequestOptions: ParsableArguments {
         request.withoutFaults = withoutFaults?.numbers ?? []
         request.operationsMax = operationsMax
         request.rate = rate
+        request.consensus = consensus
+        request.paxosMutation = paxosMutation
         return request
     }
 }
@@ -40,6 +55,8 @@ extension RunRequest {
         var options: [String] = []
         if let profile { options += ["--profile", profile.rawValue] }
         if let mutation { options += ["--mutation", "\(mutation)"] }
+        if consensus != .raft { options += ["--consensus", consensus.rawValue] }
+        if let paxosMutation { options += ["--paxos-mutation", paxosMutation.rawValue] }
         if !without.isEmpty {
             options += ["--without", without.map(\.name).joined(separator: ",")]
         }

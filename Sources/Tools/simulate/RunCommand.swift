@@ -47,7 +47,9 @@ struct RunCommand: ParsableCommand {
         if let failed = result.failed.min(by: { $0.seed < $1.seed }) {
             try tellEnd(of: options.request(seed: failed.seed))
         }
-        let isGood = result.print(seconds: Date().timeIntervalSince(start), seeds: seeds)
+        let isGood = result.print(
+            seconds: Date().timeIntervalSince(start), seeds: seeds,
+            landmarks: options.consensus.landmarks)
         if !isGood { throw ExitCode.failure }
     }
 

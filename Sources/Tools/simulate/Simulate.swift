@@ -8,6 +8,6 @@ struct Simulate: ParsableCommand {
         abstract: "Runs clusters of the store in the deterministic simulator.",
         subcommands: [
             RunCommand.self, CanaryCommand.self, DeterminismCommand.self, MutantsCommand.self,
-            WorkerCommand.self,
+            PaxosMutantsCommand.self, CompareCommand.self, WorkerCommand.self,
         ])
 }

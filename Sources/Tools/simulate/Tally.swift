@@ -22,9 +22,10 @@ struct Tally {
     }
 
     /// Prints it; answers whether all is well.
-    func print(seconds: TimeInterval, seeds: Int) -> Bool {
+    func print(seconds: TimeInterval, seeds: Int, landmarks: [Landmark]) -> Bool {
+        let missing: [Landmark] = coverage.missing.filter(landmarks.contains)
         say("landmarks reached:")
-        for landmark in Landmark.allCases {
+        for landmark in landmarks {
             let count = "\(coverage.count(landmark))"
             let padding = String(repeating: " ", count: max(1, 12 - count.count))
             say(padding + count + "  " + landmark.name)
@@ -35,8 +36,8 @@ struct Tally {
             say("failed \(checker): \(checkers[checker] ?? 0)")
         }
         tellSpeed(seconds)
-        let isComplete = seeds < Self.enoughSeeds || coverage.missing.isEmpty
-        for landmark in coverage.missing { say("never reached: \(landmark.name)") }
+        let isComplete = seeds < Self.enoughSeeds || missing.isEmpty
+        for landmark in missing { say("never reached: \(landmark.name)") }
         if !isComplete { say("some landmarks were never reached in \(seeds) seeds") }
         let bad = failed.count + (isComplete ? 0 : 1)
         say("\(passed) passed, \(bad) failed")
