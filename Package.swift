@@ -160,6 +160,7 @@ let api: [Module] = [
         .api, "CustomResourcesTests", .tests, "CustomResources ResourceModel",
         exclude: ["Recorded"]),
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
+    module(.api, "AdmissionControl", .pure, "CEL ResourceModel", release: "-Osize"),
     module(.api, "Authorization", .pure, "ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
     module(.api, "Kinds", .pure, "ResourceModel", release: "-Osize"),
@@ -176,9 +177,9 @@ let api: [Module] = [
     module(
         .api, "APIServer", .library,
         """
-        APIClient Admission Authorization CEL Certificates CustomResources Environment Kinds Logging
-        Manifests NIOCore NIOPosix NameService ObjectCoding Patching Primitives ResourceModel
-        ServiceModel StoreModel Transport
+        APIClient Admission AdmissionControl Authorization CEL Certificates CustomResources
+        Environment HTTPClient Kinds Logging Manifests NIOCore NIOPosix NameService ObjectCoding
+        Patching Primitives ResourceModel ServiceModel StoreModel Transport
         """),
     module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
@@ -193,7 +194,8 @@ let api: [Module] = [
         """
         APIServer Certificates EtcdServer Logging NIOCore NIOPosix Primitives ResourceModel Storage
         StoreModel Transport
-        """),
+        """,
+        exclude: ["Recorded", "Support/extension_server.py"]),
 ]
 
 let controllers: [Module] = [

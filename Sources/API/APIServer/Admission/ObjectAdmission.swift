@@ -47,6 +47,12 @@ enum ObjectAdmission {
         return object
     }
 
+    /// Webhooks see objects with their defaults.
+    static func setDefaults(_ object: inout JSON, _ resource: ServedResource) {
+        resource.rules.setDefaults(&object)
+        resource.kind.strategy.setDefaults(&object)
+    }
+
     private static func metadataErrors(
         of object: JSON, _ resource: ServedResource
     ) -> [FieldError] {

@@ -88,6 +88,11 @@ struct CustomDefinition {
             prunes: hasOtherSchemas)
         resource.storageVersion = storageVersion
         resource.customSchema = CompiledSchema(json)
+        if spec["conversion"]["strategy"] == "Webhook" {
+            resource.conversion = WebhookConversion(
+                apiVersion: resource.kind.apiVersion, storedAPIVersion: resource.storedAPIVersion,
+                webhook: spec["conversion"]["webhook"] ?? .emptyObject)
+        }
         if version["deprecated"] == true {
             resource.deprecation =
                 version["deprecationWarning"].stringValue ?? "\(group)/\(name) \(kind) is deprecated"

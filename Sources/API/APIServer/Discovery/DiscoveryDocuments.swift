@@ -103,17 +103,6 @@ extension DiscoveryDocuments {
         ]
     }
 
-    /// `/apis/GROUP`; nil if there is no such group.
-    func group(_ name: String) -> JSON? {
-        guard let group = contents.groups.first(where: { $0.name == name }), !name.isEmpty else {
-            return nil
-        }
-        var document = Self.group(group)
-        document["kind"] = "APIGroup"
-        document["apiVersion"] = "v1"
-        return document
-    }
-
     private static func group(_ group: RegistryContents.Group) -> JSON {
         let versions = group.versions.map { version -> JSON in
             ["groupVersion": .string("\(group.name)/\(version)"), "version": .string(version)]

@@ -79,6 +79,8 @@ extension APIFailure {
         case .store(let error): self = .internalError("the store refused a request: \(error)")
         case .unknownOutcome(let reason):
             self = .timeout("the store did not answer, the outcome is not known: \(reason)")
+        case .unavailable(let reason) where reason.hasPrefix(ConvertingClient.failurePrefix):
+            self = .internalError(reason)
         case .unavailable(let reason):
             self = .serviceUnavailable("the store is unavailable: \(reason)")
         case .refused(let reason): self = .tooLarge(reason)

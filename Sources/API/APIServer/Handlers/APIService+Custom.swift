@@ -124,6 +124,7 @@ extension APIService {
     func resourceChanged(
         _ resource: ServedResource, _ object: JSON, at revision: Revision, isGone: Bool
     ) async {
+        admissionObserved(resource, object, at: revision, isGone: isGone)
         if Self.isDefinition(resource) {
             if isGone {
                 await unserve(object["metadata"]["name"].stringValue ?? "", at: revision)
@@ -159,8 +160,13 @@ extension APIService {
         let versions = Set(read.resources.map(\.kind.version))
             .intersection(same.compactMap { $0["name"].stringValue })
         // Where the server stops all watches end.
+        let current = registry.customKeys(of: name)
         try? await loop.submit { [caches] in
             for keys in keys { caches.value.known(keys)?.endWatches(except: versions) }
+            // Their objects were converted in a way that no longer holds.
+            for stale in keys.subtracting(current) where !current.isEmpty {
+                caches.value.close(stale)
+            }
         }.get()
     }
 

@@ -6,7 +6,7 @@ extension APIService {
     func delete(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         let options = try deleteOptions(call)
         let view = try view(call)
-        switch try await remove(call.resource, call.key, call.name, options) {
+        switch try await remove(call.resource, call.key, call.name, options, for: call) {
         case .gone(let object):
             let name = call.kind.groupVersionResource.groupResource
             var details = APIFailure.Details(name, call.name)
@@ -30,7 +30,7 @@ extension APIService {
             let namespace = parsed["metadata"]["namespace"].stringValue
             let key = call.resource.keys.key(namespace: namespace, name: name)
             do throws(APIFailure) {
-                _ = try await remove(call.resource, key, name, options)
+                _ = try await remove(call.resource, key, name, options, for: call)
             } catch where error.code == 404 {
                 // Somebody else was faster.
             }
@@ -57,8 +57,10 @@ extension APIService {
     }
 
     /// Deletes an object, or marks it.
+    /// - Parameter call: the request to admit; nil where the server itself cleans up.
     func remove(
-        _ resource: ServedResource, _ key: Bytes, _ name: String, _ options: DeleteOptions
+        _ resource: ServedResource, _ key: Bytes, _ name: String, _ options: DeleteOptions,
+        for call: ResourceCall? = nil
     ) async throws(APIFailure) -> Removal {
         let kind = resource.kind
         try checkMayGo(resource, name)
@@ -72,6 +74,9 @@ extension APIService {
                 try isReadable ? parsed(object, kind) : Self.remains(of: object, resource, name)
             if !isReadable { try await checkLeavesNothing(resource, name) }
             try check(options, present, kind, name)
+            if let call {
+                try await admit(.delete, call, nil, old: present, isDryRun: options.isDryRun)
+            }
             let deletion = Deletion(
                 of: present, kind: kind, options: options, nowSeconds: surroundings.now())
             let mayWait = isReadable || Self.isNamespace(resource)
@@ -86,7 +91,11 @@ extension APIService {
                     await resourceChanged(resource, present, at: revision, isGone: true)
                     return .gone(object.at(revision))
                 }
-            case .mark(let marked):
+            case .mark(var marked):
+                if resource.conversion != nil {
+                    // Unless a request has had it converted, it is still in its stored version.
+                    marked["apiVersion"] = StoredObject(object.bytes)?.value(at: "apiVersion")
+                }
                 let next = VersionedObject(marked, revision: object.revision)
                 if options.isDryRun { return .marked(next) }
                 outcome = try await store.write(next, to: key, expecting: object.revision)

@@ -71,24 +71,37 @@ extension APIService {
         let rest = Array(request.segments.dropFirst())
         if rest.isEmpty {
             if Negotiation(request.header("accept")).wantsAggregatedDiscovery {
+                var document = documents.aggregated(isCore: isCore)
+                if !isCore { aggregator.extend(&document, with: remoteAPIServices) }
                 return Answer(
                     contentType: DiscoveryDocuments.aggregatedType,
                     headers: [("vary", "Accept")],
-                    body: documents.aggregated(isCore: isCore).encoded)
+                    body: document.encoded)
             }
             let document =
-                isCore ? documents.coreVersions(address: facts.address) : documents.groupList
+                isCore ? documents.coreVersions(address: facts.address) : groupList(documents)
             return Answer(body: document.encoded)
         }
         let document: JSON?
         switch (isCore, rest.count) {
         case (true, 1): document = documents.resourceList(group: "", version: rest[0])
-        case (false, 1): document = documents.group(rest[0])
+        case (false, 1):
+            var group = groupList(documents)["groups"].arrayValue?
+                .first { $0["name"] == .string(rest[0]) }
+            group?["kind"] = "APIGroup"
+            group?["apiVersion"] = "v1"
+            document = group
         case (false, 2): document = documents.resourceList(group: rest[0], version: rest[1])
         default: document = nil
         }
         guard let document else { throw .pageNotFound }
         return Answer(body: document.encoded)
+    }
+
+    private func groupList(_ documents: DiscoveryDocuments) -> JSON {
+        var list = documents.groupList
+        aggregator.extend(&list, with: remoteAPIServices)
+        return list
     }
 
     /// The older form, without definitions: a client that wants to check an object by itself finds

@@ -104,7 +104,7 @@ extension APIService {
     }
 
     /// What autoscaling/v1 Scale shows of an object.
-    private static func scale(of object: JSON, _ paths: ScalePaths) -> JSON {
+    static func scale(of object: JSON, _ paths: ScalePaths) -> JSON {
         var metadata = JSONObject()
         for name in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
             metadata[name] = object["metadata"][name]

@@ -91,6 +91,7 @@ extension APIService {
         let namespace = call.address.namespace
         let kind = call.kind
         guard !call.resource.isEnding else { throw .definitionEnds(kind) }
+        let given = try await mutated(given, old: nil, call, isDryRun: options.isDryRun)
         let prefix = given["metadata"]["generateName"].stringValue ?? ""
         let isGenerated =
             (given["metadata"]["name"].stringValue ?? "").isEmpty && !prefix.isEmpty
@@ -114,15 +115,16 @@ extension APIService {
             object = try await completed(object, old: nil, call)
             object = try record(object)
             conditions += try await giveAddress(to: &object, old: nil, call, .main)
+            try await validate(object, old: nil, call, isDryRun: options.isDryRun)
             let name = object["metadata"]["name"].stringValue ?? ""
             let key = call.resource.keys.key(namespace: namespace, name: name)
             let stored = VersionedObject(stored(object, call.resource))
+            let outcome = try await commit(
+                stored, object, old: nil, to: key, call, given: conditions,
+                isDryRun: options.isDryRun)
             if options.isDryRun {
                 if try await store.object(key) == nil { return stored }
-            } else {
-                let lease = try await lease(for: call.resource)
-                let outcome = try await store.write(
-                    stored, to: key, expecting: .zero, lease: lease, given: conditions)
+            } else if let outcome {
                 if case .done(let revision) = outcome {
                     await resourceChanged(call.resource, object, at: revision, isGone: false)
                     return stored.at(revision)
@@ -183,21 +185,23 @@ extension APIService {
             // An earlier release may have stored it with other zeros and defaults: that is no change.
             if kind.traits.strategyCoversSchema { kind.strategy.setDefaults(&old) }
             var object = try change(old)
+            object = try await mutated(object, old: old, call, isDryRun: options.isDryRun)
             object = try prepared(object, old: old, call, part)
             object = try await completed(object, old: old, call)
             if !isApply { object = recorded(call, object, old: old, options, part) }
             let others = try await giveAddress(to: &object, old: old, call, part)
+            try await validate(object, old: old, call, isDryRun: options.isDryRun)
             guard Self.differs(object, from: bare) else { return (present, false) }
             let next = VersionedObject(stored(object, call.resource), revision: present.revision)
-            if options.isDryRun { return (next, false) }
-            let outcome: ObjectStore.Outcome
-            if Deletion.isDue(object) {
+            let outcome: ObjectStore.Outcome?
+            if Deletion.isDue(object), !options.isDryRun {
                 outcome = try await store.delete(call.key, expecting: present.revision)
             } else {
-                let lease = try await lease(for: call.resource)
-                outcome = try await store.write(
-                    next, to: call.key, expecting: present.revision, lease: lease, given: others)
+                outcome = try await commit(
+                    next, object, old: old, to: call.key, call, given: others,
+                    isDryRun: options.isDryRun)
             }
+            guard let outcome else { return (next, false) }
             switch outcome {
             case .done(let revision):
                 await resourceChanged(
@@ -255,6 +259,8 @@ extension APIService {
 
     /// The object in the version in which it is stored.
     private func stored(_ object: JSON, _ resource: ServedResource) -> JSON {
+        // `ConvertingClient` does it for these.
+        guard resource.conversion == nil else { return object }
         var object = object
         object["apiVersion"] = .string(resource.storedAPIVersion)
         return object

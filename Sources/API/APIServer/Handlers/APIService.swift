@@ -8,7 +8,7 @@ internal import StoreModel
 /// Answers requests: everything that a handler needs, as one value. Its extensions hold a verb
 /// each.
 struct APIService: Sendable {
-    let store: ObjectStore
+    var store: ObjectStore
     let registry: ResourceRegistry
     let authentication: Authentication
     let authorizer: Authorizer
@@ -21,8 +21,11 @@ struct APIService: Sendable {
     let eventLeases: EventLeases
     let podStreams: any PodStreams
     let wakeHousekeeper: @Sendable () -> Void
+    let webhooks: WebhookClient
     let log: Logger
     let settledNetwork: SettledNetwork = SettledNetwork()
+    let admission: AdmissionState = AdmissionState()
+    let aggregator: Aggregator = Aggregator()
 
     /// Answers a request, whatever becomes of it.
     func answer(_ exchange: Exchange) async {
@@ -62,6 +65,7 @@ struct APIService: Sendable {
         guard case .resource(let address) = ResourcePath(request.segments) else {
             try await authorize(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
+            if try await proxy(exchange, for: user) { return .stream }
             return .answer(try await page(request))
         }
         let isWatch = try request.query.flag("watch") ?? false
@@ -70,6 +74,7 @@ struct APIService: Sendable {
                 GroupName(address.resource, group: address.group), request.method)
         }
         try await authorize(Self.attributes(of: address, verb, request), user)
+        if try await proxy(exchange, for: user) { return .stream }
         let resource = registry.contents.resource(
             group: address.group, version: address.version, resource: address.resource)
         guard let resource, address.remainder.isEmpty else { throw .pageNotFound }
@@ -79,7 +84,9 @@ struct APIService: Sendable {
         if let deprecation = resource.deprecation { call.warnings.add([deprecation]) }
         var answer: Answer
         do throws(APIFailure) {
-            guard case .answer(let found) = try await outcome(of: call, verb, exchange) else {
+            let service = converting(resource)
+            guard case .answer(let found) = try await service.outcome(of: call, verb, exchange)
+            else {
                 return .stream
             }
             answer = found
@@ -99,6 +106,7 @@ struct APIService: Sendable {
             return .answer(try await review(call))
         }
         if let subresource = call.address.subresource {
+            try await admit(subresource: subresource, call, verb)
             return try await outcome(of: subresource, call, verb, exchange)
         }
         guard call.address.name != nil || !["update", "patch"].contains(verb) else {

@@ -21,6 +21,7 @@ struct ServedResource: Sendable {
 
     /// Validates the objects of a custom resource.
     var customSchema: CompiledSchema?
+    var conversion: WebhookConversion?
     /// The warning that every request for this version gets.
     var deprecation: String?
 
@@ -66,7 +67,8 @@ struct ServedResource: Sendable {
     /// Where its objects are in the store.
     var keys: RegistryKeys {
         RegistryKeys(
-            group: kind.group, resource: kind.resource, isNamespaced: kind.isNamespaced)
+            group: kind.group, resource: kind.resource, isNamespaced: kind.isNamespaced,
+            conversion: conversion)
     }
 
     /// As stored objects of it begin.

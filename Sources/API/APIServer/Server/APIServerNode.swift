@@ -133,7 +133,7 @@ package struct APIServerNode: Sendable {
         }.get()
         var way = way
         way.address += ":\(port)"
-        await parts.run(way: settings.peerHost == nil ? nil : way) {
+        await parts.run(way: settings.peerHost == nil ? nil : way, clientCA: way.authority) {
             ready(port, connection, parts.service.settledNetwork.network)
         }
         // Requests under way may finish.

@@ -57,13 +57,17 @@ struct APIServerParts: Sendable {
             surroundings: surroundings, facts: facts, metrics: APIMetrics(),
             eventLeases: EventLeases(
                 client: store, ttlSeconds: APIService.eventSeconds, now: surroundings.now),
-            podStreams: podStreams, wakeHousekeeper: { wake.yield() }, log: log)
+            podStreams: podStreams, wakeHousekeeper: { wake.yield() }, webhooks: caches.webhooks,
+            log: log)
     }
 
     /// Makes the first namespaces and roles, serves the definitions that are there, then answers
     /// requests until the task is cancelled.
     /// - Parameter way: what other servers are told, as it leads to the pods of this one's node.
-    func run(way: NodeWay? = nil, ready: @escaping @Sendable () -> Void) async {
+    /// - Parameter clientCA: signs the API's client certificates; aggregated servers are told.
+    func run(
+        way: NodeWay? = nil, clientCA: String = "", ready: @escaping @Sendable () -> Void
+    ) async {
         let housekeeper = Housekeeper(service: service, wakes: wakes)
         guard await prepare(housekeeper) else { return }
         let isComplete = await service.prepareDefaults()
@@ -71,6 +75,11 @@ struct APIServerParts: Sendable {
             group.addTask { await answerRequests() }
             group.addTask { await runFeeds() }
             group.addTask { await housekeeper.run() }
+            for source in AdmissionState.Source.allCases {
+                group.addTask { await service.follow(source) }
+            }
+            group.addTask { await service.maintainQuotas() }
+            group.addTask { await service.maintainAPIServices(clientCA: clientCA) }
             if let way { group.addTask { await service.announce(way) } }
             if !isComplete { group.addTask { await service.keepPreparingDefaults() } }
             let compaction = HistoryCompaction(
@@ -97,6 +106,7 @@ struct APIServerParts: Sendable {
             do throws(APIFailure) {
                 guard try await service.prepareNetwork() else { return false }
                 try await service.prepareNamespaces()
+                try await service.loadAdmissionState()
                 _ = try await housekeeper.tendDefinitions()
                 return true
             } catch {

@@ -54,12 +54,15 @@ struct ObjectStore: Sendable {
 
     /// Writes an object that must be at `expected`; `.zero` for one that must not exist.
     /// - Parameter others: what else must hold.
+    /// - Parameter more: what else is written in the same transaction.
     func write(
         _ object: VersionedObject, to key: Bytes, expecting expected: Revision,
-        lease: LeaseID = .zero, given others: [Compare] = []
+        lease: LeaseID = .zero, given others: [Compare] = [],
+        with more: [TransactionOperation] = []
     ) async throws(APIFailure) -> Outcome {
         try await conditional(
-            key, expected, .put(PutRequest(key: key, value: object.bytes, lease: lease)), others)
+            key, expected, .put(PutRequest(key: key, value: object.bytes, lease: lease)), others,
+            more)
     }
 
     /// Deletes an object that must be at `expected`.
@@ -69,11 +72,11 @@ struct ObjectStore: Sendable {
 
     private func conditional(
         _ key: Bytes, _ expected: Revision, _ operation: TransactionOperation,
-        _ others: [Compare] = []
+        _ others: [Compare] = [], _ more: [TransactionOperation] = []
     ) async throws(APIFailure) -> Outcome {
         let range = KeyRange(key: key)
         let request = TransactionRequest(
-            compares: [Compare(range, .equal, .mod(expected))] + others, success: [operation],
+            compares: [Compare(range, .equal, .mod(expected))] + others, success: [operation] + more,
             failure: [.range(RangeRequest(range))])
         let answer: Revised<TransactionResponse>
         do throws(KeyValueFailure) {

@@ -10,8 +10,13 @@ struct RegistryKeys: Sendable, Hashable {
 
     private let prefix: Bytes
     private let isNamespaced: Bool
+    /// Versions that a webhook converts share their keys, but each has a watch cache of its own.
+    let conversion: WebhookConversion?
 
-    init(group: String, resource: String, isNamespaced: Bool) {
+    init(
+        group: String, resource: String, isNamespaced: Bool, conversion: WebhookConversion? = nil
+    ) {
+        self.conversion = conversion
         prefix = Bytes("\(Self.root)\(group.isEmpty ? "core" : group)/\(resource)/".utf8)
         self.isNamespaced = isNamespaced
     }

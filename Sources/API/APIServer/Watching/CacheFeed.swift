@@ -99,6 +99,7 @@ final class CacheDirectory {
     private var caches: [RegistryKeys: ResourceCache] = [:]
     private let starts: AsyncStream<CacheFeed>.Continuation
     private let client: any KeyValueClient
+    let webhooks: WebhookClient
     private let loop: any EventLoop
     private let clock: any Clock<Duration>
     private let log: Logger
@@ -117,6 +118,7 @@ final class CacheDirectory {
         starts: AsyncStream<CacheFeed>.Continuation
     ) {
         self.client = client
+        webhooks = WebhookClient(store: ObjectStore(client: client))
         self.loop = loop
         self.clock = clock
         self.log = log
@@ -131,8 +133,8 @@ final class CacheDirectory {
         caches[keys] = cache
         starts.yield(
             CacheFeed(
-                keys: keys, client: client, cache: NIOLoopBound(cache, eventLoop: loop),
-                loop: loop, clock: clock, log: log))
+                keys: keys, client: ConvertingClient.client(client, for: keys, webhooks),
+                cache: NIOLoopBound(cache, eventLoop: loop), loop: loop, clock: clock, log: log))
         return cache
     }
 

@@ -34,6 +34,8 @@ extension JSON {
             setDefault(.string(kind + "List"), at: "spec.names.listKind")
         }
         setDefault("None", at: "spec.conversion.strategy")
+        let service = "spec.conversion.webhook.clientConfig.service"
+        if value(at: service) != nil { setDefault(443, at: service + ".port") }
     }
 }
 
@@ -87,13 +89,37 @@ extension Findings {
 
     fileprivate mutating func customConversion(_ spec: JSON?) {
         if spec["conversion"]["strategy"] == "Webhook" {
-            unsupported("spec.conversion.strategy", "Webhook", ["None"])
+            conversionWebhook(spec["conversion"]["webhook"])
+        } else if spec["conversion"]["webhook"]["clientConfig"] != nil {
+            forbidden(
+                "spec.conversion.webhookClientConfig",
+                "should not be set when strategy is not set to Webhook")
         }
         if spec["preserveUnknownFields"] == true {
             invalid(
                 "spec.preserveUnknownFields", true,
                 "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
                     + "spec.versions[*].schema instead")
+        }
+    }
+
+    private mutating func conversionWebhook(_ webhook: JSON?) {
+        let path = "spec.conversion.webhookClientConfig"
+        let config = webhook["clientConfig"]
+        if config == nil {
+            required(path, "required when strategy is set to Webhook")
+        } else if (config["url"] == nil) == (config["service"] == nil) {
+            required(path, "exactly one of url or service is required")
+        } else if let url = config["url"].stringValue,
+            !url.hasPrefix("https://") || url.contains(where: { "?#@".contains($0) })
+        {
+            invalid(path + ".url", config["url"], "desired format: https://host[/path]")
+        }
+        let versions = webhook["conversionReviewVersions"].arrayValue ?? []
+        if !versions.contains("v1"), !versions.contains("v1beta1") {
+            invalid(
+                "spec.conversion.conversionReviewVersions", .array(versions),
+                "must include at least one of v1, v1beta1")
         }
     }
 
@@ -201,8 +227,34 @@ extension ObjectSchema {
         [
             Field(
                 1, "strategy", .oneOf("None", "Webhook"),
-                "By renaming alone, or by asking somebody.", isRequired: true),
-            Field(2, "webhook", .any(preservesUnknown: true), "Who is asked; not supported."),
+                "None changes only apiVersion; Webhook calls a conversion webhook.", isRequired: true),
+            Field(2, "webhook", .object(.conversionWebhook), "The webhook that converts objects."),
+        ])
+
+    private static let conversionWebhook = ObjectSchema(
+        "\(apiExtensions)WebhookConversion", "How to call a conversion webhook.",
+        [
+            Field(2, "clientConfig", .object(.conversionClientConfig), "Where the webhook is."),
+            Field(
+                3, "conversionReviewVersions", .list(.text),
+                "The versions of ConversionReview that it accepts, the preferred one first."),
+        ])
+
+    private static let conversionClientConfig = ObjectSchema(
+        "\(apiExtensions)WebhookClientConfig", "The address of a webhook: a URL or a Service.",
+        [
+            Field(3, "url", .text, "As in https://host:port/path.").keepingZero,
+            Field(1, "service", .object(.conversionService), "The Service of the webhook."),
+            Field(2, "caBundle", .bytes, "The CAs to trust, in PEM; the system's if left out."),
+        ])
+
+    private static let conversionService = ObjectSchema(
+        "\(apiExtensions)ServiceReference", "A port and path of a Service.",
+        [
+            Field(1, "namespace", .text, "The namespace of the Service.", isRequired: true),
+            Field(2, "name", .text, "The name of the Service.", isRequired: true),
+            Field(3, "path", .text, "The URL path of requests.").keepingZero,
+            Field(4, "port", .int32, "The port of the Service; 443 if left out.").keepingZero,
         ])
 
     static let customResourceValidation = ObjectSchema(

@@ -1,0 +1,112 @@
+internal import AdmissionControl
+internal import ResourceModel
+internal import StoreModel
+
+/// The validating checks that are part of the server.
+extension APIService {
+    /// Besides the kinds that have a pod template.
+    static let checkedKinds: Set<String> = [
+        "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
+        "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+    ]
+
+    /// Pods that are examined when a namespace gets a stricter level.
+    private static let existingPodsMax: Int = 3_000
+
+    func checkBuiltIn(_ request: AdmissionRequest, _ call: ResourceCall) async throws(APIFailure) {
+        guard let object = request.object else { return }
+        var errors: [FieldError] = []
+        switch call.kind.kind {
+        case "Pod":
+            if request.oldObject == nil || request.subresource == "resize" {
+                try checkLimits(request) { $0.problems(ofPod: object) }
+            }
+            guard request.oldObject.map({ PodSecurity.isSignificant(object, old: $0) }) ?? true
+            else { return }
+            if let complaint = PodSecurity("enforce", namespace: request.namespaceObject).complaint(
+                about: object)
+            {
+                throw request.forbidden("violates \(complaint)")
+            }
+            warn(about: object, request, call)
+        case "PersistentVolumeClaim":
+            if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
+                try checkLimits(request) { $0.problems(ofClaim: object) }
+            }
+        case "Namespace":
+            let before: [FieldError] = PodSecurity.problems(ofNamespace: request.oldObject)
+            errors = PodSecurity.problems(ofNamespace: object).filter { !before.contains($0) }
+            if errors.isEmpty, request.oldObject != nil {
+                try await warnOfExistingPods(request, call)
+            }
+        case "PriorityClass":
+            try PodPriority.check(class: request, among: admission.objects(.priorityClasses))
+        case "ValidatingAdmissionPolicy": errors = ValidatingPolicy(object).problems
+        case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
+            errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
+                Webhook($1).problems(at: "webhooks[\($0)]")
+            }
+        default:
+            let path: Substring = (call.kind.traits.podSpecPath ?? "").dropLast(".spec".count)
+            if let template = object.value(at: String(path)) {
+                warn(about: template, request, call)
+            }
+        }
+        guard errors.isEmpty else { throw .invalid(call.kind, request.name, errors) }
+    }
+
+    private func checkLimits(_ request: AdmissionRequest, _ check: (LimitRanges) -> [String])
+        throws(APIFailure)
+    {
+        let problems: [String] = check(
+            LimitRanges(admission.objects(.limitRanges, in: request.namespace)))
+        guard !problems.isEmpty else { return }
+        throw request.forbidden(
+            problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
+    }
+
+    private func warn(about pod: JSON, _ request: AdmissionRequest, _ call: ResourceCall) {
+        if let complaint = PodSecurity("warn", namespace: request.namespaceObject).complaint(
+            about: pod)
+        {
+            call.warnings.add(["would violate \(complaint)"])
+        }
+        if let complaint = PodSecurity("audit", namespace: request.namespaceObject).complaint(
+            about: pod)
+        {
+            audit("would violate \(complaint)", request, call)
+        }
+    }
+
+    private func warnOfExistingPods(_ request: AdmissionRequest, _ call: ResourceCall)
+        async throws(APIFailure)
+    {
+        let level: PodSecurity = PodSecurity("enforce", namespace: request.object)
+        guard level.level != .privileged,
+            level != PodSecurity("enforce", namespace: request.oldObject)
+        else { return }
+        var pods: [String: [String]] = [:]
+        var seen: Int = 0
+        try await forEachObject(
+            RegistryKeys(group: "", resource: "pods", isNamespaced: true), in: request.name
+        ) {
+            seen += 1
+            guard seen <= Self.existingPodsMax, let pod = try? JSON(parsing: $0.value) else {
+                return
+            }
+            let controls: String = level.violations(of: pod).map(\.control).joined(separator: ", ")
+            if !controls.isEmpty {
+                pods[controls, default: []].append(pod["metadata"]["name"].stringValue ?? "")
+            }
+        }
+        guard !pods.isEmpty else { return }
+        let lines: [String] = pods.map { controls, names in
+            let others: String = " (and \(names.count - 1) other pod\(names.count == 2 ? "" : "s"))"
+            return "\(names[0])\(names.count > 1 ? others : ""): \(controls)"
+        }
+        let heading: String =
+            "existing pods in namespace \(GoText.quoted(request.name)) violate the new PodSecurity "
+            + "enforce level \(level.title)"
+        call.warnings.add([heading] + lines.sorted())
+    }
+}

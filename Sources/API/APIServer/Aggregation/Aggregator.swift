@@ -1,0 +1,89 @@
+internal import ResourceModel
+internal import Synchronization
+
+/// What this server knows of the aggregated API servers that APIService objects name.
+final class Aggregator: Sendable {
+    /// The client certificate with which requests are proxied, and the CA that signed it.
+    struct Credentials: Sendable {
+        var authority: String
+        var certificate: String
+        var key: String
+        var renewalSeconds: Int64
+    }
+
+    let credentials: Mutex<Credentials?> = Mutex(nil)
+    /// The APIResourceList of each available APIService, by its name.
+    let resourceLists: Mutex<[String: JSON]> = Mutex([:])
+
+    /// Adds the aggregated groups to `/apis`, in its plain or its aggregated form.
+    func extend(_ document: inout JSON, with services: [JSON]) {
+        let isAggregated: Bool = document["items"] != nil
+        let lists: [String: JSON] = resourceLists.withLock { $0 }
+        let ordered: [JSON] = services.sorted {
+            $0["spec"]["versionPriority"].integerValue ?? 0 > $1["spec"]["versionPriority"]
+                .integerValue ?? 0
+        }
+        document[isAggregated ? "items" : "groups"]?.withItems { groups in
+            for service in ordered {
+                let group: String = service["spec"]["group"].stringValue ?? ""
+                let version: String = service["spec"]["version"].stringValue ?? ""
+                let path: String = isAggregated ? "metadata.name" : "name"
+                let index: Int =
+                    groups.firstIndex { $0.value(at: path) == .string(group) } ?? groups.count
+                if index == groups.count {
+                    groups.append(
+                        isAggregated
+                            ? ["metadata": ["name": .string(group)]] : ["name": .string(group)])
+                }
+                var entry: JSON = ["version": .string(version)]
+                if isAggregated {
+                    let list: JSON? = lists["\(version).\(group)"]
+                    entry["freshness"] = list == nil ? "Stale" : "Current"
+                    entry["resources"] = .array(
+                        Self.resources(list["resources"].arrayValue ?? [], group, version))
+                } else {
+                    entry["groupVersion"] = .string("\(group)/\(version)")
+                }
+                let versions: [JSON] =
+                    (groups[index]["versions"].arrayValue ?? []).filter {
+                        $0["version"] != entry["version"]
+                    } + [entry]
+                groups[index]["versions"] = .array(versions)
+                if !isAggregated { groups[index]["preferredVersion"] = versions[0] }
+            }
+        }
+    }
+
+    /// The entries of an APIResourceList as aggregated discovery has them.
+    private static func resources(_ plain: [JSON], _ group: String, _ version: String) -> [JSON] {
+        var found: [JSON] = []
+        for item in plain {
+            let parts: [JSON] = (item["name"].stringValue ?? "").split(separator: "/", maxSplits: 1)
+                .map { .string(String($0)) }
+            guard let name = parts.first else { continue }
+            let index: Int = found.firstIndex { $0["resource"] == name } ?? found.count
+            if index == found.count {
+                found.append([
+                    "resource": name,
+                    "scope": item["namespaced"] == true ? "Namespaced" : "Cluster", "verbs": [],
+                ])
+            }
+            let kind: JSON = [
+                "group": item["group"] ?? .string(group),
+                "version": item["version"] ?? .string(version),
+                "kind": item["kind"] ?? "",
+            ]
+            if parts.count == 2 {
+                let part: JSON = [
+                    "subresource": parts[1], "responseKind": kind, "verbs": item["verbs"] ?? [],
+                ]
+                found[index]["subresources", default: []].withItems { $0.append(part) }
+                continue
+            }
+            found[index]["responseKind"] = kind
+            found[index]["singularResource"] = item["singularName"] ?? ""
+            for field in ["verbs", "shortNames", "categories"] { found[index][field] = item[field] }
+        }
+        return found
+    }
+}

@@ -1,0 +1,77 @@
+package import ResourceModel
+
+/// The Pod Security Standards, as the labels of a namespace select them.
+package struct PodSecurity: Sendable, Equatable {
+    package enum Level: Int, Sendable {
+        case privileged, baseline, restricted
+
+        init?(_ text: String) {
+            let all: [Level] = [.privileged, .baseline, .restricted]
+            guard let level = all.first(where: { "\($0)" == text }) else { return nil }
+            self = level
+        }
+    }
+
+    package private(set) var level: Level = .privileged
+    private var version: String = "latest"
+
+    private static let prefix: String = "pod-security.kubernetes.io/"
+
+    /// - Parameter mode: `enforce`, `warn` or `audit`.
+    package init(_ mode: String, namespace: JSON?) {
+        let labels: JSON? = namespace["metadata"]["labels"]
+        if let text = labels[Self.prefix + mode].stringValue {
+            level = Level(text) ?? (mode == "enforce" ? .restricted : .privileged)
+            version = labels["\(Self.prefix)\(mode)-version"].stringValue ?? version
+        } else if mode == "warn" {
+            self = PodSecurity("enforce", namespace: namespace)
+        }
+    }
+
+    /// As in `"baseline:latest"`, with the quotes.
+    package var title: String { GoText.quoted("\(level):\(version)") }
+
+    /// The x of a label `v1.x`.
+    private static func minor(_ version: String) -> Int? {
+        if version == "latest" { return .max }
+        guard let minor = UInt16(version.dropFirst(3)), version == "v1.\(minor)" else { return nil }
+        return Int(minor)
+    }
+
+    /// What is wrong with the Pod Security labels of a namespace.
+    package static func problems(ofNamespace namespace: JSON?) -> [FieldError] {
+        ["enforce", "audit", "warn"].flatMap { [$0, $0 + "-version"] }.compactMap { key in
+            guard let text = namespace["metadata"]["labels"][prefix + key].stringValue else {
+                return nil
+            }
+            let isVersion: Bool = key.hasSuffix("-version")
+            guard isVersion ? minor(text) == nil : Level(text) == nil else { return nil }
+            let detail: String =
+                isVersion
+                ? #"must be "latest" or "v1.x""# : "must be one of privileged, baseline, restricted"
+            return .invalid("metadata.labels[\(prefix)\(key)]", .string(text), detail)
+        }
+    }
+
+    /// The controls that a pod or pod template violates, each with its details.
+    package func violations(of pod: JSON) -> [(control: String, detail: String)] {
+        guard level != .privileged else { return [] }
+        var checks: PodSecurityChecks = PodSecurityChecks(pod, minor: Self.minor(version) ?? .max)
+        checks.run(isRestricted: level == .restricted)
+        return checks.violations
+    }
+
+    /// `PodSecurity "level:version": ...`; nil if the pod complies.
+    package func complaint(about pod: JSON) -> String? {
+        let found: [String] = violations(of: pod).map { "\($0) (\($1))" }
+        return found.isEmpty ? nil : "PodSecurity \(title): \(found.joined(separator: ", "))"
+    }
+
+    /// Of the changes that a pod allows, only new containers and images are checked again.
+    package static func isSignificant(_ pod: JSON, old: JSON) -> Bool {
+        ["initContainers", "containers", "ephemeralContainers"].contains { list in
+            pod["spec"][list].items.map { $0["image"] }
+                != old["spec"][list].items.map { $0["image"] }
+        }
+    }
+}

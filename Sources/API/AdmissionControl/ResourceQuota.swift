@@ -1,0 +1,186 @@
+package import ResourceModel
+
+/// A ResourceQuota: what it counts, and whether there is room.
+package struct ResourceQuota: Sendable {
+    package private(set) var json: JSON
+    private let hard: ResourceAmounts
+
+    private static let countedByName: [String] = [
+        "pods", "services", "secrets", "configmaps", "persistentvolumeclaims", "resourcequotas",
+        "replicationcontrollers",
+    ]
+    private static let classSuffix: String = ".storageclass.storage.k8s.io/"
+
+    package init(_ json: JSON) {
+        self.json = json
+        hard = ResourceAmounts(json["spec"]["hard"])
+    }
+
+    private var name: String { json["metadata"]["name"].text }
+    private var used: ResourceAmounts { ResourceAmounts(json["status"]["used"]) }
+
+    /// Whether the status was computed for the present limits.
+    package var isCurrent: Bool {
+        ResourceAmounts(json["status"]["hard"]) == hard
+            && Set(used.amounts.keys) == Set(hard.amounts.keys)
+    }
+
+    /// The resources whose objects it counts.
+    package var resources: Set<GroupName> { Set(hard.amounts.keys.map(Self.resource)) }
+
+    private static func resource(of limit: String) -> GroupName {
+        if limit.hasPrefix("count/") {
+            let name: Substring = limit.dropFirst(6).prefix { $0 != "." }
+            return GroupName(String(name), group: String(limit[name.endIndex...].dropFirst()))
+        }
+        if countedByName.contains(limit) { return GroupName(limit, group: "") }
+        if limit.hasPrefix("services.") { return GroupName("services", group: "") }
+        let isStorage: Bool = limit == "requests.storage" || limit.contains(classSuffix)
+        return GroupName(isStorage ? "persistentvolumeclaims" : "pods", group: "")
+    }
+
+    /// What an object takes of this quota.
+    package func usage(of object: JSON?, _ resource: GroupName) -> ResourceAmounts {
+        guard let object, isInScope(object, resource) else { return ResourceAmounts() }
+        var usage: ResourceAmounts = Self.usage(of: object, resource)
+        usage.amounts = usage.amounts.filter { hard[$0.key] != nil }
+        return usage
+    }
+
+    private static func usage(of object: JSON, _ resource: GroupName) -> ResourceAmounts {
+        var usage: ResourceAmounts = ResourceAmounts()
+        let spec: JSON? = object["spec"]
+        usage["count/\(resource)"] = Quantity(Int64(1))
+        guard resource.group.isEmpty, countedByName.contains(resource.name) else { return usage }
+        if resource.name == "pods", hasEnded(object) { return usage }
+        usage[resource.name] = Quantity(Int64(1))
+        switch resource.name {
+        case "pods":
+            let overhead: ResourceAmounts = ResourceAmounts(spec["overhead"])
+            for (name, amount) in (ResourceAmounts(pod: spec, "requests") + overhead).amounts {
+                usage[name] = amount
+                usage["requests.\(name)"] = amount
+            }
+            for (name, amount) in ResourceAmounts(pod: spec, "limits").amounts {
+                usage["limits.\(name)"] = overhead[name].map { amount + $0 } ?? amount
+            }
+        case "services":
+            let isBalancer: Bool = spec["type"] == "LoadBalancer"
+            let takesAll: Bool = !isBalancer || spec["allocateLoadBalancerNodePorts"] != false
+            let ports: Int = spec["ports"].items.count { takesAll || $0["nodePort"] != nil }
+            if isBalancer { usage["services.loadbalancers"] = Quantity(Int64(1)) }
+            if isBalancer || spec["type"] == "NodePort" {
+                usage["services.nodeports"] = Quantity(Int64(ports))
+            }
+        case "persistentvolumeclaims":
+            usage["requests.storage"] = ResourceAmounts(spec["resources"]["requests"])["storage"]
+            let prefix: String = spec["storageClassName"].text + classSuffix
+            for name in ["requests.storage", resource.name] { usage[prefix + name] = usage[name] }
+        default: break
+        }
+        return usage
+    }
+
+    package static func hasEnded(_ pod: JSON) -> Bool {
+        pod["status"]["phase"] == "Succeeded" || pod["status"]["phase"] == "Failed"
+    }
+
+    private func isInScope(_ object: JSON, _ resource: GroupName) -> Bool {
+        let scopes: [JSON] =
+            json["spec"]["scopes"].items.map { ["scopeName": $0, "operator": "Exists"] }
+            + json["spec"]["scopeSelector"]["matchExpressions"].items
+        return scopes.allSatisfy { scope in
+            let wanted: String =
+                scope["scopeName"] == "VolumeAttributesClass" ? "persistentvolumeclaims" : "pods"
+            return resource == GroupName(wanted, group: "") && Self.matches(scope, object["spec"])
+        }
+    }
+
+    private static func matches(_ scope: JSON, _ spec: JSON?) -> Bool {
+        let name: String = scope["scopeName"].text
+        switch name {
+        case "Terminating", "NotTerminating":
+            return (spec["activeDeadlineSeconds"] != nil) == (name == "Terminating")
+        case "BestEffort", "NotBestEffort":
+            let all: ResourceAmounts =
+                ResourceAmounts(pod: spec, "requests") + ResourceAmounts(pod: spec, "limits")
+            return ["cpu", "memory"].allSatisfy { all[$0]?.billionths ?? 0 == 0 }
+                == (name == "BestEffort")
+        case "CrossNamespacePodAffinity":
+            return ["podAffinity", "podAntiAffinity"].map { spec["affinity"][$0] }.flatMap {
+                affinity in
+                affinity["requiredDuringSchedulingIgnoredDuringExecution"].items
+                    + affinity["preferredDuringSchedulingIgnoredDuringExecution"].items.compactMap {
+                        $0["podAffinityTerm"]
+                    }
+            }.contains { !$0["namespaces"].items.isEmpty || $0["namespaceSelector"] != nil }
+        default:
+            let value: String = spec[
+                name == "PriorityClass" ? "priorityClassName" : "volumeAttributesClassName"
+            ].text
+            switch scope["operator"].text {
+            case "In": return scope["values"].texts.containsExactly(value)
+            case "NotIn": return !scope["values"].texts.containsExactly(value)
+            case "DoesNotExist": return value.isEmpty
+            default: return !value.isEmpty
+            }
+        }
+    }
+
+    package mutating func setStatus(used total: ResourceAmounts) {
+        var all: ResourceAmounts = hard
+        for name in hard.amounts.keys { all[name] = total[name] ?? Quantity(Int64(0)) }
+        json["status"] =
+            hard.amounts.isEmpty ? .emptyObject : ["hard": hard.json, "used": all.json]
+    }
+
+    /// Adds to the status what a write takes beyond what the object took before.
+    /// - Returns: whether that is anything.
+    /// - Throws: 403 if there is no room.
+    package mutating func charge(_ request: AdmissionRequest) throws(APIFailure) -> Bool {
+        let resource: GroupName = request.resource.groupResource
+        if request.isCore("pods"), request.oldObject == nil, let pod = request.object,
+            isInScope(pod, resource), let missing = missingAmounts(in: pod["spec"])
+        {
+            throw request.forbidden("failed quota: \(name): must specify \(missing)")
+        }
+        let before: ResourceAmounts = usage(of: request.oldObject, resource)
+        var more: ResourceAmounts = usage(of: request.object, resource)
+        for (name, amount) in before.amounts { more[name] = more[name].map { $0 - amount } }
+        more.amounts = more.amounts.filter { $0.value.billionths > 0 }
+        guard !more.amounts.isEmpty else { return false }
+        let total: ResourceAmounts = used + more
+        let exceeded: [String] = more.sorted.map(\.key).filter {
+            total[$0] ?? Quantity(Int64(0)) > hard[$0] ?? Quantity(Int64(0))
+        }
+        func list(_ amounts: ResourceAmounts) -> String {
+            exceeded.map { "\($0)=\(amounts[$0] ?? Quantity(Int64(0)))" }.joined(separator: ",")
+        }
+        guard exceeded.isEmpty else {
+            throw request.forbidden(
+                "exceeded quota: \(name), requested: \(list(more)), used: \(list(used)), limited: \(list(hard))"
+            )
+        }
+        setStatus(used: total)
+        return true
+    }
+
+    /// Where CPU or memory has a quota, every container must say how much it takes.
+    private func missingAmounts(in spec: JSON?) -> String? {
+        let containers: [JSON] = spec["containers"].items + spec["initContainers"].items
+        let missing: [String] = hard.sorted.compactMap { limit, _ in
+            guard
+                ["cpu", "memory"].contains(where: {
+                    [$0, "requests.\($0)", "limits.\($0)"].contains(limit)
+                })
+            else { return nil }
+            let path: String = "resources." + (limit.contains(".") ? limit : "requests.\(limit)")
+            let names: [String] = containers.filter { $0.value(at: path) == nil }.map {
+                $0["name"].text
+            }
+            guard !names.isEmpty, spec?.value(at: path) == nil else { return nil }
+            return "\(limit) for: \(names.sorted().joined(separator: ","))"
+        }
+        return missing.isEmpty ? nil : missing.joined(separator: "; ")
+    }
+}
