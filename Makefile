@@ -58,6 +58,8 @@ TEST_PACKAGES += dpkg-dev systemd xz-utils
 TEST_PACKAGES += gcc
 # Models: archives are unpacked with libarchive, and the gateway is tested with a stock gRPC.
 PACKAGES += libarchive13
+# Time zones of CronJobs and CEL.
+PACKAGES += tzdata
 TEST_PACKAGES += python3-grpcio
 
 # Where `make install` puts things.

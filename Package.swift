@@ -66,6 +66,8 @@ let base: [Module] = [
     module(.base, "Environment", .vocabulary, "Primitives", hot: true),
     module(.base, "Wire", .vocabulary, "Primitives", hot: true),
     module(.base, "Certificates", .library, "CCrypto Primitives"),
+    module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
+    module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
     module(.base, "ObjectStorage", .library, "CCrypto HTTPClient Primitives"),
@@ -179,7 +181,7 @@ let api: [Module] = [
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates CustomResources
         Environment HTTPClient Kinds Logging Manifests NIOCore NIOPosix NameService ObjectCoding
-        Patching Primitives ResourceModel ServiceModel StoreModel Transport
+        Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport ZoneDatabase
         """),
     module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
@@ -201,7 +203,7 @@ let api: [Module] = [
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment GatewayModel Kinds Primitives ResourceModel",
+        "Environment GatewayModel Kinds Primitives ResourceModel TimeZones",
         release: "-Osize", hot: true),
     module(
         .controllers, "Reconciliation", .library,
@@ -209,7 +211,10 @@ let controllers: [Module] = [
         release: "-Osize"),
     module(
         .controllers, "Controllers", .library,
-        "APIClient Authorization Kinds Logging Planning Reconciliation ResourceModel ServiceModel",
+        """
+        APIClient Authorization Kinds Logging Planning Reconciliation ResourceModel ServiceModel
+        ZoneDatabase
+        """,
         release: "-Osize"),
     module(
         .controllers, "ControllerHost", .library,
@@ -235,7 +240,9 @@ let controllers: [Module] = [
         """),
     module(
         .controllers, "PlanningTests", .tests,
-        "Admission Environment GatewayModel Kinds Planning Primitives ResourceModel"),
+        """
+        Admission Environment GatewayModel Kinds Planning Primitives ResourceModel ZoneDatabase
+        """),
     module(
         .controllers, "ReconciliationTests", .liveTests,
         "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),

@@ -172,7 +172,7 @@ public struct ObjectClient: Sendable {
             contentType: contentType, body: body.encoded)
     }
 
-    private func call(_ request: APIRequest) async throws(APIFailure) -> JSON {
+    package func call(_ request: APIRequest) async throws(APIFailure) -> JSON {
         let answer = try await transport.send(request)
         let json = try await Self.json(answer)
         guard (200..<300).contains(answer.status) else { throw Self.failure(answer.status, json) }

@@ -236,6 +236,8 @@ package struct RestorePlan {
         // What is no object is not the API server's and has no owner.
         guard let object = try? JSON(parsing: saved.value) else { return false }
         if object["metadata"]["labels"][RestoreSelection.statusLabel] != nil { return true }
+        // They name no owner, but their Service's controller makes them again.
+        if object["metadata"]["labels"]["endpoints.kubernetes.io/managed-by"] != nil { return true }
         let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
         return owners.contains { $0["controller"].boolValue == true }
     }

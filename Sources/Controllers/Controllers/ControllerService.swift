@@ -4,6 +4,7 @@ package import Logging
 internal import Planning
 package import Reconciliation
 internal import ResourceModel
+internal import ZoneDatabase
 
 /// The controllers of the control plane: everything that makes the actual state follow the
 /// desired one, save what runs on nodes. One process of all that run them is active at a time.
@@ -37,13 +38,21 @@ package struct ControllerService: Sendable {
             let loop = ControllerLoop(
                 Self.planners + (cluster?.planners ?? []), watching: Self.watched, client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
-            await loop.run()
+            let autoscaler: AutoscalerController = AutoscalerController(
+                client, instance: instance, clockwork: clockwork, log: log,
+                mayWrite: { leadership.isHeld })
+            await withDiscardingTaskGroup { group in
+                group.addTask { await autoscaler.run() }
+                await loop.run()
+            }
         }
     }
 
     private static let planners: [any Planner] = [
         DeploymentPlanner(), ReplicaSetPlanner(), StatefulSetPlanner(), DaemonSetPlanner(),
-        JobPlanner(), CronJobPlanner(), SchedulerPlanner(), EndpointSlicePlanner(),
+        JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
+        EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
+        DisruptionPlanner(),
         ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
         ModelDeploymentPlanner(), ModelPlanner(), GarbageCollector(),
     ]

@@ -2,6 +2,7 @@ import Planning
 import Primitives
 import ResourceModel
 import Testing
+import ZoneDatabase
 
 /// Cron jobs as Kubernetes runs them. The tests begin at eight o'clock, and the jobs are named for
 /// the minutes since 1970.
@@ -12,7 +13,7 @@ import Testing
     private let eleven = "tidy-30000180"
 
     private func loop(_ spec: JSON = [:]) throws -> ControlLoop {
-        var loop = ControlLoop([CronJobPlanner()])
+        var loop = ControlLoop([CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) })])
         var object: JSON = [
             "apiVersion": "batch/v1", "kind": "CronJob",
             "metadata": ["name": "tidy", "namespace": "a"],
@@ -167,12 +168,38 @@ import Testing
         #expect(jobs(loop) == [ten] && active(loop).isEmpty)
     }
 
-    @Test(arguments: [("UTC", true), ("Etc/UTC", true), ("Europe/Berlin", false)])
-    func `no time zone but UTC is known`(zone: String, isKnown: Bool) throws {
+    @Test(arguments: [("UTC", true), ("Etc/UTC", true), ("Europe/Berlin", true), ("Mars/Olympus", false)])
+    func `an unknown time zone starts no jobs`(zone: String, isKnown: Bool) throws {
         var loop = try loop(["timeZone": .string(zone)])
         strike(&loop)
         #expect(jobs(loop) == (isKnown ? [nine] : []))
         #expect(hasTold(loop, "UnknownTimeZone: invalid timeZone: \"\(zone)\"") != isKnown)
+    }
+
+    // Berlin's clocks skip 02:30 on 28 March 2027 and repeat it on 31 October. The other rows need
+    // the rule at the end of a zone's file, a southern summer, and an offset in minutes.
+    @Test(arguments: [
+        ("Europe/Berlin", "2027-01-15T08:00:00Z", "2027-01-16T01:30:00Z"),
+        ("Europe/Berlin", "2027-03-27T08:00:00Z", "2027-03-29T00:30:00Z"),
+        ("Europe/Berlin", "2027-10-30T08:00:00Z", "2027-10-31T00:30:00Z"),
+        ("Europe/Berlin", "2027-10-31T00:31:00Z", "2027-10-31T01:30:00Z"),
+        ("America/New_York", "2050-07-01T00:00:00Z", "2050-07-01T06:30:00Z"),
+        ("Australia/Sydney", "2050-01-01T00:00:00Z", "2050-01-01T15:30:00Z"),
+        ("Asia/Kathmandu", "2027-01-01T00:00:00Z", "2027-01-01T20:45:00Z"),
+    ])
+    func `a schedule is in local time`(zone: String, created: String, due: String) throws {
+        var loop = try loop(["schedule": "30 2 * * *", "timeZone": .string(zone)])
+        loop.cluster.edit(cronJob) { $0["metadata"]["creationTimestamp"] = .string(created) }
+        let time = try #require(WallTime(JSON.string(due)))
+        loop.cluster.now = time.adding(seconds: -40)
+        #expect(loop.plans()[0].1.description == "requeue 40s")
+        loop.cluster.now = time
+        #expect(loop.plans()[0].1.description.contains("create Job a/tidy-\(time.seconds / 60)"))
+    }
+
+    @Test(arguments: ["", "../../../etc/passwd", "/UTC", "Europe", "Local", "zone.tab", "leapseconds"])
+    func `what is no zone is not found`(name: String) {
+        #expect(ZoneDatabase.zone(named: name) == nil)
     }
 
     @Test func `a time that never comes is told, and not waited for`() throws {

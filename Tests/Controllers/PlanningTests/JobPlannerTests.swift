@@ -213,11 +213,79 @@ import Testing
         #expect(text == "delete Job a/pi Foreground")
     }
 
-    @Test func `numbered completions are refused, not done otherwise`() throws {
-        var loop = try loop(["completionMode": "Indexed"])
+    private func indexes(_ loop: ControlLoop) -> [String] {
+        loop.cluster.all(.pod).compactMap {
+            $0.annotation("batch.kubernetes.io/job-completion-index")
+        }.sorted()
+    }
+
+    /// Ends the running pod of an index, or any running pod.
+    private func end(_ loop: inout ControlLoop, index: String? = nil, code: Int64) throws {
+        let pod = try #require(
+            loop.cluster.all(.pod).first {
+                Pod($0).isActive && $0.annotation("batch.kubernetes.io/job-completion-index") == index
+            })
+        let state: JSON = ["name": "web", "state": ["terminated": ["exitCode": .integer(code)]]]
+        loop.cluster.edit(pod.reference) {
+            $0["status"]["phase"] = code == 0 ? "Succeeded" : "Failed"
+            $0["status"]["containerStatuses"] = [state]
+        }
         #expect(loop.run() != nil)
-        #expect(status(loop).hasSuffix("Failed(UnsupportedCompletionMode)"))
-        #expect(loop.cluster.all(.pod).isEmpty)
+    }
+
+    @Test func `each index gets one pod, which knows it`() throws {
+        for seed in 0..<10 {
+            var loop = try loop(["completionMode": "Indexed", "completions": 5, "parallelism": 2])
+            loop.lag = SplitMix64(seed: UInt64(seed))
+            loop.writesBeforeCrash = 3 * seed
+            #expect(loop.run(roundsMax: 400) != nil)
+            #expect(status(loop).hasPrefix("succeeded=5 ") && status(loop).contains("Complete("))
+            #expect(loop.cluster[.job, "a", "pi"]["status"]["completedIndexes"] == "0-4")
+            #expect(indexes(loop) == ["0", "1", "2", "3", "4"])
+            let pod = try #require(loop.cluster.all(.pod).last)
+            #expect(pod.name.hasPrefix("pi-4-") && pod.json["spec"]["hostname"] == "pi-4")
+            #expect(pod.json["spec"]["containers"][0]["env"][0]["name"] == "JOB_COMPLETION_INDEX")
+        }
+    }
+
+    @Test func `an index fails alone once it has used its own retries`() throws {
+        let spec: JSON = [
+            "completionMode": "Indexed", "completions": 2, "parallelism": 2, "backoffLimitPerIndex": 1,
+        ]
+        var loop = try loop(spec, behaviour: nil)
+        #expect(loop.run() != nil)
+        try end(&loop, index: "1", code: 1)
+        try end(&loop, index: "1", code: 1)
+        #expect(indexes(loop) == ["0", "1", "1"] && status(loop) == "active=1 failed=2")
+        try end(&loop, index: "0", code: 0)
+        #expect(status(loop).hasSuffix("Failed(FailedIndexes)"))
+        #expect(loop.cluster[.job, "a", "pi"]["status"]["failedIndexes"] == "1")
+    }
+
+    @Test func `a success policy ends the job early`() throws {
+        let spec: JSON = [
+            "completionMode": "Indexed", "completions": 3, "parallelism": 3,
+            "successPolicy": ["rules": [["succeededIndexes": "0"]]],
+        ]
+        var loop = try loop(spec, behaviour: nil)
+        #expect(loop.run() != nil)
+        try end(&loop, index: "2", code: 0)
+        #expect(status(loop) == "active=2 succeeded=1")
+        try end(&loop, index: "0", code: 0)
+        #expect(status(loop) == "succeeded=2 SuccessCriteriaMet(SuccessPolicy) Complete(SuccessPolicy)")
+    }
+
+    @Test func `a pod failure policy ignores, counts or fails by exit code`() throws {
+        let ignore: JSON = ["action": "Ignore", "onExitCodes": ["operator": "In", "values": [3]]]
+        let fail: JSON = ["action": "FailJob", "onExitCodes": ["operator": "NotIn", "values": [1]]]
+        var loop = try loop(["podFailurePolicy": ["rules": [ignore, fail]]], behaviour: nil)
+        #expect(loop.run() != nil)
+        try end(&loop, code: 3)
+        #expect(status(loop) == "active=1")
+        try end(&loop, code: 1)
+        #expect(status(loop) == "active=1 failed=1")
+        try end(&loop, code: 42)
+        #expect(status(loop) == "failed=2 FailureTarget(PodFailurePolicy) Failed(PodFailurePolicy)")
     }
 
     @Test func `every success is counted once, whatever dies or is deleted`() throws {

@@ -8,7 +8,8 @@ package struct SchedulerPlanner: Planner {
     package static let name = "default-scheduler"
     /// What it looks at.
     package static let reads: [GroupVersionKind] = [
-        .pod, .node, .persistentVolumeClaim, .persistentVolume, .storageClass,
+        .pod, .node, .persistentVolumeClaim, .persistentVolume, .storageClass, .coreNamespace,
+        .disruptionBudget,
     ]
     /// So many pods get their nodes, or are told why they have none, by one plan at most.
     package static let answersMax = 500
@@ -41,7 +42,8 @@ package struct SchedulerPlanner: Planner {
         let waiting = observed.refused.isEmpty
             ? inOrder : inOrder.filter { !isRefused($0) } + inOrder.filter(isRefused)
         let placed = observed[.pod].all { Pod($0).nodeName != nil }.map { Pod($0) }
-        var placement = Placement(observed[.node].all, pods: placed)
+        var placement = Placement(
+            observed[.node].all, pods: placed, namespaces: observed[.coreNamespace])
         var plan = Plan()
         var answers = 0
         for pod in waiting {
@@ -50,12 +52,21 @@ package struct SchedulerPlanner: Planner {
                 break
             }
             var claims = PodClaims(of: pod, in: observed)
-            switch placement.place(pod, &claims) {
+            let candidate: SchedulingPod = SchedulingPod(pod)
+            switch placement.place(candidate, &claims) {
             case .node(let node):
                 if assign(pod, claims, to: node, in: &plan) { answers += 1 }
             case .nowhere(let why):
+                let preemption: Preemption? = placement.preempt(
+                    for: candidate, &claims, budgets: observed[.disruptionBudget])
                 // Those that know it already do not count: they must not keep others waiting.
-                if note(why, about: pod, at: now, in: &plan) { answers += 1 }
+                if note(why, nominating: preemption?.node, about: pod, at: now, in: &plan) {
+                    answers += 1
+                }
+                guard let preemption, !preemption.victims.isEmpty else { continue }
+                // The next plan sees the victims terminating, and takes none of them twice.
+                plan.evict(preemption, for: pod, at: now)
+                return plan
             }
         }
         return plan
@@ -89,13 +100,17 @@ package struct SchedulerPlanner: Planner {
     /// Says so in the pod's status, once.
     /// - Returns: whether it was new.
     private func note(
-        _ why: String, about pod: Pod, at now: WallTime, in plan: inout Plan
+        _ why: String, nominating node: String?, about pod: Pod, at now: WallTime,
+        in plan: inout Plan
     ) -> Bool {
         var conditions = Conditions(pod)
         let before = conditions.list
         conditions.set("PodScheduled", "False", "Unschedulable", why, at: now)
-        guard conditions.list != before else { return false }
         var status = pod.json["status"] ?? .emptyObject
+        guard conditions.list != before || status["nominatedNodeName"].stringValue != node else {
+            return false
+        }
+        status["nominatedNodeName"] = node.map(JSON.string)
         status["conditions"] = conditions.json
         plan.updateStatus(of: pod, to: status)
         plan.emit(.warning, "FailedScheduling", why, about: pod, by: Self.name)
@@ -105,5 +120,5 @@ package struct SchedulerPlanner: Planner {
 
 extension Pod {
     /// Pods of a higher one are placed first.
-    fileprivate var priority: Int { integer("spec.priority") ?? 0 }
+    var priority: Int { integer("spec.priority") ?? 0 }
 }

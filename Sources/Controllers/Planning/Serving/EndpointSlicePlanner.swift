@@ -53,7 +53,7 @@ package struct EndpointSlicePlanner: Planner {
 
     /// A service without a selector has its slices made by somebody else; one that is a mere name
     /// has none.
-    private static func selector(of service: Resource) -> LabelSelector? {
+    static func selector(of service: Resource) -> LabelSelector? {
         guard service.json.value(at: "spec.type") != "ExternalName",
             let wanted = service.json.value(at: "spec.selector").objectValue, !wanted.isEmpty
         else { return nil }

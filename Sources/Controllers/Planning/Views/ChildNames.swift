@@ -46,6 +46,16 @@ enum ChildNames {
         }
     }
 
+    /// The same for one index of an Indexed Job: `OWNER-INDEX-SUFFIX`.
+    static func free(of owner: some ObjectView, index: Int, in cache: ObjectCache) -> String {
+        var slot: UInt64 = 0
+        while true {
+            let name = name(of: owner, "\(index)-" + suffix("\(owner.uid)/\(index)", slot))
+            if cache[ObjectKey(owner.namespace, name)] == nil { return name }
+            slot += 1
+        }
+    }
+
     /// `OWNER-SUFFIX`, with the owner's name cut if the whole would be too long; never behind a
     /// dot, as no part of a name may begin with a dash.
     static func name(of owner: some ObjectView, _ suffix: String) -> String {

@@ -1,17 +1,19 @@
 package import ResourceModel
+package import TimeZones
 
 /// Starts jobs at the times of a schedule.
-///
-/// UTC is the only time zone that it knows: a cron job in another one starts no jobs, and an event
-/// tells why.
 package struct CronJobPlanner: Planner {
     /// Its name.
     package static let name = "cronjob-controller"
     /// What it looks at.
     package static let reads: [GroupVersionKind] = [.cronJob, .job]
 
-    /// Makes a planner.
-    package init() {}
+    private let zones: @Sendable (String) -> TimeZoneRules?
+
+    /// - Parameter zones: finds a time zone other than UTC by its name.
+    package init(zones: @escaping @Sendable (String) -> TimeZoneRules? = { _ in nil }) {
+        self.zones = zones
+    }
 
     /// The cron job itself, or that of a job.
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
@@ -34,7 +36,10 @@ package struct CronJobPlanner: Planner {
         // What has happened is written down first: jobs that are deleted cannot tell it any more.
         guard step.plan.isSettled, !cronJob.isTerminating else { return step.plan }
         step.trimHistory()
-        step.startJob(after: observed.failures[reference])
+        let zone = cronJob.timeZone ?? "UTC"
+        step.startJob(
+            in: zone == "UTC" || zone == "Etc/UTC" ? .utc : zones(zone),
+            after: observed.failures[reference])
         return step.plan
     }
 }
@@ -130,14 +135,14 @@ extension CronJobStep {
     private static let waitSecondsMax: Int64 = 86_400
 
     /// - Parameter failure: why the last plan failed.
-    mutating func startJob(after failure: APIFailure?) {
-        if let zone = cronJob.timeZone, zone != "UTC", zone != "Etc/UTC" {
+    mutating func startJob(in zone: TimeZoneRules?, after failure: APIFailure?) {
+        guard let zone else {
+            let name = GoText.quoted(cronJob.timeZone ?? "")
             return tell(
-                "UnknownTimeZone",
-                "invalid timeZone: \(GoText.quoted(zone)): only UTC is supported", .warning)
+                "UnknownTimeZone", "invalid timeZone: \(name): unknown time zone", .warning)
         }
         if cronJob.isSuspended { return }
-        guard let schedule = CronSchedule(cronJob.schedule) else {
+        guard let schedule = ZonedSchedule(cronJob.schedule, in: zone) else {
             let problem = CronSchedule.problem(in: cronJob.schedule) ?? ""
             return tell(
                 "UnparseableSchedule",
@@ -188,7 +193,7 @@ extension CronJobStep {
     }
 
     /// Whether a job may still be started for a time; tells of times that were missed.
-    private mutating func isInTime(_ time: WallTime, by schedule: CronSchedule) -> Bool {
+    private mutating func isInTime(_ time: WallTime, by schedule: ZonedSchedule) -> Bool {
         var start = cronJob.handledUntil.seconds
         if let deadline = cronJob.startingDeadlineSeconds.map({ Int64($0) }) {
             guard time.adding(seconds: deadline) >= now else {

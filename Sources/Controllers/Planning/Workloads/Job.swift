@@ -82,7 +82,11 @@ struct JobTally {
             }
         }
         for pod in tracked where !noted.contains(pod.uid) {
-            guard let outcome = Self.outcome(of: pod) else { continue }
+            guard let outcome = Self.outcome(of: pod, in: job) else { continue }
+            if PodFailure(of: pod, in: job).action == "Ignore" {
+                Self.release(pod, &plan)
+                continue
+            }
             uncounted[outcome, default: []].append(pod.uid)
         }
     }
@@ -97,9 +101,9 @@ struct JobTally {
     }
 
     /// How a pod has ended; one that was deleted before has failed.
-    static func outcome(of pod: Pod) -> Outcome? {
+    static func outcome(of pod: Pod, in job: Job) -> Outcome? {
         if pod.phase == "Succeeded" { return .succeeded }
-        return pod.phase == "Failed" || pod.isTerminating ? .failed : nil
+        return pod.phase == "Failed" || pod.isTerminating && !job.awaitsEnd(of: pod) ? .failed : nil
     }
 
     /// Lets a pod go that has been counted, or is not to be.

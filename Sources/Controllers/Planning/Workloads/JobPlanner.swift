@@ -85,6 +85,8 @@ private struct JobStep {
     var tally: JobTally
     var conditions: Conditions
     var startTime: WallTime?
+    /// Nil unless the job is Indexed.
+    let indexes: JobIndexes?
 
     init(of job: Job, pods: [Pod], isComplete: Bool, plan: Plan, at now: WallTime) {
         self.job = job
@@ -95,6 +97,7 @@ private struct JobStep {
         tally = JobTally(of: job, pods: pods, isComplete: isComplete, &self.plan)
         conditions = Conditions(job)
         startTime = job.startTime
+        indexes = job.isIndexed ? JobIndexes(of: job, pods: pods) : nil
     }
 
     mutating func take(in cache: ObjectCache) {
@@ -106,10 +109,14 @@ private struct JobStep {
             judge()
             let isEnding =
                 conditions.isTrue("FailureTarget") || conditions.isTrue("SuccessCriteriaMet")
-            if isEnding {
+            if indexes != nil, conditions.isTrue("SuccessCriteriaMet") {
+                dismiss(active)
+            } else if isEnding {
                 deleteActive(active)
             } else if job.isSuspended {
                 dismiss(active)
+            } else if let indexes {
+                keepRunning(indexes, in: cache)
             } else {
                 keepRunning(in: cache)
             }
@@ -156,13 +163,32 @@ extension JobStep {
         guard !conditions.isTrue("FailureTarget"), !conditions.isTrue("SuccessCriteriaMet") else {
             return
         }
-        if job.isIndexed {
-            return fail("UnsupportedCompletionMode", "Indexed completion is not supported")
+        for pod in pods
+        where pod.finalizers.contains(Job.trackingFinalizer)
+            && JobTally.outcome(of: pod, in: job) == .failed
+        {
+            let failure: PodFailure = PodFailure(of: pod, in: job)
+            if failure.action == "FailJob" { return fail("PodFailurePolicy", failure.message) }
         }
         if tally.count(.failed) > job.backoffLimit || isRestartedTooOften {
             return fail("BackoffLimitExceeded", "Job has reached the specified backoff limit")
         }
-        let succeeded = tally.count(.succeeded)
+        if let indexes {
+            if indexes.failed.total > job.integer("spec.maxFailedIndexes") ?? .max {
+                return fail(
+                    "MaxFailedIndexesExceeded",
+                    "Job has exceeded the specified maximal number of failed indexes")
+            }
+            if !indexes.failed.isEmpty, indexes.open.isEmpty {
+                return fail("FailedIndexes", "Job has failed indexes")
+            }
+            if let rule = indexes.metSuccessRule {
+                return conditions.set(
+                    "SuccessCriteriaMet", "True", "SuccessPolicy", "Matched rules at index \(rule)",
+                    at: now)
+            }
+        }
+        let succeeded = indexes?.completed.total ?? tally.count(.succeeded)
         if job.completions.map({ succeeded >= $0 }) ?? (succeeded > 0 && active.isEmpty) {
             return conditions.set(
                 "SuccessCriteriaMet", "True", "CompletionsReached",
@@ -221,9 +247,16 @@ extension JobStep {
             status["completionTime"] = conditions["Complete"]["lastTransitionTime"]
         }
         let counts = [
-            ("active", active.count), ("succeeded", tally.succeeded), ("failed", tally.failed),
+            ("active", active.count), ("succeeded", indexes?.completed.total ?? tally.succeeded),
+            ("failed", tally.failed),
         ]
         for (name, count) in counts where count > 0 { status[name] = .integer(Int64(count)) }
+        if let indexes {
+            if !indexes.completed.isEmpty {
+                status["completedIndexes"] = indexes.completed.indexText
+            }
+            if job.backoffLimitPerIndex != nil { status["failedIndexes"] = indexes.failed.indexText }
+        }
         let terminating = pods.count { $0.isTerminating && !$0.isFinished }
         status["terminating"] = .integer(Int64(terminating))
         status["uncountedTerminatedPods"] = tally.json
@@ -249,10 +282,52 @@ extension JobStep {
         }
         if active.count > wanted {
             dismiss(DeletionOrder.first(active.count - wanted, of: active))
-        } else if active.count < wanted {
-            let wait = secondsOfBackoff()
-            if wait > 0 { return plan.append(.requeue(afterSeconds: wait)) }
-            create(min(wanted - active.count, ReplicaSetPlanner.burstMax), in: cache)
+            return
+        }
+        let missing: Int = wanted - active.count - pods.count(where: job.awaitsEnd)
+        guard missing > 0 else { return }
+        let wait = secondsOfBackoff(after: pods)
+        if wait > 0 { return plan.append(.requeue(afterSeconds: wait)) }
+        for name in ChildNames.free(min(missing, ReplicaSetPlanner.burstMax), of: job, in: cache) {
+            create(Pod.make(from: job.template, name: name, ownedBy: job))
+        }
+    }
+
+    /// One pod for each of the lowest indexes that are open.
+    private mutating func keepRunning(_ indexes: JobIndexes, in cache: ObjectCache) {
+        let open: RangeSet<Int> = indexes.open
+        var taken: Set<Int> = []
+        var kept: [Pod] = []
+        for pod in active.sorted(by: { ($0.creation, $0.name) < ($1.creation, $1.name) }) {
+            if let index = JobIndexes.index(of: pod), open.contains(index),
+                taken.insert(index).inserted
+            {
+                kept.append(pod)
+            } else {
+                dismiss([pod])
+            }
+        }
+        if kept.count > job.parallelism {
+            return dismiss(DeletionOrder.first(kept.count - job.parallelism, of: kept))
+        }
+        taken.formUnion(pods.filter(job.awaitsEnd).compactMap(JobIndexes.index))
+        var room: Int = min(job.parallelism - taken.count, ReplicaSetPlanner.burstMax)
+        let families: [Int?: [Pod]] = Dictionary(grouping: pods, by: JobIndexes.index)
+        let commonWait: Int64? =
+            job.backoffLimitPerIndex == nil ? secondsOfBackoff(after: pods) : nil
+        for index in open.ranges.joined() where !taken.contains(index) {
+            guard room > 0 else { return }
+            let wait: Int64 = commonWait ?? secondsOfBackoff(after: families[index] ?? [])
+            if wait > 0 {
+                plan.append(.requeue(afterSeconds: wait))
+                if commonWait == nil { continue }
+                return
+            }
+            let name: String = ChildNames.free(of: job, index: index, in: cache)
+            var pod: JSON = Pod.make(from: job.template, name: name, ownedBy: job)
+            indexes.assign(index, to: &pod)
+            create(pod)
+            room -= 1
         }
     }
 
@@ -274,21 +349,19 @@ extension JobStep {
         }
     }
 
-    private mutating func create(_ count: Int, in cache: ObjectCache) {
-        for name in ChildNames.free(count, of: job, in: cache) {
-            var pod = Pod.make(from: job.template, name: name, ownedBy: job)
-            let finalizers = pod.value(at: "metadata.finalizers").arrayValue ?? []
-            pod["metadata"]["finalizers"] = .array(finalizers + [.string(Job.trackingFinalizer)])
-            plan.append(.create(pod))
-            plan.emit(
-                .normal, "SuccessfulCreate", "Created pod: \(name)", about: job,
-                by: JobPlanner.name)
-        }
+    private mutating func create(_ pod: JSON) {
+        var pod = pod
+        let finalizers = pod.value(at: "metadata.finalizers").arrayValue ?? []
+        pod["metadata"]["finalizers"] = .array(finalizers + [.string(Job.trackingFinalizer)])
+        plan.append(.create(pod))
+        plan.emit(
+            .normal, "SuccessfulCreate", "Created pod: \(Pod(pod).name)", about: job,
+            by: JobPlanner.name)
     }
 
     /// How long to wait before pods that failed are replaced: 10 s, doubled with each failure
     /// since a pod succeeded.
-    private func secondsOfBackoff() -> Int64 {
+    private func secondsOfBackoff(after pods: [Pod]) -> Int64 {
         let ended = pods.filter(\.isFinished).sorted { ($0.end, $0.name) < ($1.end, $1.name) }
         let failures = ended.reversed().prefix { $0.phase == "Failed" }
         guard let last = failures.first else { return 0 }

@@ -9,8 +9,15 @@ package struct ReplicaSetPlanner: Planner {
     /// So many pods are made or deleted by one plan at most.
     package static let burstMax = 500
 
+    /// The source of its events.
+    private var component: String = ReplicaSetPlanner.name
+
     /// Makes a planner.
     package init() {}
+
+    init(component: String) {
+        self.component = component
+    }
 
     /// The replica set itself, or those to which a pod belongs.
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
@@ -56,14 +63,14 @@ package struct ReplicaSetPlanner: Planner {
         for name in ChildNames.free(count, of: set, in: pods) {
             plan.append(.create(Pod.make(from: set.template, name: name, ownedBy: set)))
             plan.emit(
-                .normal, "SuccessfulCreate", "Created pod: \(name)", about: set, by: Self.name)
+                .normal, "SuccessfulCreate", "Created pod: \(name)", about: set, by: component)
         }
     }
 
     private func delete(_ pod: Pod, of set: ReplicaSet, _ plan: inout Plan) {
         plan.append(.delete(pod.reference, uid: pod.uid, .background))
         plan.emit(
-            .normal, "SuccessfulDelete", "Deleted pod: \(pod.name)", about: set, by: Self.name)
+            .normal, "SuccessfulDelete", "Deleted pod: \(pod.name)", about: set, by: component)
     }
 
     private func status(

@@ -1,0 +1,207 @@
+package import ResourceModel
+
+/// Why an autoscaler cannot act: the reason and message of its `ScalingActive` condition.
+package struct AutoscalingFailure: Error, Sendable, Equatable {
+    package var reason: String
+    package var message: String
+
+    package init(_ reason: String, _ message: String) {
+        self.reason = reason
+        self.message = message
+    }
+}
+
+/// One entry of a HorizontalPodAutoscaler's `spec.metrics`.
+package struct MetricSpec: Sendable {
+    /// `Resource`, `ContainerResource`, `Pods`, `Object` or `External`.
+    package let type: String
+    /// The member that `type` names.
+    package let source: JSON
+
+    package init(_ json: JSON) {
+        type = json["type"].stringValue ?? ""
+        source = json[type.prefix(1).lowercased() + type.dropFirst()] ?? .emptyObject
+    }
+
+    package var isResource: Bool { type == "Resource" || type == "ContainerResource" }
+    package var name: String { (source["name"] ?? source["metric"]["name"]).stringValue ?? "" }
+
+    package func failure(_ message: String) -> AutoscalingFailure {
+        AutoscalingFailure("FailedGet\(type)Metric", message)
+    }
+
+    /// As an entry of `status.currentMetrics`.
+    func status(_ current: JSON) -> JSON {
+        var source: JSON = source
+        source["target"] = nil
+        source["current"] = current
+        return ["type": .string(type), type.prefix(1).lowercased() + type.dropFirst(): source]
+    }
+
+    /// In thousandths.
+    func target(_ field: String) -> Double? { Self.thousandths(source["target"][field]) }
+
+    static func thousandths(_ value: JSON?) -> Double? {
+        value.flatMap { try? Quantity($0) }.map { Double($0.billionths / 1_000) / 1_000 }
+    }
+}
+
+/// The number of replicas at which one metric would be at its target, by Kubernetes' algorithm.
+package struct ReplicaProposal: Sendable {
+    package private(set) var replicas: Int
+    /// For `status.currentMetrics`.
+    package private(set) var status: JSON = .emptyObject
+    /// For events, as in `cpu resource utilization (percentage of request)`.
+    private(set) var title: String
+
+    /// The ratios of usage to target that change nothing.
+    private let tolerated: ClosedRange<Double>
+    /// A pod's CPU usage is not trusted during this time unless it was ready when measured.
+    private static let warmUpSeconds: Int64 = 300
+    /// A pod that became unready this soon after its start has never been ready.
+    private static let readinessDelaySeconds: Int64 = 30
+
+    /// - Parameter items: of the list that the metric's API returned.
+    package init(
+        for metric: MetricSpec, items: [JSON], pods: [Pod], current: Int, behavior: JSON?,
+        at now: WallTime
+    ) throws(AutoscalingFailure) {
+        replicas = current
+        title = "\(metric.type.lowercased()) metric \(metric.name)"
+        let down: Double = MetricSpec.thousandths(behavior["scaleDown"]["tolerance"]) ?? 100
+        let up: Double = MetricSpec.thousandths(behavior["scaleUp"]["tolerance"]) ?? 100
+        tolerated = (1 - max(0, down) / 1_000)...(1 + max(0, up) / 1_000)
+        guard !items.isEmpty else {
+            throw metric.failure("no metrics returned for \(metric.name)")
+        }
+        if metric.isResource || metric.type == "Pods" {
+            try average(metric, items, pods, at: now)
+        } else {
+            try total(metric, items, pods)
+        }
+    }
+
+    /// A metric with one value for the whole workload.
+    private mutating func total(_ metric: MetricSpec, _ items: [JSON], _ pods: [Pod])
+        throws(AutoscalingFailure)
+    {
+        let sum: Double = items.reduce(0) { $0 + (MetricSpec.thousandths($1["value"]) ?? 0) }
+        let count: Double = Double(max(1, replicas))
+        if let target = metric.target("averageValue"), target > 0 {
+            status = metric.status(["averageValue": Self.quantity(sum / count)])
+            if !tolerated.contains(sum / (target * count)) { replicas = Self.whole(sum / target) }
+        } else if let target = metric.target("value"), target > 0 {
+            status = metric.status(["value": Self.quantity(sum)])
+            let ready: Int = pods.count { $0.phase == "Running" && $0.isReady }
+            if !tolerated.contains(sum / target) {
+                replicas = Self.whole(sum / target * Double(ready))
+            }
+        } else {
+            throw metric.failure("the target has neither a value nor an averageValue")
+        }
+    }
+
+    /// A metric with a value for each pod. Pods without a usable value damp the change: they count
+    /// as idle when scaling up, and those without any as fully used when scaling down.
+    private mutating func average(
+        _ metric: MetricSpec, _ items: [JSON], _ pods: [Pod], at now: WallTime
+    ) throws(AutoscalingFailure) {
+        let percent: Double? = metric.source["target"]["averageUtilization"].numberValue
+        guard let target = percent.map({ $0 / 100 }) ?? metric.target("averageValue"), target > 0
+        else { throw metric.failure("the target has neither a utilization nor an averageValue") }
+        var byPod: [String: JSON] = [:]
+        for item in items {
+            byPod[(item["describedObject"] ?? item["metadata"])["name"].stringValue ?? ""] = item
+        }
+        // A pod's weight is its request for a utilization, and 1 for an average value.
+        var (usage, weight, count): (Double, Double, Int) = (0, 0, 0)
+        var (missing, unready): ([Double], [Double]) = ([], [])
+        for pod in pods where !pod.isTerminating && pod.phase != "Failed" {
+            let own: Double = percent == nil ? 1 : try Self.request(of: pod, metric)
+            if pod.phase == "Pending" {
+                unready.append(own)
+            } else if let item = byPod[pod.name], let value = Self.value(in: item, metric) {
+                if metric.isResource, metric.name == "cpu", Self.isWarmingUp(pod, item, at: now) {
+                    unready.append(own)
+                } else {
+                    (usage, weight, count) = (usage + value, weight + own, count + 1)
+                }
+            } else {
+                missing.append(own)
+            }
+        }
+        guard weight > 0 else {
+            throw metric.failure(
+                "did not receive metrics for targeted pods (pods might be unready)")
+        }
+        var current: JSON = ["averageValue": Self.quantity(usage / Double(count))]
+        if metric.isResource { title = "\(metric.name) resource" }
+        if percent != nil {
+            title += " utilization (percentage of request)"
+            current["averageUtilization"] = .integer(
+                Int64(min(usage * 100 / weight, Double(Int32.max))))
+        }
+        status = metric.status(current)
+        let first: Double = usage / weight / target
+        let assumed: [Double] = first > 1 ? missing + unready : first < 1 ? missing : []
+        let added: Double = assumed.reduce(0, +)
+        if first < 1 { usage += added * (percent == nil ? target : max(1, target)) }
+        let ratio: Double = usage / (weight + added) / target
+        guard !tolerated.contains(ratio), (ratio > 1) == (first > 1) else { return }
+        let wanted: Int = Self.whole(ratio * Double(count + assumed.count))
+        if assumed.isEmpty || (wanted > replicas) == (ratio > 1) { replicas = wanted }
+    }
+
+    private static func containers(in list: [JSON], _ metric: MetricSpec) -> [JSON] {
+        list.filter {
+            metric.source["container"] == nil || $0["name"] == metric.source["container"]
+        }
+    }
+
+    private static func value(in item: JSON, _ metric: MetricSpec) -> Double? {
+        guard metric.isResource else { return MetricSpec.thousandths(item["value"]) }
+        let values: [Double] = containers(in: item["containers"].arrayValue ?? [], metric)
+            .compactMap { MetricSpec.thousandths($0["usage"][metric.name]) }
+        return values.isEmpty ? nil : values.reduce(0, +)
+    }
+
+    private static func request(of pod: Pod, _ metric: MetricSpec) throws(AutoscalingFailure)
+        -> Double
+    {
+        let sidecars: [JSON] = pod.initContainers.filter { $0["restartPolicy"] == "Always" }
+        var sum: Double = 0
+        for container in containers(in: pod.containers + sidecars, metric) {
+            let given: JSON? = container["resources"]["requests"][metric.name]
+            guard let request = MetricSpec.thousandths(given) else {
+                let name: String = container["name"].stringValue ?? ""
+                throw metric.failure(
+                    "missing request for \(metric.name) in container \(name) of Pod \(pod.name)")
+            }
+            sum += request
+        }
+        return sum
+    }
+
+    private static func isWarmingUp(_ pod: Pod, _ item: JSON, at now: WallTime) -> Bool {
+        guard let start = WallTime(pod.json["status"]["startTime"]),
+            let change = pod.readinessChange
+        else { return true }
+        guard now < start.adding(seconds: warmUpSeconds) else {
+            return !pod.isReady && change < start.adding(seconds: readinessDelaySeconds)
+        }
+        // A Go duration, as in `15.02s`; the whole seconds are enough.
+        let window: Int64 =
+            item["window"].stringValue.flatMap { Int64($0.prefix(while: \.isNumber)) } ?? 0
+        return !pod.isReady || (WallTime(item["timestamp"]) ?? now) < change.adding(seconds: window)
+    }
+
+    private static func quantity(_ thousandths: Double) -> JSON {
+        let whole: Int64 = Int64(max(-9e18, min(thousandths, 9e18)))
+        return .string(Quantity(billionths: Int128(whole) * 1_000_000).description)
+    }
+
+    /// Rounds up, but not for the error of floating-point division.
+    private static func whole(_ count: Double) -> Int {
+        Int(max(0, min((count - 1e-9).rounded(.up), Double(Int32.max))))
+    }
+}

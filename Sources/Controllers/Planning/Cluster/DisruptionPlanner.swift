@@ -1,0 +1,119 @@
+package import ResourceModel
+
+/// Keeps the status of each PodDisruptionBudget: how many of its pods may be evicted now. The
+/// eviction subresource takes from that number and lists the pod in `disruptedPods`.
+package struct DisruptionPlanner: Planner {
+    package static let name: String = "disruption-controller"
+    package static let reads: [GroupVersionKind] = [.disruptionBudget, .pod] + scalable
+    private static let scalable: [GroupVersionKind] = [
+        .deployment, .replicaSet, .statefulSet, .replicationController,
+    ]
+    /// A pod that is still not deleted this long after its eviction counts as healthy again.
+    private static let deletionSecondsMax: Int64 = 120
+
+    package init() {}
+
+    package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
+        if object.kind == .disruptionBudget { return [object.reference] }
+        return observed[.disruptionBudget].inNamespace(object.namespace)
+            .filter { object.kind != .pod || $0.selector?.matches(object.labels) == true }.map(
+                \.reference)
+    }
+
+    package func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan
+    {
+        guard let budget = observed.object(reference) else { return Plan() }
+        var plan: Plan = Plan()
+        let pods: [Pod] =
+            budget.selector.map {
+                observed[.pod].matching($0, in: budget.namespace).map { Pod($0) }
+            } ?? []
+        var disrupted: JSONObject = JSONObject()
+        var healthy: Int = 0
+        for pod in pods where !pod.isTerminating {
+            let time: JSON? = budget.json["status"]["disruptedPods"][pod.name]
+            let left: Int64 =
+                WallTime(time)?.adding(seconds: Self.deletionSecondsMax).seconds(since: now) ?? 0
+            if left > 0 {
+                disrupted[pod.name] = time
+                plan.append(.requeue(afterSeconds: left))
+            } else if pod.isReady {
+                healthy += 1
+            }
+        }
+        let counts: (expected: Int, desired: Int)? = Self.counts(for: budget, pods, in: observed)
+        let allowed: Int = counts.map { $0.expected > 0 ? max(0, healthy - $0.desired) : 0 } ?? 0
+        var conditions: Conditions = Conditions(budget)
+        conditions.set(
+            "DisruptionAllowed", allowed > 0 ? "True" : "False",
+            counts == nil ? "SyncFailed" : allowed > 0 ? "SufficientPods" : "InsufficientPods",
+            counts == nil
+                ? "a pod's controller has no known replica count; use an integer minAvailable" : "",
+            at: now)
+        let stamped: [JSON] = conditions.list.map { condition in
+            var condition: JSON = condition
+            condition["observedGeneration"] = .integer(budget.generation)
+            return condition
+        }
+        var status: JSON = [
+            "observedGeneration": .integer(budget.generation), "conditions": .array(stamped),
+        ]
+        if !disrupted.isEmpty { status["disruptedPods"] = .object(disrupted) }
+        for (name, count) in [
+            ("disruptionsAllowed", allowed), ("currentHealthy", healthy),
+            ("desiredHealthy", counts?.desired ?? pods.count),
+            ("expectedPods", counts?.expected ?? pods.count),
+        ] {
+            status[name] = .integer(Int64(count))
+        }
+        plan.updateStatus(of: budget, to: status)
+        return plan
+    }
+
+    /// Nil if the budget depends on the replicas of a controller that is unknown.
+    private static func counts(
+        for budget: Resource, _ pods: [Pod], in observed: Observed
+    ) -> (expected: Int, desired: Int)? {
+        if let least = budget.integer("spec.minAvailable") { return (pods.count, least) }
+        let spec: JSON? = budget.json["spec"]
+        guard let share = spec["maxUnavailable"] ?? spec["minAvailable"] else { return (0, 0) }
+        var replicas: [String: Int] = [:]
+        for pod in pods where pod.controller != nil {
+            guard let owner = controller(of: pod, in: observed) else { return nil }
+            let top: Resource = controller(of: owner, in: observed) ?? owner
+            replicas[top.uid] = top.integer("spec.replicas") ?? 1
+        }
+        let expected: Int = replicas.values.reduce(0, +)
+        let percent: Int = share.stringValue.flatMap { Int($0.dropLast()) } ?? 0
+        let count: Int =
+            share.integerValue.map { Int(clamping: $0) } ?? (percent * expected + 99) / 100
+        return (expected, spec["maxUnavailable"] == nil ? count : max(0, expected - count))
+    }
+
+    private static func controller(of object: some ObjectView, in observed: Observed) -> Resource? {
+        guard let owner = object.controller, let kind = owner.kind, scalable.contains(kind) else {
+            return nil
+        }
+        return observed[kind].object(uid: owner.uid)
+    }
+}
+
+enum DisruptionBudget {
+    static func forbidsEviction(of pod: Pod, in budgets: ObjectCache) -> Bool {
+        budgets.inNamespace(pod.namespace).contains {
+            $0.selector?.matches(pod.labels) == true
+                && $0.integer("status.disruptionsAllowed") ?? 0 <= 0
+        }
+    }
+}
+
+extension GroupVersionKind {
+    package static let disruptionBudget: GroupVersionKind = GroupVersionKind(
+        group: "policy", version: "v1", kind: "PodDisruptionBudget")
+    package static let replicationController: GroupVersionKind = GroupVersionKind(
+        group: "", version: "v1", kind: "ReplicationController")
+    package static let coreEndpoints: GroupVersionKind = GroupVersionKind(
+        group: "", version: "v1", kind: "Endpoints")
+    package static let coreNamespace: GroupVersionKind = GroupVersionKind(
+        group: "", version: "v1", kind: "Namespace")
+}

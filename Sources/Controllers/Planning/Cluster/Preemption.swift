@@ -1,0 +1,95 @@
+import ResourceModel
+
+/// Pods of lower priority that must leave a node so that one of higher priority fits there.
+struct Preemption {
+    let node: String
+    let victims: [Pod]
+}
+
+extension Placement {
+    /// Finds the node where the least is lost, and keeps the room on it from pods placed later.
+    mutating func preempt(
+        for pod: SchedulingPod, _ claims: inout PodClaims, budgets: ObjectCache
+    ) -> Preemption? {
+        guard pod.priority > priorityMin, claims.obstacle == nil,
+            pod.pod.json["spec"]["preemptionPolicy"] != "Never"
+        else { return nil }
+        let nominated: String? = pod.pod.json["status"]["nominatedNodeName"].stringValue
+        var best: (place: Int, victims: [SchedulingPod], cost: [Int])?
+        for place in nodes.indices where claims.problem(on: nodes[place].node) == nil {
+            let isProtected: (SchedulingPod) -> Bool = {
+                DisruptionBudget.forbidsEviction(of: $0.pod, in: budgets)
+            }
+            guard let found = victims(on: place, for: pod, isProtected) else { continue }
+            // Pods that are terminating already cost nothing: the pod waits for them.
+            let victims: [SchedulingPod] = found.filter { !$0.pod.isTerminating }
+            let cost: [Int] = [
+                victims.count(where: isProtected), victims.map(\.priority).max() ?? .min,
+                victims.count,
+                nodes[place].node.name == nominated ? 0 : 1,
+            ]
+            if best.map({ cost.lexicographicallyPrecedes($0.cost) }) ?? true {
+                best = (place, victims, cost)
+            }
+        }
+        guard let best else { return nil }
+        nodes[best.place].add(pod)
+        return Preemption(node: nodes[best.place].node.name, victims: best.victims.map(\.pod))
+    }
+
+    /// Takes all pods of lower priority off a node, then puts back those that still fit, the most
+    /// important first. Nil if the pod does not fit even without them.
+    private func victims(
+        on place: Int, for pod: SchedulingPod, _ isProtected: @escaping (SchedulingPod) -> Bool
+    ) -> [SchedulingPod]? {
+        let state: NodeState = nodes[place]
+        let lower: [SchedulingPod] = state.residents.filter { $0.priority < pod.priority }
+        func fits(_ trial: NodeState) -> Bool {
+            guard trial.problems(for: pod).isEmpty else { return false }
+            var all: [NodeState] = nodes
+            all[place] = trial
+            return PodTopology(for: pod, among: all, namespaces: namespaces).problem(on: trial.node)
+                == nil
+        }
+        guard !lower.isEmpty else { return nil }
+        var kept: NodeState = NodeState(
+            state.node, residents: state.residents.filter { $0.priority >= pod.priority })
+        guard fits(kept) else { return nil }
+        let ranked: [(rank: [Int], pod: SchedulingPod)] = lower.map { other in
+            let age: Int = Int(other.pod.creation.seconds)
+            return (
+                [
+                    other.pod.isTerminating ? 1 : 0, isProtected(other) ? 0 : 1, -other.priority,
+                    age,
+                ], other
+            )
+        }
+        var victims: [SchedulingPod] = []
+        for (_, other) in ranked.sorted(by: { $0.rank.lexicographicallyPrecedes($1.rank) }) {
+            var trial: NodeState = kept
+            trial.add(other)
+            if fits(trial) { kept = trial } else { victims.append(other) }
+        }
+        return victims
+    }
+}
+
+extension Plan {
+    mutating func evict(_ preemption: Preemption, for pod: Pod, at now: WallTime) {
+        for victim in preemption.victims {
+            var conditions: Conditions = Conditions(victim)
+            conditions.set(
+                "DisruptionTarget", "True", "PreemptionByScheduler",
+                "\(SchedulerPlanner.name): preempting to accommodate a higher priority pod", at: now
+            )
+            var status: JSON = victim.json["status"] ?? .emptyObject
+            status["conditions"] = conditions.json
+            updateStatus(of: victim, to: status)
+            append(.delete(victim.reference, uid: victim.uid, .background))
+            emit(
+                .normal, "Preempted", "Preempted by pod \(pod.uid) on node \(preemption.node)",
+                about: victim,
+                by: SchedulerPlanner.name)
+        }
+    }
+}

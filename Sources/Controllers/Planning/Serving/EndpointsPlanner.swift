@@ -1,0 +1,196 @@
+package import ResourceModel
+
+/// Keeps Endpoints and EndpointSlices in step. A Service with a selector gets an Endpoints object
+/// for older clients. For one without, the user's Endpoints are mirrored to the slices by which
+/// traffic is routed.
+package struct EndpointsPlanner: Planner {
+    package static let name: String = "endpoint-controller"
+    package static let reads: [GroupVersionKind] = [.service, .pod, .coreEndpoints, .endpointSlice]
+    private static let managerLabel: String = "endpoints.kubernetes.io/managed-by"
+    private static let mirrorName: JSON = "endpointslicemirroring-controller.k8s.io"
+    /// Of one subset, as in Kubernetes.
+    private static let addressesMax: Int = 1_000
+
+    package init() {}
+
+    package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
+        if object.kind == .coreEndpoints {
+            return [ObjectReference(.service, object.namespace, object.name)]
+        }
+        if object.kind == .endpointSlice,
+            object.labels[EndpointSlicePlanner.managerLabel] != Self.mirrorName
+        {
+            return []
+        }
+        return EndpointSlicePlanner().keys(affectedBy: object, in: observed)
+    }
+
+    package func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan
+    {
+        var plan: Plan = Plan()
+        let present: Resource? = observed[.coreEndpoints][reference.key]
+        let service: Resource? = observed.object(reference)
+        var mirrored: [JSON] = []
+        if let service, let selector = EndpointSlicePlanner.selector(of: service) {
+            let pods: [Pod] = observed[.pod].matching(selector, in: service.namespace).map {
+                Pod($0)
+            }
+            if !service.isTerminating {
+                write(Self.subsets(of: service, pods), for: service, over: present, &plan)
+            }
+        } else if let present, service == nil,
+            present.labels[Self.managerLabel].stringValue == Self.name
+        {
+            // A cache of Services that is older than the Endpoints does not tell that theirs is gone.
+            let isSure: Bool = observed[.service].resourceVersion >= present.version
+            plan.append(
+                isSure
+                    ? .delete(present.reference, uid: present.uid, .background)
+                    : .requeue(afterSeconds: 1))
+        } else if let present, service != nil,
+            present.labels["endpointslice.kubernetes.io/skip-mirror"] != "true"
+        {
+            mirrored = Self.slices(mirroring: present)
+        }
+        keep(mirrored, for: reference, in: observed[.endpointSlice], &plan)
+        return plan
+    }
+
+    private static func subsets(of service: Resource, _ pods: [Pod]) -> [JSON] {
+        let publishesAll: Bool = service.json.value(at: "spec.publishNotReadyAddresses") == true
+        var groups: [[EndpointPorts.Port]: [Pod]] = [:]
+        for pod in pods
+        where pod.address != nil && !pod.isFinished && (publishesAll || !pod.isTerminating) {
+            let ports: [EndpointPorts.Port] = EndpointPorts(of: service, for: pod).ports
+            if !ports.isEmpty || service.json["spec"]["ports"] == nil {
+                groups[ports, default: []].append(pod)
+            }
+        }
+        return groups.sorted { $0.value[0].key < $1.value[0].key }.map { ports, pods in
+            var subset: JSON = [:]
+            for (field, isReady) in [("addresses", true), ("notReadyAddresses", false)] {
+                let chosen: [JSON] = pods.filter { ($0.isReady || publishesAll) == isReady }.prefix(
+                    addressesMax
+                )
+                .map { address(of: $0, service) }
+                if !chosen.isEmpty { subset[field] = .array(chosen) }
+            }
+            if !ports.isEmpty { subset["ports"] = .array(ports.map(json)) }
+            return subset
+        }
+    }
+
+    private static func json(of port: EndpointPorts.Port) -> JSON {
+        var json: JSON = ["port": .integer(port.number), "protocol": .string(port.transport)]
+        if !port.name.isEmpty { json["name"] = .string(port.name) }
+        json["appProtocol"] = port.application.map(JSON.string)
+        return json
+    }
+
+    private static func address(of pod: Pod, _ service: Resource) -> JSON {
+        var address: JSON = ["ip": .string(pod.address ?? "")]
+        if pod.json["spec"]["subdomain"].stringValue == service.name {
+            address["hostname"] = pod.json["spec"]["hostname"]
+        }
+        address["nodeName"] = pod.nodeName.map(JSON.string)
+        address["targetRef"] = [
+            "kind": "Pod", "namespace": .string(pod.namespace), "name": .string(pod.name),
+            "uid": .string(pod.uid),
+        ]
+        return address
+    }
+
+    private func write(
+        _ subsets: [JSON], for service: Resource, over present: Resource?, _ plan: inout Plan
+    ) {
+        var labels: JSON = service.labels ?? [:]
+        labels[Self.managerLabel] = .string(Self.name)
+        if service.json["spec"]["clusterIP"] == "None" {
+            labels["service.kubernetes.io/headless"] = ""
+        }
+        guard let present else {
+            let metadata: JSON = [
+                "name": .string(service.name), "namespace": .string(service.namespace),
+                "labels": labels,
+            ]
+            return plan.append(
+                .create([
+                    "apiVersion": "v1", "kind": "Endpoints", "metadata": metadata,
+                    "subsets": .array(subsets),
+                ]))
+        }
+        guard present.json["subsets"].arrayValue ?? [] != subsets || present.labels != labels else {
+            return
+        }
+        for label in present.labels.objectValue?.members ?? [] where labels[label.name] == nil {
+            labels[label.name] = JSON.null
+        }
+        let metadata: JSON = [
+            "labels": labels, "resourceVersion": .string(present.resourceVersion),
+        ]
+        plan.append(.patch(present.reference, ["metadata": metadata, "subsets": .array(subsets)]))
+    }
+
+    /// A slice for each subset that has IPv4 addresses.
+    private static func slices(mirroring endpoints: Resource) -> [JSON] {
+        (endpoints.json["subsets"].arrayValue ?? []).enumerated().compactMap {
+            index, subset -> JSON? in
+            var items: [JSON] = []
+            for (field, isReady) in [("addresses", true), ("notReadyAddresses", false)] {
+                for address in subset[field].arrayValue ?? []
+                where IPAddress.isV4(address["ip"].stringValue ?? "") {
+                    var item: JSON = [
+                        "addresses": [address["ip"] ?? ""], "conditions": ["ready": .bool(isReady)],
+                    ]
+                    for name in ["hostname", "nodeName", "targetRef"] { item[name] = address[name] }
+                    items.append(item)
+                }
+            }
+            guard !items.isEmpty else { return nil }
+            let ports: [JSON] = (subset["ports"].arrayValue ?? []).map { port in
+                var port: JSON = port
+                port["name"] = port["name"] ?? ""
+                return port
+            }
+            let labels: JSON = [
+                EndpointSlicePlanner.serviceLabel: .string(endpoints.name),
+                EndpointSlicePlanner.managerLabel: mirrorName,
+            ]
+            let metadata: JSON = [
+                "name": .string("\(endpoints.name)-mirror-\(index)"),
+                "namespace": .string(endpoints.namespace),
+                "labels": labels, "ownerReferences": [endpoints.controllerReference],
+            ]
+            return [
+                "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": metadata,
+                "addressType": "IPv4",
+                "endpoints": .array(Array(items.prefix(addressesMax))), "ports": .array(ports),
+            ]
+        }
+    }
+
+    private func keep(
+        _ wanted: [JSON], for service: ObjectReference, in cache: ObjectCache, _ plan: inout Plan
+    ) {
+        let selector: LabelSelector = LabelSelector([
+            .init(EndpointSlicePlanner.serviceLabel, .equals, [service.name])
+        ])
+        let present: [Resource] = cache.matching(selector, in: service.namespace)
+            .filter { $0.labels[EndpointSlicePlanner.managerLabel] == Self.mirrorName }
+        for slice in wanted {
+            guard let old = present.first(where: { $0.name == Resource(slice).name }) else {
+                plan.append(.create(slice))
+                continue
+            }
+            if ["endpoints", "ports"].contains(where: { old.json[$0] ?? [] != slice[$0] }) {
+                plan.append(
+                    .patch(
+                        old.reference,
+                        ["endpoints": slice["endpoints"] ?? [], "ports": slice["ports"] ?? []]))
+            }
+        }
+        for old in present where !wanted.contains(where: { Resource($0).name == old.name }) {
+            plan.append(.delete(old.reference, uid: old.uid, .background))
+        }
+    }
+}

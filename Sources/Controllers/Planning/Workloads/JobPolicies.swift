@@ -1,0 +1,163 @@
+import ResourceModel
+
+/// What a Job's `podFailurePolicy` makes of a failed pod.
+struct PodFailure {
+    /// `FailJob`, `FailIndex`, `Ignore` or `Count`.
+    private(set) var action: String = "Count"
+    private(set) var message: String = ""
+
+    /// The first rule that matches decides.
+    init(of pod: Pod, in job: Job) {
+        guard pod.phase == "Failed" || pod.isTerminating && !pod.isFinished else { return }
+        for (index, rule) in (job.json.value(at: "spec.podFailurePolicy.rules").arrayValue ?? [])
+            .enumerated()
+        {
+            guard let cause = Self.cause(matching: rule, pod) else { continue }
+            action = rule["action"].stringValue ?? action
+            message = "\(cause) matching \(action) rule at index \(index)"
+            return
+        }
+    }
+
+    private static func cause(matching rule: JSON, _ pod: Pod) -> String? {
+        for pattern in rule["onPodConditions"].arrayValue ?? [] {
+            let type: String = pattern["type"].stringValue ?? ""
+            if Conditions(pod)[type]["status"] == pattern["status"] ?? "True" {
+                return "Pod \(pod.key) has condition \(type)"
+            }
+        }
+        guard let codes = rule["onExitCodes"] else { return nil }
+        for list in ["containerStatuses", "initContainerStatuses"] {
+            for status in pod.json["status"][list].arrayValue ?? [] {
+                guard let code = status["state"]["terminated"]["exitCode"].integerValue, code != 0,
+                    codes["containerName"] == nil || codes["containerName"] == status["name"],
+                    (codes["values"].arrayValue ?? []).contains(.integer(code))
+                        == (codes["operator"] == "In")
+                else { continue }
+                return
+                    "Container \(status["name"].stringValue ?? "") for pod \(pod.key) failed with exit code \(code)"
+            }
+        }
+        return nil
+    }
+}
+
+/// Which indexes of an Indexed Job have succeeded, and which have failed for good.
+struct JobIndexes {
+    static let indexKey: String = "batch.kubernetes.io/job-completion-index"
+    private static let failuresKey: String = "batch.kubernetes.io/job-index-failure-count"
+
+    private(set) var completed: RangeSet<Int>
+    private(set) var failed: RangeSet<Int>
+    /// For `backoffLimitPerIndex`: how often each index has failed.
+    private var failures: [Int: Int] = [:]
+    private let all: Range<Int>
+    private let job: Job
+
+    init(of job: Job, pods: [Pod]) {
+        self.job = job
+        all = 0..<max(0, job.completions ?? 0)
+        completed = RangeSet(indexes: job.json.value(at: "status.completedIndexes"))
+        failed = RangeSet(indexes: job.json.value(at: "status.failedIndexes"))
+        for pod in pods {
+            guard let index = Self.index(of: pod), all.contains(index) else { continue }
+            let outcome: JobTally.Outcome? = JobTally.outcome(of: pod, in: job)
+            // A pod that has lost its finalizer is counted, or was dismissed.
+            let isTracked: Bool = pod.finalizers.contains(Job.trackingFinalizer)
+            if outcome == .succeeded, isTracked { completed.insert(contentsOf: index..<index + 1) }
+            guard outcome == .failed, isTracked || !pod.isTerminating,
+                let limit = job.backoffLimitPerIndex
+            else { continue }
+            let action: String = PodFailure(of: pod, in: job).action
+            let earlier: Int =
+                pod.annotation(Self.failuresKey).flatMap { Int32($0) }.map { Int($0) } ?? 0
+            let count: Int = earlier + (action == "Ignore" ? 0 : 1)
+            failures[index] = max(count, failures[index] ?? 0)
+            if count > limit || action == "FailIndex" {
+                failed.insert(contentsOf: index..<index + 1)
+            }
+        }
+        completed.formIntersection(RangeSet(all))
+        failed = failed.intersection(RangeSet(all)).subtracting(completed)
+    }
+
+    static func index(of pod: Pod) -> Int? { pod.annotation(indexKey).flatMap { Int($0) } }
+
+    /// The indexes that still need a pod to succeed.
+    var open: RangeSet<Int> { RangeSet(all).subtracting(completed).subtracting(failed) }
+
+    /// The first rule of `successPolicy` that is met.
+    var metSuccessRule: Int? {
+        (job.json.value(at: "spec.successPolicy.rules").arrayValue ?? []).firstIndex { rule in
+            let named: RangeSet<Int> =
+                rule["succeededIndexes"] == nil
+                ? RangeSet(all) : RangeSet(indexes: rule["succeededIndexes"])
+            let needed: Int = rule["succeededCount"].integerValue.map { Int($0) } ?? named.total
+            return !completed.isEmpty && named.intersection(completed).total >= needed
+        }
+    }
+
+    /// Gives a pod its index: as annotation, label, variable and hostname.
+    func assign(_ index: Int, to pod: inout JSON) {
+        pod["metadata"]["annotations"][Self.indexKey] = .string("\(index)")
+        pod["metadata"]["labels"][Self.indexKey] = .string("\(index)")
+        if job.backoffLimitPerIndex != nil {
+            pod["metadata"]["annotations"][Self.failuresKey] = .string("\(failures[index] ?? 0)")
+        }
+        let hostname: String = "\(job.name)-\(index)"
+        if NameRule.dns1123Label.allows(hostname) { pod["spec"]["hostname"] = .string(hostname) }
+        let field: JSON = [
+            "apiVersion": "v1", "fieldPath": .string("metadata.labels['\(Self.indexKey)']"),
+        ]
+        let variable: JSON = ["name": "JOB_COMPLETION_INDEX", "valueFrom": ["fieldRef": field]]
+        for list in ["initContainers", "containers"] {
+            pod["spec"]?[list]?.withItems { containers in
+                for place in containers.indices {
+                    let variables: [JSON] = containers[place]["env"].arrayValue ?? []
+                    if variables.contains(where: { $0["name"] == variable["name"] }) { continue }
+                    containers[place]["env"] = .array(variables + [variable])
+                }
+            }
+        }
+    }
+}
+
+extension RangeSet<Int> {
+    /// Reads a text such as `1,3-5`.
+    fileprivate init(indexes text: JSON?) {
+        self.init()
+        for part in (text.stringValue ?? "").split(separator: ",") {
+            let ends: [Int] = part.split(separator: "-").compactMap { Int32($0) }.map { Int($0) }
+            if let low = ends.first, let high = ends.last, low <= high {
+                insert(contentsOf: low..<high + 1)
+            }
+        }
+    }
+
+    var total: Int { ranges.reduce(0) { $0 + $1.count } }
+
+    var indexText: JSON {
+        let parts: [String] = ranges.map { range in
+            range.count > 2
+                ? "\(range.lowerBound)-\(range.upperBound - 1)"
+                : range.map { "\($0)" }.joined(separator: ",")
+        }
+        return .string(parts.joined(separator: ","))
+    }
+}
+
+extension Job {
+    var backoffLimitPerIndex: Int? { integer("spec.backoffLimitPerIndex") }
+
+    /// Whether a terminating pod counts, and is replaced, only once its node reports its end. No
+    /// report comes of a pod that has no node or was deleted by force.
+    func awaitsEnd(of pod: Pod) -> Bool {
+        waitsForTermination && pod.isTerminating && !pod.isFinished && pod.nodeName != nil
+            && pod.metadata["deletionGracePeriodSeconds"] != 0
+    }
+
+    private var waitsForTermination: Bool {
+        json.value(at: "spec.podReplacementPolicy") == "Failed"
+            || json.value(at: "spec.podFailurePolicy") != nil
+    }
+}
