@@ -160,7 +160,8 @@ extension DefaultRoles {
         let visible = kinds.filter { !($0.group.isEmpty && $0.resource == "secrets") }
         let others = PolicyRule(
             verbs: reading, apiGroups: [""], resources: ["namespaces", "pods/log"])
-        return [others] + rules(reading, visible, withStatus: true)
+        let metrics = PolicyRule(verbs: reading, apiGroups: ["metrics.k8s.io"], resources: ["pods"])
+        return [others, metrics] + rules(reading, visible, withStatus: true)
     }
 
     private static func changes(to kinds: [KindDefinition]) -> [PolicyRule] {

@@ -260,7 +260,8 @@ import Testing
             let all = try await server.send(
                 "GET", "/apis", headers: [("accept", DiscoveryDocuments.aggregatedType)])
             #expect(
-                all.json["items"].arrayValue?.last["versions"][0]["resources"][0]["resource"]
+                all.json["items"].arrayValue?.dropLast().last["versions"][0]["resources"][0][
+                    "resource"]
                     == "things")
             _ = try await server.send("DELETE", service)
             #expect(try await server.send("GET", things).status == 404)

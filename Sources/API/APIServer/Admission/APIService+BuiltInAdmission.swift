@@ -1,13 +1,15 @@
 internal import AdmissionControl
 internal import ResourceModel
+internal import ServiceModel
 internal import StoreModel
+internal import ZoneDatabase
 
 /// The validating checks that are part of the server.
 extension APIService {
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
-        "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+        "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
     ]
 
     /// Pods that are examined when a namespace gets a stricter level.
@@ -46,7 +48,20 @@ extension APIService {
             errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
                 Webhook($1).problems(at: "webhooks[\($0)]")
             }
+        case "NetworkPolicy":
+            if settledNetwork.network.mode != .pod, object["spec"] != request.oldObject["spec"] {
+                call.warnings.add([
+                    "NetworkPolicy is not enforced in loopback mode: all traffic is allowed. "
+                        + "Enforcement needs the pod network (--runtime containerd)"
+                ])
+            }
         default:
+            if let zone = object["spec"]["timeZone"].stringValue,
+                request.oldObject["spec"]["timeZone"] != .string(zone),
+                ZoneDatabase.zone(named: zone) == nil
+            {
+                errors = [.invalid("spec.timeZone", .string(zone), "unknown time zone \(zone)")]
+            }
             let path: Substring = (call.kind.traits.podSpecPath ?? "").dropLast(".spec".count)
             if let template = object.value(at: String(path)) {
                 warn(about: template, request, call)

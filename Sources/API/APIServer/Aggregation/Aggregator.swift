@@ -15,10 +15,22 @@ final class Aggregator: Sendable {
     /// The APIResourceList of each available APIService, by its name.
     let resourceLists: Mutex<[String: JSON]> = Mutex([:])
 
-    /// Adds the aggregated groups to `/apis`, in its plain or its aggregated form.
-    func extend(_ document: inout JSON, with services: [JSON]) {
+    /// Adds the aggregated groups to `/apis`, in its plain or its aggregated form; also
+    /// metrics.k8s.io, which this server answers itself unless an APIService takes it over.
+    func extend(_ document: inout JSON, with remote: [JSON]) {
         let isAggregated: Bool = document["items"] != nil
-        let lists: [String: JSON] = resourceLists.withLock { $0 }
+        var lists: [String: JSON] = resourceLists.withLock { $0 }
+        var services: [JSON] = remote
+        if !remote.contains(where: {
+            $0["metadata"]["name"] == .string(ResourceMetrics.serviceName)
+        }) {
+            lists[ResourceMetrics.serviceName] = ResourceMetrics.resourceList
+            let spec: JSON = [
+                "group": .string(ResourceMetrics.group),
+                "version": .string(ResourceMetrics.version),
+            ]
+            services.append(["spec": spec])
+        }
         let ordered: [JSON] = services.sorted {
             $0["spec"]["versionPriority"].integerValue ?? 0 > $1["spec"]["versionPriority"]
                 .integerValue ?? 0

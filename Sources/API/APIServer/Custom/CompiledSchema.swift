@@ -2,6 +2,8 @@ internal import CEL
 internal import CustomResources
 internal import ResourceModel
 internal import Synchronization
+internal import TimeZones
+internal import ZoneDatabase
 
 /// The schema of a custom resource. Its rules are compiled at the first write, so that a server
 /// with many CRDs starts no slower.
@@ -21,5 +23,9 @@ final class CompiledSchema: Sendable {
 }
 
 extension HostFunctions {
-    static var system: HostFunctions { HostFunctions() }
+    static var system: HostFunctions {
+        var host: HostFunctions = HostFunctions()
+        host.zoneOffset = { ZoneDatabase.zone(named: $0)?.period(at: $1).offset }
+        return host
+    }
 }

@@ -45,7 +45,7 @@ struct DiscoveryDocuments {
             [
                 "subresource": .string(part.name),
                 "responseKind": Self.responseKind(part.group, part.version, part.kind),
-                "verbs": ["get", "patch", "update"],
+                "verbs": part.verbs,
             ]
         }
         if !parts.isEmpty { document["subresources"] = .array(parts) }
@@ -63,6 +63,7 @@ struct DiscoveryDocuments {
         var group: String
         var version: String
         var kind: String
+        var verbs: JSON = ["get", "patch", "update"]
     }
 
     private static func subresources(of kind: KindDefinition) -> [Part] {
@@ -76,6 +77,12 @@ struct DiscoveryDocuments {
         }
         if kind.kind == "Pod", kind.group.isEmpty {
             parts.append(Part(name: "log", group: "", version: "v1", kind: "Pod"))
+            parts += [
+                Part(name: "binding", group: "", version: "v1", kind: "Binding", verbs: ["create"]),
+                Part(
+                    name: "eviction", group: "policy", version: "v1", kind: "Eviction",
+                    verbs: ["create"]),
+            ]
         }
         return parts
     }
@@ -138,7 +145,7 @@ extension DiscoveryDocuments {
                 "name": .string("\(kind.resource)/\(part.name)"), "singularName": "",
                 "namespaced": .bool(kind.isNamespaced), "group": .string(part.group),
                 "version": .string(part.version), "kind": .string(part.kind),
-                "verbs": ["get", "patch", "update"],
+                "verbs": part.verbs,
             ]
         }
         return [document] + parts

@@ -18,6 +18,7 @@ extension APIService {
     func body(of request: HTTPRequest) throws(APIFailure) -> RequestBody {
         let contents = registry.contents
         return try RequestBody(request) { apiVersion, kind in
+            if apiVersion == "policy/v1", kind == "Eviction" { return .named("policy.v1.Eviction") }
             let known = contents.resources.first {
                 $0.kind.apiVersion == apiVersion && $0.kind.kind == kind
             }

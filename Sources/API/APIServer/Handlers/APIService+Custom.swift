@@ -125,6 +125,9 @@ extension APIService {
         _ resource: ServedResource, _ object: JSON, at revision: Revision, isGone: Bool
     ) async {
         admissionObserved(resource, object, at: revision, isGone: isGone)
+        if isGone, resource.kind.group.isEmpty, resource.kind.kind == "Node" {
+            await forgetUsage(of: object["metadata"]["name"].stringValue ?? "")
+        }
         if Self.isDefinition(resource) {
             if isGone {
                 await unserve(object["metadata"]["name"].stringValue ?? "", at: revision)

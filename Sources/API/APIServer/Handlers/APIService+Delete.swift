@@ -127,7 +127,7 @@ extension APIService {
     /// Attempts at a write that others come in between of.
     static let attemptsMax = 32
 
-    private func check(
+    func check(
         _ options: DeleteOptions, _ object: JSON, _ kind: KindDefinition, _ name: String
     ) throws(APIFailure) {
         let resource = kind.groupVersionResource.groupResource

@@ -91,6 +91,8 @@ extension APIService {
             group?["kind"] = "APIGroup"
             group?["apiVersion"] = "v1"
             document = group
+        case (false, 2) where rest == [ResourceMetrics.group, ResourceMetrics.version]:
+            document = ResourceMetrics.resourceList
         case (false, 2): document = documents.resourceList(group: rest[0], version: rest[1])
         default: document = nil
         }

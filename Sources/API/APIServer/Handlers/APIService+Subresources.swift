@@ -22,6 +22,13 @@ extension APIService {
         case "token" where call.kind.group.isEmpty && call.kind.kind == "ServiceAccount":
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
             return try await issueToken(call)
+        case "binding" where call.isOfPods, "eviction" where call.isOfPods:
+            guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
+            if subresource == "binding" { return try await bind(call) }
+            return try await evict(call)
+        case "usage" where call.kind.group.isEmpty && call.kind.kind == "Node":
+            guard verb == "update" else { throw .methodNotAllowed(call.kind, verb) }
+            return try await recordUsage(call)
         case "proxy":
             guard call.kind.kind == "Pod" else { throw .pageNotFound }
             throw APIFailure(501, .unknown, "pods/\(subresource) is not served yet")
@@ -125,7 +132,9 @@ enum LabelSelectorText {
     static func text(of selector: JSON) -> String {
         if let text = selector.stringValue { return text }
         var parts: [String] = []
-        for member in (selector["matchLabels"].objectValue?.members ?? [])
+        // That of a ReplicationController is a plain map of labels.
+        for member in ((selector["matchLabels"] ?? selector).objectValue?.members ?? [])
+            .filter({ $0.value.stringValue != nil })
             .sorted(by: { $0.name < $1.name })
         {
             parts.append("\(member.name)=\(member.value.stringValue ?? "")")

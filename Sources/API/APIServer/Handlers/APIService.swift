@@ -75,6 +75,9 @@ struct APIService: Sendable {
         }
         try await authorize(Self.attributes(of: address, verb, request), user)
         if try await proxy(exchange, for: user) { return .stream }
+        if address.group == ResourceMetrics.group {
+            return .answer(try await resourceMetrics(address, verb, request, user))
+        }
         let resource = registry.contents.resource(
             group: address.group, version: address.version, resource: address.resource)
         guard let resource, address.remainder.isEmpty else { throw .pageNotFound }
@@ -103,7 +106,9 @@ struct APIService: Sendable {
     ) async throws(APIFailure) -> Outcome {
         if call.resource.isVirtual {
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
-            return .answer(try await review(call))
+            guard call.kind.kind == "Binding" else { return .answer(try await review(call)) }
+            try await admit(subresource: "", call, verb)
+            return .answer(try await bind(call))
         }
         if let subresource = call.address.subresource {
             try await admit(subresource: subresource, call, verb)

@@ -19,6 +19,12 @@ extension ResourceRegistry {
             resource.isVirtual = true
             resources.append(resource)
         }
+        var bindings = ServedResource(
+            KindDefinition(
+                group: "", version: "v1", kind: "Binding", resource: "bindings", isNamespaced: true,
+                schema: .named("core.v1.Binding"), columns: []), table: table)
+        bindings.isVirtual = true
+        resources.append(bindings)
         let metadata = KindDefinition.namespace.schema.field("metadata")?.schema
         return ResourceRegistry(
             builtIn: resources, metadataSchema: metadata ?? .any(preservesUnknown: true),

@@ -103,20 +103,14 @@ extension KindTraits {
 
     /// The kinds that are stored but not acted on.
     private static let consequences: [String: String] = [
-        "APIService": "does not proxy requests to aggregated API servers",
         "CertificateSigningRequest": "does not sign them",
         "CSIDriver": "does not call CSI drivers",
         "CSINode": "does not call CSI drivers",
         "CSIStorageCapacity": "does not call CSI drivers",
         "DeviceClass": "does not allocate devices",
-        "Endpoints": "routes Services by EndpointSlices only",
         "FlowSchema": "does not apply API priority and fairness",
-        "HorizontalPodAutoscaler": "does not scale workloads by them",
         "Ingress": "has no Ingress controller of its own",
         "IPAddress": "does not allocate Service addresses by them",
-        "NetworkPolicy": "does not enforce them: all traffic is allowed",
-        "PodDisruptionBudget": "does not enforce them",
-        "ReplicationController": "creates no pods for them: use a Deployment",
         "PriorityLevelConfiguration": "does not apply API priority and fairness",
         "ResourceClaim": "does not allocate devices",
         "ResourceClaimTemplate": "does not allocate devices",

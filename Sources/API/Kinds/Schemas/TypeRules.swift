@@ -21,8 +21,7 @@ PodSpec schedulerName default="default-scheduler"
 PodSpec schedulingGates,resourceClaims unique
 PodSpec overhead keyFormat=containerResource min=0
 PodSpec runtimeClassName subdomain
-PodSpec resourceClaims,hostnameOverride,topologySpreadConstraints inert
-Affinity podAffinity,podAntiAffinity inert
+PodSpec resourceClaims,hostnameOverride inert
 PodSchedulingGate name qualifiedName
 PodReadinessGate conditionType qualifiedName
 PodResourceClaim name label
