@@ -36,7 +36,9 @@ package struct ServiceRules: Sendable {
     /// External destinations without an endpoint.
     private var filtered: [String: String] = [:]
 
-    package init(_ services: [ServiceRecord], on node: NodeNetwork) {
+    /// - Parameter isolation: nil while the cluster has no NetworkPolicy.
+    package init(_ services: [ServiceRecord], on node: NodeNetwork, isolation: PodIsolation? = nil)
+    {
         self.node = node
         for service in services {
             guard case .virtual(let address) = service.form,
@@ -45,6 +47,7 @@ package struct ServiceRules: Sendable {
             for port in service.ports { add(port, of: service, at: address) }
         }
         addBaseChains()
+        if let isolation { ruleset.isolate(isolation, on: node) }
     }
 
     private mutating func add(_ port: ServicePort, of service: ServiceRecord, at ip: IPv4Address) {

@@ -208,4 +208,10 @@ extension CRIRuntime {
             cpuNanoseconds: stats.message(2).message(2).number(1),
             memoryBytes: stats.message(3).message(2).number(1), processes: 0)
     }
+
+    package func stats(of ids: [String]) async -> [String: ContainerStats] {
+        var all: [String: ContainerStats] = await hosts.stats(of: ids)
+        for id in ids where all[id] == nil { all[id] = try? await stats(id) }
+        return all
+    }
 }

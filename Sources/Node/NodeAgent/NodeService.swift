@@ -63,10 +63,13 @@ package actor NodeService {
             log: log)
         let keeper = VolumeKeeper(
             settings: settings, client: client, clockwork: clockwork, log: log)
+        let usage = UsageReporter(
+            node: settings.name, client: client, runtime: runtime, clockwork: clockwork, log: log)
         await models.open()
         await withDiscardingTaskGroup { group in
             group.addTask { await heart.run() }
             group.addTask { await keeper.run() }
+            group.addTask { await usage.run() }
             group.addTask { await self.models.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }

@@ -33,6 +33,9 @@ actor PodNetworkAgent {
     private var services: [ServiceKey: ServiceRecord]?
     private var healthCheckPorts: [ServiceKey: UInt16] = [:]
     private var subnet: IPv4Range?
+    private var isolation: PodIsolation?
+    /// Rules written before that would lift the isolation that the last server left.
+    private var knowsPolicies: Bool = false
     private var peers: [IPv4Range: IPv4Address] = [:]
 
     /// What the machine has been given; nil where that is unknown.
@@ -62,6 +65,13 @@ actor PodNetworkAgent {
     func serve(_ services: [ServiceKey: ServiceRecord], healthCheckPorts: [ServiceKey: UInt16]) {
         self.services = services
         self.healthCheckPorts = healthCheckPorts
+        wake.yield()
+    }
+
+    /// - Parameter isolation: nil while the cluster has no NetworkPolicy.
+    func enforce(_ isolation: PodIsolation?) {
+        guard !knowsPolicies || isolation != self.isolation else { return }
+        (self.isolation, knowsPolicies) = (isolation, true)
         wake.yield()
     }
 
@@ -148,7 +158,7 @@ actor PodNetworkAgent {
     }
 
     private func sync() async throws {
-        guard let subnet, let services else { return }
+        guard let subnet, let services, knowsPolicies else { return }
         let host: PodNetworkHost = host
         if isCheckDue, installed != nil, try await !HostCommand.offload({ host.hasRules() }) {
             log.warning("the nftables rules were removed by another program; restoring them")
@@ -164,7 +174,12 @@ actor PodNetworkAgent {
             next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next
-        try await install(ServiceRules(records(services, node), on: node))
+        if isolation != nil, !node.filtersBridge {
+            report(
+                "NetworkPolicies are not enforced between the pods of this node: load the kernel "
+                    + "module br_netfilter and restart the node")
+        }
+        try await install(ServiceRules(records(services, node), on: node, isolation: isolation))
         do throws(HostFailure) {
             try await names.publish(on: node.gateway)
         } catch {

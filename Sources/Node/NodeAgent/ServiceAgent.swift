@@ -70,7 +70,10 @@ package actor ServiceAgent {
                     settings, proxy: proxy, clockwork: clockwork, log: log)
                 podNetwork = agent
                 let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
+                let policies: NetworkPolicyWatcher = NetworkPolicyWatcher(
+                    client, node: settings.nodeName, agent: agent, clockwork: clockwork, log: log)
                 tasks.addTask { await agent.run() }
+                tasks.addTask { await policies.run() }
                 tasks.addTask { await informer.run { await self.learnOfNodes($0) } }
             }
             if names != nil { tasks.addTask { await self.followResolvConf() } }

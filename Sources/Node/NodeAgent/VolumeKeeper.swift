@@ -105,6 +105,15 @@ extension PodWorker {
         if let path = spec["local"]["path"].stringValue {
             return .host(path: path, type: "Directory")
         }
+        guard spec["hostPath"] != nil else {
+            let source: String? = spec.objectValue?.members.first {
+                $0.value.objectValue != nil
+                    && !["capacity", "claimRef", "nodeAffinity"].contains($0.name)
+            }?.name
+            throw .badRequest(
+                "persistentvolume \(GoText.quoted(volumeName)) is of type \(source ?? "unknown"), "
+                    + "which this node cannot mount; use hostPath, local or the class local-path")
+        }
         return .host(
             path: spec["hostPath"]["path"].stringValue ?? "",
             type: spec["hostPath"]["type"].stringValue ?? "")

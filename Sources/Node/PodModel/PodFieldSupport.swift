@@ -49,13 +49,13 @@ package enum PodFieldSupport {
             """),
         rows(.warned, .honoured, "imagePullSecrets setHostnameAsFQDN"),
         rows(.honoured, .honoured, "hostname"),
+        rows(.warned, .warned, "ephemeralContainers hostnameOverride resources"),
         rows(
-            .warned, .warned,
+            .honoured, .honoured,
             """
-            affinity.podAffinity affinity.podAntiAffinity ephemeralContainers hostnameOverride
-            priorityClassName resources topologySpreadConstraints
+            affinity.podAffinity affinity.podAntiAffinity priority priorityClassName
+            topologySpreadConstraints
             """),
-        rows(.warned, .warned, "priority", unless: 0),
         rows(.honoured, .honoured, "overhead preemptionPolicy schedulingGates"),
         rows(.refused, .refused, "resourceClaims runtimeClassName"),
         rows(.refused, .refused, "hostUsers", unless: true),

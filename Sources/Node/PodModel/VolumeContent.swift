@@ -105,6 +105,11 @@ package enum VolumeContent: Sendable, Equatable {
             }
             self = content
         } else {
+            if let driver = volume["csi"]["driver"].stringValue {
+                throw ConfigurationFailure(
+                    "volume \(GoText.quoted(name)) needs the CSI driver \(GoText.quoted(driver)), "
+                        + "and Keelson does not call CSI drivers")
+            }
             throw ConfigurationFailure(
                 "volume \(GoText.quoted(name)) has an unsupported volume type")
         }

@@ -54,6 +54,16 @@ package protocol ContainerRuntime: Sendable {
         of id: String, _ query: LogQuery, _ give: ([UInt8]) async throws -> Void) async throws
     /// What a running container uses.
     func stats(_ id: String) async throws(RuntimeFailure) -> ContainerStats
+    /// The same for many, by identifier. Those that do not run are left out.
+    func stats(of ids: [String]) async -> [String: ContainerStats]
+}
+
+extension ContainerRuntime {
+    package func stats(of ids: [String]) async -> [String: ContainerStats] {
+        var all: [String: ContainerStats] = [:]
+        for id in ids { all[id] = try? await stats(id) }
+        return all
+    }
 }
 
 /// What a runtime is and can do.

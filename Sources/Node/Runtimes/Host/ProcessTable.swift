@@ -108,10 +108,15 @@ enum ProcessTable {
         all().compactMap { facts($0) }.filter { $0.session == session && !$0.isZombie }
     }
 
+    /// All processes, by parent.
+    static func families() -> [Int32: [ProcessFacts]] {
+        Dictionary(grouping: all().compactMap { facts($0) }, by: \.parent)
+    }
+
     /// What all descendants of a process use.
-    static func usage(below root: Int32) -> ContainerStats {
-        let processes = all().compactMap { facts($0) }
-        let families = Dictionary(grouping: processes, by: \.parent)
+    static func usage(
+        below root: Int32, in families: [Int32: [ProcessFacts]] = ProcessTable.families()
+    ) -> ContainerStats {
         var stats = ContainerStats(cpuNanoseconds: 0, memoryBytes: 0, processes: 0)
         var parents = [root]
         while let parent = parents.popLast() {

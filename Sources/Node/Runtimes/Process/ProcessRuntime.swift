@@ -144,6 +144,18 @@ package actor ProcessRuntime: ContainerRuntime {
         return ProcessTable.usage(below: shim.identity.process)
     }
 
+    /// Reads /proc once for all of them.
+    package func stats(of ids: [String]) async -> [String: ContainerStats] {
+        guard !ids.isEmpty else { return [:] }
+        let families: [Int32: [ProcessFacts]] = ProcessTable.families()
+        var all: [String: ContainerStats] = [:]
+        for id in ids {
+            guard let shim = entries[id]?.shim else { continue }
+            all[id] = ProcessTable.usage(below: shim.identity.process, in: families)
+        }
+        return all
+    }
+
     /// Takes a container in.
     func add(_ entry: Entry) {
         entries[entry.record.id] = entry
