@@ -17,12 +17,12 @@ enum Standard {
     /// Says lines.
     static func say(_ lines: [String]) {
         guard !lines.isEmpty else { return }
-        write(lines.joined(separator: "\n") + "\n")
+        say(lines.joined(separator: "\n"))
     }
 
     /// Says a line.
     static func say(_ line: String) {
-        write(line + "\n")
+        write(TerminalText.escaped(line, keepsColours: line.utf8.contains(0x1B) && isColoured) + "\n")
     }
 
     /// Says a text without an end of line. Who no longer listens ends the process, as a signal
@@ -43,7 +43,7 @@ enum Standard {
 
     /// Says a line on standard error.
     static func complain(_ line: String) {
-        complain(Array((line + "\n").utf8))
+        complain(Array((TerminalText.escaped(line) + "\n").utf8))
     }
 
     static func complain(_ bytes: [UInt8]) {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Console
 internal import ResourceModel
 
 /// `keelson describe`.
@@ -51,7 +52,7 @@ struct DescribeCommand: ClusterCommand {
         for (object, kind) in found {
             session.attempt {
                 let text = try details.text(of: object, kind)
-                Standard.write(isFirst ? text : "\n\n" + text)
+                Standard.write(TerminalText.escaped(isFirst ? text : "\n\n" + text))
                 isFirst = false
             }
         }

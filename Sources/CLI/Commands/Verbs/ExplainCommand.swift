@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Console
 internal import Describing
 internal import ResourceModel
 
@@ -45,7 +46,7 @@ struct ExplainCommand: ClusterCommand {
         }
         let (text, failure) = SchemaExplanation.explain(
             subject, fields: fields, in: document, isRecursive: recursive)
-        Standard.write(text)
+        Standard.write(TerminalText.escaped(text))
         if let failure { throw CommandFailure(failure.description) }
     }
 
