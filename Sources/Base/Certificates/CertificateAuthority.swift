@@ -1,12 +1,14 @@
 internal import Primitives
 
-/// An authority with a P-256 key that signs certificates for one API server and its clients.
+/// A CA: our own, with a P-256 key, or an operator's with any key that libcrypto signs with.
 package struct CertificateAuthority: Sendable {
     /// What a certificate is for.
     package enum Purpose: Sendable, Equatable {
-        /// A server that is reached under these names and IPv4 addresses.
+        /// A server that is reached under these names and IP addresses.
         case server(names: [String], addresses: [[UInt8]])
         case client
+        /// Both a server under these addresses and a client, as store members are to each other.
+        case peer(addresses: [[UInt8]])
     }
 
     /// A certificate and its key, as the contents of PEM files.
@@ -28,32 +30,34 @@ package struct CertificateAuthority: Sendable {
 
     /// The authority's certificate and key.
     package let identity: Identity
-    private let subject: CertificateSubject
+    private let certificate: X509Certificate
     private let key: SigningKey
+
+    private static let authorityExtensions: [(name: String, value: String)] = [
+        ("basicConstraints", "critical,CA:TRUE"), ("keyUsage", "critical,keyCertSign,cRLSign"),
+    ]
 
     /// Makes an authority with a new key. The serial number has to be random.
     package init(commonName: String, serial: UInt64, validity: Validity) throws(CertificateError) {
         key = try SigningKey()
-        subject = CertificateSubject(commonName: commonName)
-        let certificate = try Self.certificate(
-            of: key, named: subject, serial: serial, validity: validity,
-            extensions: [
-                Self.basicConstraints(isAuthority: true),
-                // keyCertSign and cRLSign
-                Self.keyUsage([0x06], unused: 1),
-            ],
-            issuer: subject, signer: key)
-        identity = Identity(
-            certificate: PEM.text("CERTIFICATE", certificate), key: try key.pem)
+        certificate = try X509Certificate(
+            for: .new(CertificateSubject(commonName: commonName), key), serial: serial,
+            validity: validity,
+            extensions: Self.authorityExtensions + [("subjectKeyIdentifier", "hash")], issuer: nil,
+            signer: key)
+        identity = Identity(certificate: try certificate.pem, key: try key.pem)
     }
 
     /// Takes up an authority that was made before.
     /// - Throws: what is wrong with its files.
     package init(_ identity: Identity) throws(CertificateError) {
         self.identity = identity
-        subject = try CertificateSubject(
-            certificate: PEM.bytes("CERTIFICATE", in: identity.certificate))
+        certificate = try X509Certificate(pem: identity.certificate)
         key = try SigningKey(pem: identity.key)
+        guard certificate.isCA else { throw .unusable("the certificate is not a CA") }
+        guard certificate.belongs(to: key) else {
+            throw .unusable("the key does not match the certificate")
+        }
     }
 
     /// Signs a certificate for a new key.
@@ -61,86 +65,54 @@ package struct CertificateAuthority: Sendable {
         to subject: CertificateSubject, for purpose: Purpose, serial: UInt64, validity: Validity
     ) throws(CertificateError) -> Identity {
         let own = try SigningKey()
-        // digitalSignature
-        var extensions = [
-            Self.basicConstraints(isAuthority: false), Self.keyUsage([0x80], unused: 7),
+        var extensions: [(name: String, value: String)] = [
+            ("basicConstraints", "critical,CA:FALSE"), ("keyUsage", "critical,digitalSignature"),
+            ("subjectKeyIdentifier", "hash"),
         ]
         switch purpose {
         case .server(let names, let addresses):
-            // id-kp-serverAuth
-            extensions.append(Self.extendedKeyUsage(1))
-            extensions.append(Self.alternativeNames(names, addresses))
-        case .client:
-            // id-kp-clientAuth
-            extensions.append(Self.extendedKeyUsage(2))
+            extensions.append(("extendedKeyUsage", "serverAuth"))
+            extensions.append(("subjectAltName", try Self.alternativeNames(names, addresses)))
+        case .peer(let addresses):
+            extensions.append(("extendedKeyUsage", "serverAuth,clientAuth"))
+            extensions.append(("subjectAltName", try Self.alternativeNames([], addresses)))
+        case .client: extensions.append(("extendedKeyUsage", "clientAuth"))
         }
-        let certificate = try Self.certificate(
-            of: own, named: subject, serial: serial, validity: validity,
-            extensions: extensions, issuer: self.subject, signer: key)
-        return Identity(
-            certificate: PEM.text("CERTIFICATE", certificate), key: try own.pem)
-    }
-}
-
-/// The parts of a certificate (RFC 5280 §4).
-extension CertificateAuthority {
-    // ecdsa-with-SHA256
-    private static let signatureAlgorithm = DER.sequence(
-        DER.identifier([1, 2, 840, 10_045, 4, 3, 2]))
-
-    private static func certificate(
-        of key: SigningKey, named subject: CertificateSubject, serial: UInt64,
-        validity: Validity, extensions: [Bytes], issuer: CertificateSubject,
-        signer: SigningKey
-    ) throws(CertificateError) -> Bytes {
-        let identifiers = [
-            extensionValue([2, 5, 29, 14], DER.octets(try identifier(of: key))),
-            extensionValue(
-                [2, 5, 29, 35],
-                DER.sequence(DER.value(DER.Tag.implicit(0), try identifier(of: signer)))),
-        ]
-        let allExtensions = DER.value(
-            DER.Tag.sequence, (extensions + identifiers).flatMap(\.self))
-        let body = DER.sequence(
-            DER.value(DER.Tag.context(0), DER.integer(2)), DER.integer(serial),
-            signatureAlgorithm, issuer.encoded,
-            DER.sequence(DER.time(validity.lowerBound), DER.time(validity.upperBound)),
-            subject.encoded, try key.publicInformation,
-            DER.value(DER.Tag.context(3), allExtensions))
-        return DER.sequence(body, signatureAlgorithm, DER.bits(try signer.signature(of: body)))
+        let issued: X509Certificate = try X509Certificate(
+            for: .new(subject, own), serial: serial, validity: validity, extensions: extensions,
+            issuer: certificate, signer: key)
+        return Identity(certificate: try issued.pem, key: try own.pem)
     }
 
-    /// SHA-256 of the public key, cut to 20 bytes (RFC 7093 §2, method 1).
-    private static func identifier(of key: SigningKey) throws(CertificateError) -> Bytes {
-        Bytes(Digest.sha256(try key.publicPoint).prefix(20))
+    /// An intermediate certificate by which clients that trust this CA trust what `other` signs.
+    package func crossSign(
+        _ other: CertificateAuthority, serial: UInt64, validity: Validity
+    ) throws(CertificateError) -> String {
+        let identifier: String = other.certificate.keyIdentifier ?? "hash"
+        return try X509Certificate(
+            for: .same(as: other.certificate), serial: serial, validity: validity,
+            extensions: Self.authorityExtensions + [("subjectKeyIdentifier", identifier)],
+            issuer: certificate, signer: key
+        ).pem
     }
 
-    private static func extensionValue(
-        _ arcs: [UInt64], isCritical: Bool = false, _ value: Bytes
-    ) -> Bytes {
-        DER.sequence(
-            DER.identifier(arcs), isCritical ? DER.yes : [], DER.octets(value))
+    package func hasSameKey(as other: CertificateAuthority) -> Bool {
+        certificate.belongs(to: other.key)
     }
 
-    private static func basicConstraints(isAuthority: Bool) -> Bytes {
-        extensionValue(
-            [2, 5, 29, 19], isCritical: true, DER.sequence(isAuthority ? DER.yes : []))
-    }
-
-    private static func keyUsage(_ bits: Bytes, unused: UInt8) -> Bytes {
-        extensionValue([2, 5, 29, 15], isCritical: true, DER.bits(bits, unused: unused))
-    }
-
-    private static func extendedKeyUsage(_ purpose: UInt64) -> Bytes {
-        extensionValue(
-            [2, 5, 29, 37], DER.sequence(DER.identifier([1, 3, 6, 1, 5, 5, 7, 3, purpose])))
-    }
-
-    private static func alternativeNames(_ names: [String], _ addresses: [[UInt8]]) -> Bytes {
-        let parts =
-            names.map { DER.value(DER.Tag.implicit(2), Bytes($0.utf8)) }
-            + addresses.map { DER.value(DER.Tag.implicit(7), $0) }
-        return extensionValue(
-            [2, 5, 29, 17], DER.value(DER.Tag.sequence, parts.flatMap(\.self)))
+    private static func alternativeNames(
+        _ names: [String], _ addresses: [[UInt8]]
+    ) throws(CertificateError) -> String {
+        // A comma would begin another entry.
+        if let wrong = names.first(where: { $0.utf8.contains { $0 <= 0x20 || $0 == 0x2C } }) {
+            throw .unusable("\(wrong.debugDescription) is not a DNS name")
+        }
+        let texts: [String] = addresses.map { bytes in
+            guard bytes.count == 16 else { return bytes.map(String.init).joined(separator: ".") }
+            return stride(from: 0, to: 16, by: 2)
+                .map { String(Int(bytes[$0]) << 8 | Int(bytes[$0 + 1]), radix: 16) }
+                .joined(separator: ":")
+        }
+        return (names.map { "DNS:" + $0 } + texts.map { "IP:" + $0 }).joined(separator: ",")
     }
 }

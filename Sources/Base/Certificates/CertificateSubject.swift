@@ -63,13 +63,4 @@ package struct CertificateSubject: Sendable, Equatable {
         default: break
         }
     }
-
-    /// The subject as a certificate has it.
-    var encoded: Bytes {
-        func attribute(_ type: Bytes, _ text: String) -> Bytes {
-            DER.set(DER.sequence(DER.value(DER.Tag.objectIdentifier, type), DER.text(text)))
-        }
-        let parts = organizations.flatMap { attribute(Self.organizationType, $0) }
-        return DER.value(DER.Tag.sequence, parts + attribute(Self.commonNameType, commonName))
-    }
 }

@@ -71,6 +71,8 @@ package enum CertificateError: Error, Equatable, CustomStringConvertible {
     case notPEM(String)
     /// A key cannot be read or made.
     case badKey
+    /// It cannot serve its purpose, for this reason.
+    case unusable(String)
 
     /// In words.
     package var description: String {
@@ -78,6 +80,7 @@ package enum CertificateError: Error, Equatable, CustomStringConvertible {
         case .malformed: "malformed certificate"
         case .notPEM(let what): "not a PEM file with a \(what)"
         case .badKey: "unusable private key"
+        case .unusable(let reason): reason
         }
     }
 }

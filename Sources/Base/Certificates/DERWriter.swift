@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// Writes ASN.1 in DER (X.690), as far as certificates need it.
+/// Writes ASN.1 in DER (X.690), as far as token signatures need it.
 enum DER {
     /// The tags in use.
     enum Tag {
@@ -37,53 +37,11 @@ enum DER {
 
     static func sequence(_ parts: Bytes...) -> Bytes { value(Tag.sequence, parts.flatMap(\.self)) }
 
-    static func set(_ parts: Bytes...) -> Bytes { value(Tag.set, parts.flatMap(\.self)) }
-
-    static func octets(_ content: Bytes) -> Bytes { value(Tag.octetString, content) }
-
-    /// Whole bytes as a bit string.
-    static func bits(_ content: Bytes, unused: UInt8 = 0) -> Bytes {
-        value(Tag.bitString, [unused] + content)
-    }
-
-    static func text(_ text: String) -> Bytes { value(Tag.utf8String, Bytes(text.utf8)) }
-
-    static let yes = value(Tag.boolean, [0xFF])
-
     /// A number that is not negative, from its big-endian bytes.
     static func integer(_ bytes: Bytes) -> Bytes {
         let digits = Bytes(bytes.drop { $0 == 0 })
         let needsZero = digits.first.map { $0 >= 0x80 } ?? true
         return value(Tag.integer, (needsZero ? [0] : []) + digits)
-    }
-
-    static func integer(_ number: UInt64) -> Bytes { integer(bigEndian(number)) }
-
-    /// An object identifier from its arcs.
-    static func identifier(_ arcs: [UInt64]) -> Bytes {
-        var content = [UInt8(arcs[0] * 40 + arcs[1])]
-        for arc in arcs.dropFirst(2) {
-            var rest = arc >> 7
-            var digits = [UInt8(arc & 0x7F)]
-            while rest > 0 {
-                digits.append(UInt8(rest & 0x7F) | 0x80)
-                rest >>= 7
-            }
-            content += digits.reversed()
-        }
-        return value(Tag.objectIdentifier, content)
-    }
-
-    /// A moment: UTCTime up to 2049, GeneralizedTime after it (RFC 5280 §4.1.2.5).
-    static func time(_ seconds: Int64) -> Bytes {
-        let (days, second) = seconds.quotientAndRemainderFloored(dividingBy: 86_400)
-        let (year, month, day) = GregorianCalendar.date(daysSince1970: days)
-        let pairs = [year / 100, year % 100, month, day, second / 3600, second / 60 % 60]
-        let digits = (pairs + [second % 60]).map { "\($0 / 10)\($0 % 10)" }.joined() + "Z"
-        let isShort = (-631_152_000..<2_524_608_000).contains(seconds)
-        return isShort
-            ? value(Tag.utcTime, Bytes(digits.dropFirst(2).utf8))
-            : value(Tag.generalizedTime, Bytes(digits.utf8))
     }
 
     private static func bigEndian(_ number: UInt64) -> Bytes {

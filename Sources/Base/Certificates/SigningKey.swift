@@ -1,14 +1,14 @@
 internal import CCrypto
 internal import Primitives
 
-/// A private key on the curve P-256, by OpenSSL.
+/// A private key, by OpenSSL. New ones are on the curve P-256.
 ///
 /// SAFETY: `@unchecked Sendable` because nothing changes the key after `init`, and OpenSSL allows
 /// any number of threads to sign with one. It is valid until `deinit`. What OpenSSL allocates is
 /// copied and freed at once, and buffers are read during the call that lends them.
 @safe
 final class SigningKey: @unchecked Sendable {
-    private let key: OpaquePointer
+    let key: OpaquePointer
 
     /// Makes a new key.
     init() throws(CertificateError) {
@@ -18,25 +18,26 @@ final class SigningKey: @unchecked Sendable {
         unsafe self.key = key
     }
 
-    /// Reads a key from a PEM file, in the form of PKCS #8 or of RFC 5915.
+    /// Reads an unencrypted key from a PEM file: PKCS #8, RFC 5915 or PKCS #1.
     init(pem text: String) throws(CertificateError) {
-        guard CryptoLibrary.isReady else { throw .badKey }
-        let bytes: Bytes
-        if let plain = try? PEM.bytes("PRIVATE KEY", in: text) {  // Else it is the other form.
-            bytes = plain
-        } else {
-            do { bytes = try PEM.bytes("EC PRIVATE KEY", in: text) } catch { throw .badKey }
+        // Each label but one is missing.
+        let blocks: [Bytes] = ["PRIVATE KEY", "EC PRIVATE KEY", "RSA PRIVATE KEY"].compactMap {
+            try? PEM.bytes($0, in: text)
         }
+        guard CryptoLibrary.isReady, let bytes = blocks.first else { throw .badKey }
         let key = unsafe bytes.withUnsafeBufferPointer { buffer in
             var next = buffer.baseAddress
             return unsafe d2i_AutoPrivateKey(nil, &next, buffer.count)
         }
         guard let key = unsafe key else { throw .badKey }
         unsafe self.key = key
+    }
+
+    var isOnP256: Bool {
         var name = [CChar](repeating: 0, count: 32)
         let code = unsafe EVP_PKEY_get_group_name(key, &name, name.count, nil)
         let isRight = name.prefix { $0 != 0 }.elementsEqual("prime256v1".utf8.map(CChar.init))
-        guard code == 1, isRight else { throw .badKey }
+        return code == 1 && isRight
     }
 
     deinit {
@@ -56,13 +57,6 @@ final class SigningKey: @unchecked Sendable {
     /// SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
     var publicInformation: Bytes {
         get throws(CertificateError) { try unsafe Self.take { unsafe i2d_PUBKEY(key, &$0) } }
-    }
-
-    /// The point of the public key, uncompressed.
-    var publicPoint: Bytes {
-        get throws(CertificateError) {
-            try unsafe Self.take { Int32(unsafe EVP_PKEY_get1_encoded_public_key(key, &$0)) }
-        }
     }
 
     /// ECDSA with SHA-256, in DER.
@@ -88,7 +82,7 @@ final class SigningKey: @unchecked Sendable {
     }
 
     /// Copies what OpenSSL writes into memory of its own.
-    private static func take(
+    static func take(
         _ write: (inout UnsafeMutablePointer<UInt8>?) -> Int32
     ) throws(CertificateError) -> Bytes {
         var start: UnsafeMutablePointer<UInt8>?

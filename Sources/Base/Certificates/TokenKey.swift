@@ -24,6 +24,7 @@ package struct TokenKey: Sendable {
     }
 
     private init(_ key: SigningKey) throws(CertificateError) {
+        guard key.isOnP256 else { throw .badKey }
         self.key = key
         pem = try key.pem
         var digest = Digest()
