@@ -183,6 +183,8 @@ let api: [Module] = [
         Environment HTTPClient Kinds Logging Manifests NIOCore NIOPosix NameService ObjectCoding
         Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport ZoneDatabase
         """),
+    module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
+    module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
     module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),

@@ -4,6 +4,7 @@ let unsafeFiles: [String] = [
     "Sources/API/APIServer/HTTP/RequestInlet.swift",
     "Sources/API/ClusterConnection/PluginProcess.swift",
     "Sources/API/ClusterConnection/ProxyEnvironment.swift",
+    "Sources/API/Encryption/AESGCM.swift",
     "Sources/API/Manifests/YAMLReader.swift",
     "Sources/API/ResourceModel/JSONBytes.swift",
     "Sources/Backup/BackupArchive/BackupKeys.swift",
