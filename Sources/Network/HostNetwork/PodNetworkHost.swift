@@ -3,8 +3,8 @@ internal import Glibc
 package import ServiceModel
 package import ServiceRules
 
-/// Changes the machine for the pod network: one bridge, one nftables table, routes marked with
-/// Keelson's protocol number, and two sysctls. Every call blocks, and may be repeated.
+/// Changes the machine for the pod network: a bridge, a VXLAN device, one nftables table, routes
+/// marked with Keelson's protocol number, and two sysctls. Every call blocks and may be repeated.
 package struct PodNetworkHost: Sendable {
     /// DATA/node. It is written to the bridge's alias, since a machine has one pod network.
     private let nodeDirectory: String
@@ -135,29 +135,6 @@ package struct PodNetworkHost: Sendable {
 
     private var conflistPath: String { nodeDirectory + "/cni/10-keelson.conflist" }
 
-    /// Routes the other nodes' subnets to their addresses, and removes routes to nodes that left.
-    /// - Returns: a warning for each node that cannot be reached.
-    package func route(_ peers: [IPv4Range: IPv4Address]) throws(HostNetworkError) -> [String] {
-        let present: [IPv4Range: IPv4Address] = HostListings.gateways(
-            in: try HostCommand.run(["ip", "-4", "route", "show", "proto", proto]))
-        for subnet in present.keys where peers[subnet] == nil {
-            try HostCommand.run(["ip", "route", "delete", "\(subnet)", "proto", proto])
-        }
-        var warnings: [String] = []
-        for (subnet, address) in peers where present[subnet] != address {
-            do {
-                try HostCommand.run([
-                    "ip", "route", "replace", "\(subnet)", "via", "\(address)", "proto", proto,
-                ])
-            } catch {
-                warnings.append(
-                    "no route to the pods of the node at \(address): nodes must share a link, "
-                        + "and --node-ip must be an address on it (\(error))")
-            }
-        }
-        return warnings
-    }
-
     /// The chains and sets that the kernel has; nil if the table is missing.
     package func installedRules() -> Ruleset? {
         (try? HostCommand.run(["nft", "--terse", "list table \(Ruleset.table)"]))
@@ -221,8 +198,9 @@ package struct PodNetworkHost: Sendable {
         if (try? HostCommand.run(["ip", "route", "show", "proto", proto]))?.isEmpty == false {
             try HostCommand.run(["ip", "route", "flush", "proto", proto])
         }
-        if (try? HostCommand.run(["ip", "link", "show", bridge])) != nil {
-            try HostCommand.run(["ip", "link", "delete", bridge])
+        for link in [bridge, NodeNetwork.tunnel]
+        where (try? HostCommand.run(["ip", "link", "show", link])) != nil {
+            try HostCommand.run(["ip", "link", "delete", link])
         }
         // A machine without iptables has no such chains.
         let listing: String = (try? HostCommand.run(["iptables", "-t", "nat", "-S"])) ?? ""

@@ -26,7 +26,9 @@ package enum HostListings {
 
     /// From `ip -4 -o address show scope global`: the first address of `device`, or else of any.
     package static func address(in listing: String, preferring device: String?) -> IPv4Address? {
-        let all: [[String]] = lines(listing).filter { $0.count > 3 && $0[1] != NodeNetwork.bridge }
+        let all: [[String]] = lines(listing).filter {
+            $0.count > 3 && ![NodeNetwork.bridge, NodeNetwork.tunnel].contains($0[1])
+        }
         return (all.first { $0[1] == device } ?? all.first).flatMap {
             IPv4Address($0[3].prefix { $0 != "/" })
         }

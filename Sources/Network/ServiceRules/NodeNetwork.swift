@@ -3,6 +3,8 @@ package import ServiceModel
 /// One node's part of the pod network.
 package struct NodeNetwork: Equatable, Sendable {
     package static let bridge: String = "kbr0"
+    /// The VXLAN device, which exists only while a node is on another link.
+    package static let tunnel: String = "kvx0"
     /// Marks Keelson's routes (`ip route show proto 107`).
     package static let routeProtocol: String = "107"
 

@@ -193,7 +193,7 @@ actor PodNetworkAgent {
         await serveHealthChecks(services, node)
         if routed != peers {
             let peers: [IPv4Range: IPv4Address] = peers
-            for warning in try await HostCommand.offload({ try host.route(peers) }) {
+            for warning in try await HostCommand.offload({ try host.route(peers, from: node) }) {
                 report(warning)
             }
             routed = peers
@@ -227,7 +227,9 @@ actor PodNetworkAgent {
                 namespace: "", name: "api", form: .virtual(network.apiAddress),
                 ports: [ServicePort(number: 443)], endpoints: [api])
         ]
-        records += services.values.filter { $0.form != .virtual(network.apiAddress) }
+        if !settings.hasAPIServer { records = [] }
+        records += services.values
+            .filter { !settings.hasAPIServer || $0.form != .virtual(network.apiAddress) }
             .sorted { $0.key < $1.key }
         // A Service that has taken the DNS address replaces the built-in server.
         guard !records.contains(where: { $0.form == .virtual(network.dnsAddress) }) else {

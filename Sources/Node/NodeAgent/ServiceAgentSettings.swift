@@ -11,6 +11,8 @@ package struct ServiceAgentSettings: Sendable {
     /// Where this machine's API server is bound.
     package var apiHost: IPv4Address
     package var apiPort: UInt16
+    /// False on an agent, whose pods reach the API through the endpoints of its Service.
+    package var hasAPIServer: Bool = true
     /// The file that names the upstream DNS servers.
     package var resolvConf: String
 
