@@ -1,6 +1,7 @@
 internal import APIClient
 internal import Logging
 internal import Planning
+internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
@@ -20,6 +21,7 @@ struct NodeHeart {
     let runtime: any ContainerRuntime
     let clockwork: Clockwork
     let log: Logger
+    var pressure: NodePressure?
 
     /// Beats until the task is cancelled.
     func run() async {
@@ -67,7 +69,7 @@ struct NodeHeart {
                     ],
                 ], at: ObjectClient.Address(.node))
         }
-        let status = status(of: node, runtime)
+        let status = status(of: node, runtime, await pressure?.signals ?? [])
         guard status != node["status"] else { return }
         node["status"] = status
         var statusAddress = address
@@ -75,7 +77,9 @@ struct NodeHeart {
         _ = try await client.update(node, at: statusAddress)
     }
 
-    private func status(of node: JSON, _ runtime: RuntimeStatus) -> JSON {
+    private func status(
+        of node: JSON, _ runtime: RuntimeStatus, _ pressed: Set<Eviction.Signal>
+    ) -> JSON {
         var status = node["status"] ?? .emptyObject
         let amounts: JSON = [
             "cpu": .string(String(settings.processors)),
@@ -107,6 +111,12 @@ struct NodeHeart {
             set(
                 feature.name, feature.isAvailable, feature.isAvailable ? "Available" : "Missing",
                 feature.message, in: &conditions)
+        }
+        for signal in Eviction.Signal.allCases {
+            let isLow = pressed.contains(signal)
+            set(
+                signal.condition, isLow, "KeelsonHas\(isLow ? "" : "No")\(signal.condition)",
+                "the node \(isLow ? "is low on" : "has enough") \(signal.resource)", in: &conditions)
         }
         status["conditions"] = .array(conditions)
         return status

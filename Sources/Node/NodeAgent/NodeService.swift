@@ -56,8 +56,10 @@ package actor NodeService {
 
     /// Runs until the task is cancelled; containers go on after that.
     package func run() async {
-        let heart = NodeHeart(
+        let pressure = NodePressure(settings, log: log)
+        var heart = NodeHeart(
             settings: settings, client: client, runtime: runtime, clockwork: clockwork, log: log)
+        heart.pressure = pressure
         let informer = Informer(
             client, .pod, fieldSelector: "spec.nodeName=\(settings.name)", clockwork: clockwork,
             log: log)
@@ -67,7 +69,8 @@ package actor NodeService {
             node: settings.name, client: client, runtime: runtime, clockwork: clockwork, log: log)
         await models.open()
         await withDiscardingTaskGroup { group in
-            group.addTask { await heart.run() }
+            group.addTask { [heart] in await heart.run() }
+            group.addTask { await pressure.run { Array(await self.workers.values) } }
             group.addTask { await keeper.run() }
             group.addTask { await usage.run() }
             group.addTask { await self.models.run() }
@@ -135,7 +138,8 @@ package actor NodeService {
                 return Resource(pod).uid != uid
                     || pod.value(at: "spec.nodeName").stringValue != settings.name
             } catch {
-                if error.code == 404 { return true }
+                // An agent is forbidden a pod of the same name on another node.
+                if error.code == 404 || error.code == 403 { return true }
                 // A server that is busy or away is asked again: nobody else would do it.
                 guard error.code == 429 || error.code > 500 else {
                     log.warning(

@@ -1,3 +1,5 @@
+package import PodModel
+
 /// What is known of a machine before it registers as a node.
 package struct NodeSettings: Sendable {
     /// The node's name: among all machines of the cluster its own.
@@ -18,6 +20,7 @@ package struct NodeSettings: Sendable {
     package var memoryBytes: Int64
     /// Pods that may run at a time.
     package var podsMax = 250
+    package var eviction: Eviction = Eviction()
     /// keelson's version.
     package var version: String
     /// As in `6.1.0`.

@@ -217,6 +217,7 @@ actor PodWorker {
             await tendPulls()
             await enforceLimits()
         }
+        if !observations.contains(where: \.isRunning) { releaseIfEvicted() }
         if isFinal, hasEngine, let sandboxID, !observations.contains(where: \.isRunning) {
             await stop(sandbox: sandboxID)
         }

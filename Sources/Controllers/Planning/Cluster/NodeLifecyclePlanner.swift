@@ -133,6 +133,14 @@ package struct NodeLifecyclePlanner: Planner {
             }
             taints.append(["key": key, "effect": .string(effect), "timeAdded": now.json])
         }
+        for (type, name) in [("MemoryPressure", "memory"), ("DiskPressure", "disk")] {
+            let key = JSON.string("node.kubernetes.io/\(name)-pressure")
+            if !Conditions(node).isTrue(type) {
+                taints.removeAll { $0["key"] == key && $0["effect"] == "NoSchedule" }
+            } else if !taints.contains(where: { $0["key"] == key }) {
+                taints.append(["key": key, "effect": "NoSchedule", "timeAdded": now.json])
+            }
+        }
         // Users do not say since when, and without that nobody's patience would ever end.
         for index in taints.indices where taints[index]["effect"] == "NoExecute" {
             if WallTime(taints[index]["timeAdded"]) == nil { taints[index]["timeAdded"] = now.json }

@@ -70,6 +70,7 @@ let unsafeFiles: [String] = [
     "Sources/Node/Containerd/Daemon/ContainerdDaemon.swift",
     "Sources/Node/Containerd/Daemon/ContainerdHost.swift",
     "Sources/Node/NodeAgent/Models/ModelDownload+S3.swift",
+    "Sources/Node/NodeAgent/NodePressure.swift",
     "Sources/Node/Runtimes/Exec/ExecSession.swift",
     "Sources/Node/Runtimes/Host/HostCalls.swift",
     "Sources/Node/Runtimes/Host/HostFiles.swift",

@@ -1,0 +1,136 @@
+internal import FoundationEssentials
+internal import Glibc
+internal import Logging
+internal import Planning
+internal import PodModel
+internal import ResourceModel
+internal import Runtimes
+
+/// Watches the machine's memory and the data directory's disk, and evicts one pod at a time while
+/// either is short. Evicting needs no API server: a full disk may have stopped the store.
+actor NodePressure {
+    private static let checkMilliseconds: Int64 = 2_000
+    /// Pressure ends after this many checks without it, so that the condition does not flap.
+    private static let calmChecks: Int = 15
+
+    private let settings: NodeSettings
+    private let log: Logger
+    /// The signals under pressure, with the checks left until it ends.
+    private var pressed: [Eviction.Signal: Int] = [:]
+
+    init(_ settings: NodeSettings, log: Logger) {
+        self.settings = settings
+        self.log = log
+    }
+
+    var signals: Set<Eviction.Signal> { Set(pressed.keys) }
+
+    /// Runs until the task is cancelled.
+    func run(workers: @Sendable () async -> [PodWorker]) async {
+        while !Task.isCancelled {
+            guard (try? await Task.sleep(for: .milliseconds(Self.checkMilliseconds))) != nil else {
+                return
+            }
+            for signal in Eviction.Signal.allCases {
+                guard let message = check(signal) else { continue }
+                var candidates: [PodWorker] = []
+                var usage: [(pod: JSON, usedBytes: Int64)] = []
+                for worker in await workers() {
+                    guard let bytes = await worker.usedBytes(signal) else { continue }
+                    candidates.append(worker)
+                    usage.append((await worker.pod, bytes))
+                }
+                guard let index = Eviction.victim(among: usage, for: signal) else { continue }
+                await candidates[index].evict(message)
+            }
+        }
+    }
+
+    /// - Returns: the kubelet's message for an eviction; nil while there is enough.
+    private func check(_ signal: Eviction.Signal) -> String? {
+        guard let (available, capacity) = signal == .memory ? Self.memory() : disk() else {
+            return nil
+        }
+        let threshold: Int64 = settings.eviction.threshold(of: signal, capacity: capacity)
+        guard available < threshold else {
+            pressed[signal] = pressed[signal].flatMap { $0 > 1 ? $0 - 1 : nil }
+            return nil
+        }
+        if pressed.updateValue(Self.calmChecks, forKey: signal) == nil {
+            log.warning(
+                "the node is low on \(signal.resource)",
+                metadata: ["available": "\(available)", "threshold": "\(threshold)"])
+        }
+        return "The node was low on resource: \(signal.resource). "
+            + "Threshold quantity: \(threshold), available: \(available >> 10)Ki."
+    }
+
+    private static func memory() -> (Int64, Int64)? {
+        let text: String = (try? String(contentsOfFile: "/proc/meminfo", encoding: .utf8)) ?? ""
+        func bytes(_ name: String) -> Int64? {
+            text.split(separator: "\n").first { $0.hasPrefix(name) }
+                .flatMap { Int64($0.filter(\.isNumber)) }.map { $0 << 10 }
+        }
+        guard let available = bytes("MemAvailable:"), let total = bytes("MemTotal:") else {
+            return nil
+        }
+        return (available, total)
+    }
+
+    // SAFETY: `statvfs` fills the structure that is passed to it.
+    private func disk() -> (Int64, Int64)? {
+        var facts: statvfs = statvfs()
+        guard unsafe statvfs(settings.dataFolder, &facts) == 0, facts.f_blocks > 0 else {
+            return nil
+        }
+        return (
+            Int64(clamping: facts.f_bavail &* facts.f_frsize),
+            Int64(clamping: facts.f_blocks &* facts.f_frsize)
+        )
+    }
+}
+
+extension PodWorker {
+    /// Nil for a pod that is ending or over.
+    func usedBytes(_ signal: Eviction.Signal) async -> Int64? {
+        let phase: JSON? = pod.value(at: "status.phase")
+        guard rejection == nil, !isTerminating, phase != "Succeeded", phase != "Failed" else {
+            return nil
+        }
+        guard signal == .memory else {
+            let paths: [String] = [folder + "/volumes", logFolder]
+            return try? await offPool { paths.map(VolumeTree.usedBytes).reduce(0, +) }
+        }
+        guard let sandboxID, let records = try? await runtime.containers(in: sandboxID) else {
+            return nil
+        }
+        var total: Int64 = 0
+        for record in records where record.state.isRunning {
+            total += (try? await runtime.stats(record.id).memoryBytes) ?? 0
+        }
+        return total
+    }
+
+    /// Ends the pod without its grace period, as the kubelet does at a hard threshold.
+    func evict(_ message: String) async {
+        rejection = ("Evicted", message)
+        log.warning("evicting pod", metadata: ["pod": "\(name)", "reason": "\(message)"])
+        if let sandboxID {
+            for record in (try? await runtime.containers(in: sandboxID)) ?? []
+            where record.state.isRunning {
+                // The worker's next step stops whatever is left.
+                try? await runtime.stopContainer(record.id, grace: .zero)
+            }
+        }
+        releaseIfEvicted()
+        wake()
+        await tell(.warning, "Evicted", message)
+    }
+
+    /// Frees the volumes of an evicted pod, none of whose containers runs. The pod object stays.
+    func releaseIfEvicted() {
+        guard rejection?.reason == "Evicted" else { return }
+        // If it fails, deleting the pod frees them.
+        try? PodFolders.remove(folder + "/volumes")
+    }
+}
