@@ -180,11 +180,13 @@ let api: [Module] = [
         .api, "APIServer", .library,
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates CustomResources
-        Environment HTTPClient Kinds Logging Manifests NIOCore NIOPosix NameService ObjectCoding
-        Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport ZoneDatabase
+        Environment HTTPClient Joining Kinds Logging Manifests NIOCore NIOPosix NameService
+        ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
+        ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
+    module(.api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel"),
     module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),
@@ -342,9 +344,10 @@ let cli: [Module] = [
     module(
         .cli, "keelson", .executable,
         """
-        BackupService
-        APIServer ArgumentParser CBuildInfo Commands Console Containerd Controllers Environment
-        EtcdServer Gateway HTTPClient HostNetwork Logging NameServer NodeAgent Planning PodModel
+        APIClient APIServer ArgumentParser BackupService CBuildInfo Certificates Commands Console
+        Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer Gateway
+        HTTPClient HostNetwork Joining Logging NIOCore NameServer NodeAgent Planning PodModel
+        StoreModel Transport Wire
         Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
         """,
         release: "-Onone"),

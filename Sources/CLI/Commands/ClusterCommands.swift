@@ -12,7 +12,8 @@ package enum ClusterCommands {
         ApplyCommand.self, WaitCommand.self, RolloutCommand.self, LogsCommand.self,
         ExecCommand.self, EventsCommand.self, APIResourcesCommand.self, StatusCommand.self,
         TreeCommand.self, PlanCommand.self, DriftCommand.self, DiffCommand.self,
-        DescribeCommand.self, ExplainCommand.self, TopCommand.self,
+        DescribeCommand.self, ExplainCommand.self, TopCommand.self, TokenCommand.self,
+        NodeCommand.self,
     ]
 
     /// Whether arguments begin with one of the commands.

@@ -1,3 +1,4 @@
+internal import APIClient
 internal import APIServer
 internal import Containerd
 internal import Controllers
@@ -25,9 +26,12 @@ struct ControlPlane: Sendable {
 
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
     /// those of another server. If the task is cancelled, they do not.
-    func run(on transport: LocalTransport, until stop: AsyncStream<Void>) async {
+    func run(
+        on transport: any APITransport, _ server: ServerPresence, until stop: AsyncStream<Void>
+    ) async {
         let network: ServiceAgentSettings = machine.network.agentSettings(
-            transport.server, nodeName: machine.nodeName, nodeDirectory: nodeFolder)
+            server, isRemote: !machine.roles.contains(.api), nodeName: machine.nodeName,
+            nodeDirectory: nodeFolder)
         let controllers = ControllerService(
             transport, instance: machine.instance, cluster: ClusterFacts(network),
             clockwork: Self.clockwork, log: log)
@@ -37,10 +41,12 @@ struct ControlPlane: Sendable {
         let services = ServiceAgent(
             transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)
         let authority: ServerCAPublisher = ServerCAPublisher(
-            transport, instance: machine.instance, certificate: transport.server.caCertificate,
+            transport, instance: machine.instance, certificate: server.caCertificate,
             clockwork: Self.clockwork, log: log)
         await withDiscardingTaskGroup { group in
-            if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
+            if machine.roles.contains(.api),
+                machine.roles.contains(.node) || machine.roles.contains(.controllers)
+            {
                 group.addTask { await authority.run() }
             }
             if machine.roles.contains(.node) {
@@ -60,7 +66,7 @@ struct ControlPlane: Sendable {
     }
 
     private func runNode(
-        on transport: LocalTransport, _ services: ServiceAgent, _ settings: NodeSettings
+        on transport: any APITransport, _ services: ServiceAgent, _ settings: NodeSettings
     ) async {
         let program = ProcessInfo.processInfo.executable
         let processes = ProcessRuntime(dataFolder: nodeFolder, shimProgram: program) {
@@ -109,6 +115,7 @@ struct ControlPlane: Sendable {
             architecture: Machine.architecture, machineID: Machine.line(of: "/etc/machine-id"),
             bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
         settings.podsMax = machine.podsMax
+        settings.eviction = machine.eviction
         return settings
     }
 
@@ -143,6 +150,7 @@ struct MachineSettings: Sendable {
     /// What runs its containers.
     var runtime = RuntimeSettings()
     var network: NetworkFlags = NetworkFlags()
+    var eviction: Eviction = Eviction()
 
     /// The name of this process among those that run controllers; the same when it comes back.
     var instance: String { "\(nodeName)_\(memberName)" }

@@ -18,8 +18,8 @@ struct Keelson: ParsableCommand {
             CommandGroup(
                 name: "Cluster",
                 subcommands: [
-                    UpCommand.self, DownCommand.self, ServerCommand.self, ImageCommand.self,
-                    SnapshotCommand.self,
+                    UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self,
+                    ImageCommand.self, SnapshotCommand.self,
                 ]),
             CommandGroup(name: "Object", subcommands: ClusterCommands.all),
             CommandGroup(

@@ -24,6 +24,11 @@ struct LineLog: LogHandler {
             text += " \(name)=\(Self.quoted("\(value)"))"
         }
         if let error = event.error { text += " error=\(Self.quoted("\(error)"))" }
+        text = TerminalText.escaped(text).replacing("\n", with: "\\n")
+        if event.level == .error {
+            FailingJobs.note(
+                "\(event.message)", reason: (facts["reason"] ?? facts["error"]).map { "\($0)" } ?? "")
+        }
         if writesJSON {
             var fields: [(String, String)] = [
                 ("level", Self.name(event.level)), ("ts", Self.time()), ("msg", "\(event.message)"),

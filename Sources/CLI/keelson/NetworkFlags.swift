@@ -8,7 +8,7 @@ internal import ServiceModel
 /// The network flags of `keelson server`.
 struct NetworkFlags: Sendable {
     private var asked: NetworkRequest = NetworkRequest()
-    private var nodeAddress: IPv4Address?
+    private(set) var nodeAddress: IPv4Address?
     private var resolvConf: String = "/etc/resolv.conf"
     /// Where the other store members reach this one, which is a good guess for the node's address.
     var peerAddress: IPv4Address?
@@ -73,17 +73,19 @@ struct NetworkFlags: Sendable {
     }
 
     func agentSettings(
-        _ server: ServerPresence, nodeName: String, nodeDirectory: String
+        _ server: ServerPresence, isRemote: Bool, nodeName: String, nodeDirectory: String
     ) -> ServiceAgentSettings {
         var address: IPv4Address = .localhost
         if server.network.mode == .pod {
             let peer: IPv4Address? = peerAddress?.isLoopback == false ? peerAddress : nil
             address = nodeAddress ?? peer ?? PodNetworkHost.nodeAddress() ?? .localhost
         }
-        return ServiceAgentSettings(
+        var settings: ServiceAgentSettings = ServiceAgentSettings(
             network: server.network, nodeName: nodeName, nodeAddress: address,
             nodeDirectory: nodeDirectory, apiHost: server.host, apiPort: server.port,
             resolvConf: resolvConf)
+        settings.hasAPIServer = !isRemote
+        return settings
     }
 }
 

@@ -1,8 +1,11 @@
 internal import APIServer
 internal import ArgumentParser
 internal import BackupService
+internal import Certificates
 internal import Console
 internal import Dispatch
+internal import Encryption
+internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
@@ -11,6 +14,7 @@ internal import Runtimes
 internal import ServiceModel
 internal import Storage
 internal import StoreCommands
+internal import StoreModel
 
 /// `keelson server`: the control plane on one machine: a store and an API server in one process.
 struct ServerCommand: ParsableCommand {
@@ -28,17 +32,40 @@ struct ServerCommand: ParsableCommand {
     func run() throws {
         // Before any other thread is there: threads take over from this one what they block.
         let signals = TerminationSignals()
-        let (api, store, machine) = parsed()
+        let options = parsed()
         OpenFiles.allowMany()
-        try runToEnd { try await Self.serve(api, store, machine, until: signals) }
+        try runToEnd {
+            let log = LineLog.logger(for: options.store)
+            do {
+                try await Self.serve(options, until: signals, log)
+            } catch {
+                log.critical("cannot start", metadata: ["reason": "\(error)"])
+                if case NetworkConflict.mode = error { Glibc.exit(Self.wrongModeExitCode) }
+                Glibc.exit(1)
+            }
+        }
     }
 
     private static func serve(
-        _ api: APIServerSettings, _ store: StoreSettings, _ machine: MachineSettings,
-        until signals: TerminationSignals
+        _ given: ServerOptions, until signals: TerminationSignals, _ log: Logger
     ) async throws {
-        let log = LineLog.logger(for: store)
-        let node = StoreNode(settings: store, disk: PosixDisk(), log: log) { [log] ending in
+        var hooks = ClusterHooks()
+        hooks.audit = try given.security.openAuditLog(log)
+        hooks.encryptionKey = given.security.encryption.writeKeyID ?? ""
+        hooks.failingJobs = { FailingJobs.current() }
+        let options = try await signals.interruptible {
+            var options = given
+            if options.external == nil { try await options.enroll(log) }
+            options.settleAddresses()
+            return options
+        }
+        if let external = options.external {
+            try PrivateFiles.makeDirectory(options.api.dataDirectory)
+            let client = RemoteClient(external)
+            try await serve(options, on: client, hooks, until: signals, log)
+            return await client.close()
+        }
+        let node = StoreNode(settings: options.store, disk: PosixDisk(), log: log) { ending in
             switch ending {
             case .removed:
                 log.error("the member has been permanently removed from the cluster")
@@ -48,26 +75,45 @@ struct ServerCommand: ParsableCommand {
                 Glibc.exit(1)
             }
         }
-        do {
-            let backups = try BackupService(store, log: log)
-            try await node.start()
-            let lock: ServerLock = try ServerLock(taking: api.dataDirectory)
-            try backups?.start(node, publishes: true)
-            defer { backups?.stop() }
-            let pods = LocalPods()
-            let server = APIServerNode(
-                settings: api, store: node.client, surroundings: surroundings, podStreams: pods,
-                keelsonVersion: ServerVersion.keelson, log: log)
-            let plane = ControlPlane(
-                machine: machine, dataFolder: api.dataDirectory, pods: pods, log: log)
-            try await serve(server, api, plane, lock, until: signals, log)
-            if machine.endsPods { await pods.endAll(log) }
-        } catch {
-            log.critical("cannot start", metadata: ["reason": "\(error)"])
-            if case NetworkConflict.mode = error { Glibc.exit(wrongModeExitCode) }
-            Glibc.exit(1)
-        }
+        let backups = try BackupService(options.store, log: log)
+        try await node.start()
+        try await signals.interruptible { try await options.awaitPromotion(log) }
+        try backups?.start(node, publishes: true)
+        let administration = try EmbeddedAdministration(
+            node, socketPath: options.store.localSocketPath, peers: options.peerIdentity)
+        hooks.administration = administration
+        try await serve(options, on: node.client, hooks, until: signals, log)
+        backups?.stop()
+        await administration.close()
         await node.stop()
+    }
+
+    private static func serve(
+        _ options: ServerOptions, on raw: any KeyValueClient, _ hooks: ClusterHooks,
+        until signals: TerminationSignals, _ log: Logger
+    ) async throws {
+        let (api, machine) = (options.api, options.machine)
+        let lock: ServerLock = try ServerLock(taking: api.dataDirectory)
+        let store = EncryptingClient(raw, options.security.encryption)
+        do throws(KeyValueFailure) {
+            try await store.checkKeys()
+        } catch {
+            // A store that is away is waited for by the API server.
+            if case .refused(let reason) = error { throw LifecycleError(reason) }
+        }
+        let pods = LocalPods()
+        let server = APIServerNode(
+            settings: api, store: store, surroundings: surroundings, podStreams: pods,
+            hooks: hooks, keelsonVersion: ServerVersion.keelson, log: log)
+        let plane = ControlPlane(
+            machine: machine, dataFolder: api.dataDirectory, pods: pods, log: log)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { await options.peerIdentity?.keepRenewed(log) }
+            group.addTask { await options.security.reencrypt(store, log) }
+            defer { group.cancelAll() }
+            try await serve(server, api, plane, lock, until: signals, log)
+        }
+        if machine.endsPods { await pods.endAll(log) }
     }
 
     /// Serves until a signal comes.
@@ -81,7 +127,7 @@ struct ServerCommand: ParsableCommand {
         try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask {
                 for await transport in serving {
-                    await plane.run(on: transport, until: stopping)
+                    await plane.run(on: transport, transport.server, until: stopping)
                 }
                 return true
             }
@@ -112,50 +158,11 @@ struct ServerCommand: ParsableCommand {
     }
 
     /// Wrong flags end the process as they do in etcd: a line, and exit code 2.
-    private func parsed() -> (APIServerSettings, StoreSettings, MachineSettings) {
+    private func parsed() -> ServerOptions {
         do {
-            var api = APIServerSettings()
-            let own = [
-                "api-listen", "token-auth-file", "node-name", "roles", "pods-on-exit", "max-pods",
-                "model-cache",
-            ]
-            let (runtime, remaining) = try RuntimeFlags.take(from: arguments)
-            let (network, others) = try NetworkFlags.take(from: remaining)
-            let (values, rest) = try OwnFlags.take(own, from: others)
-            let environment = ProcessInfo.processInfo.environment
-            guard case .run(var store) = try StoreFlags.parse(rest, environment: environment)
-            else {
-                print(ServerHelp.text)
-                Glibc.exit(0)
-            }
-            if let address = values["api-listen"] { try api.listen(on: address) }
-            api.tokenFile = values["token-auth-file"] ?? ""
-            if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
-            api.dataDirectory = store.dataDirectory
-            store.localSocketPath = store.dataDirectory + "/store.sock"
-            let names = OwnFlags.names(rest, environment).union(store.givenFlags)
-            if !names.contains("listen-client-urls") { store.listenClientURLs = [] }
-            if !names.contains("listen-peer-urls") { store.listenPeerURLs = [] }
-            var machine = MachineSettings(
-                nodeName: values["node-name"] ?? ProcessInfo.processInfo.hostName.lowercased(),
-                memberName: store.name,
-                roles: try ServerRoles(values["roles"]),
-                endsPods: try MachineSettings.endsPods(values["pods-on-exit"]),
-                podsMax: try MachineSettings.podsMax(values["max-pods"]),
-                modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]),
-                runtime: runtime)
-            api.nodeName = machine.roles.contains(.node) ? machine.nodeName : nil
-            // Existing clusters of servers have peer certificates that this check would reject.
-            if !store.givenFlags.contains(where: { $0.hasSuffix("skip-client-san-verification") }) {
-                store.peerTLS.skipsAddressCheck = true
-            }
-            if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
-            machine.network = network
-            machine.network.peerAddress = api.peerHost.flatMap { IPv4Address($0) }
-            api.network = try network.request(
-                usesPodNetwork: runtime.usesContainerd, hasNode: machine.roles.contains(.node),
-                dataDirectory: api.dataDirectory)
-            return (api, store, machine)
+            if let options = try ServerOptions(arguments) { return options }
+            print(ServerHelp.text)
+            Glibc.exit(0)
         } catch {
             StandardStream.error.offer("keelson server: \(error)\n")
             Glibc.exit(2)
@@ -163,7 +170,7 @@ struct ServerCommand: ParsableCommand {
     }
 
     /// The machine's clocks and its entropy.
-    private static var surroundings: Surroundings {
+    static var surroundings: Surroundings {
         Surroundings(
             now: { Int64(Date().timeIntervalSince1970) },
             monotonic: { Int64(clamping: DispatchTime.now().uptimeNanoseconds) },

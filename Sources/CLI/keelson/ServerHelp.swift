@@ -11,8 +11,22 @@ enum ServerHelp {
           --roles LIST                 Parts to run (default store,api,controllers,node)
           --log-level LEVEL            debug, info, warn or error (default info)
 
+        Joining ("keelson token create" prints the command):
+          --join URL                   Join the cluster of this server; used at the first start only
+          --token TOKEN                Join token; or --token-file FILE, or KEELSON_TOKEN
+
         API server:
-          --api-listen IPV4:PORT       Address to serve on (default 127.0.0.1:6443)
+          --api-listen IPV4:PORT       Address to serve on (default 127.0.0.1:6443; with --join,
+                                       the address that leads to that server)
+          --advertise-address IPV4     Address for other machines, with --api-listen 0.0.0.0:PORT
+          --tls-san NAME               Further DNS name or IP address of the serving certificate;
+                                       may be repeated
+          --replace-cluster-ca         Make the CA in DIR/pki the cluster CA
+          --encryption-provider-config FILE
+                                       Encrypt at rest, as a Kubernetes EncryptionConfiguration says
+          --audit-log-path FILE        Write audit events at the Metadata level; - for stdout
+          --audit-log-maxsize MB       Size at which the audit log is rotated (default 100)
+          --audit-log-maxbackup N      Rotated audit logs to keep (default 10)
           --token-auth-file FILE       Static bearer tokens, one a line: token,user,uid,"groups"
 
         Node:
@@ -24,6 +38,8 @@ enum ServerHelp {
           --registry-ca HOST=FILE      CA bundle of a registry; may be repeated
           --max-pods N                 Most pods on this node (default 250)
           --model-cache SIZE           Size of the model cache (default 64Gi)
+          --eviction-hard LIST         Evict pods below these (default memory.available<100Mi and
+                                       nodefs.available<5%, at most 1Gi)
           --pods-on-exit keep|stop     What happens to pods when the server stops (default keep)
 
         Network (all but --resolv-conf concern the pod network of --runtime containerd):
@@ -43,12 +59,33 @@ enum ServerHelp {
 
         Store:
           --listen-client-urls URLS    Serve the etcd API (default: only on DIR/store.sock)
-          --listen-peer-urls URLS      Listen for other members (default: none)
+          --listen-peer-urls URLS      Listen for other members (default: none, and port 2380 once
+                                       a server joins)
+          --store-endpoints URLS       Use this etcd cluster instead of the embedded store,
+                                       with --cacert, --cert and --key as for etcdctl
           All other flags of "keelson store --help" apply as well.
 
         Example:
           keelson server --data-dir /var/lib/keelson --runtime containerd
           kubectl --kubeconfig /var/lib/keelson/kubeconfig get nodes
+        """
+
+    static let agent: String = """
+        Run a worker node of a cluster in the foreground.
+
+        Usage: keelson agent --join URL --token TOKEN [FLAGS]
+
+          --join URL                   A server of the cluster; needed at the first start only
+          --token TOKEN                Join token; or --token-file FILE, or KEELSON_TOKEN
+          --data-dir DIR               Data directory (default agent.keelson)
+          --listen IPV4:PORT           Where servers reach pods' logs and exec (default: the
+                                       address that leads to the server, port 10250)
+          --log-level LEVEL            debug, info, warn or error (default info)
+
+        The Node flags of "keelson server --help" apply as well, and --node-ip and --resolv-conf.
+
+        Example:
+          keelson token create --role agent    # on a server; prints the command for this machine
         """
 
     static let up: String = """

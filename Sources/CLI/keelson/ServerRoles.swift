@@ -15,22 +15,30 @@ struct ServerRoles: Equatable {
             case .unknown(let name):
                 "unknown role \"\(name)\": expected "
                     + Role.allCases.map(\.rawValue).joined(separator: ", ")
-            case .missing(let role): "role \(role.rawValue) cannot be left out yet"
+            case .missing(let role):
+                "role \(role.rawValue) cannot be left out: "
+                    + (role == .store ? "that needs --store-endpoints" : "use keelson agent")
             }
         }
     }
 
     private let roles: Set<Role>
 
+    /// What `keelson agent` runs.
+    static let agent: ServerRoles = ServerRoles(only: [.node])
+
+    private init(only roles: Set<Role>) { self.roles = roles }
+
     /// Everything, if nothing is said.
-    init(_ text: String?) throws(Problem) {
+    init(_ text: String?, needsStore: Bool) throws(Problem) {
         var roles: Set<Role> = []
         for name in (text ?? "").split(separator: ",") {
             guard let role = Role(rawValue: String(name)) else { throw .unknown(String(name)) }
             roles.insert(role)
         }
         if text == nil { roles = Set(Role.allCases) }
-        for role in [Role.store, .api] where !roles.contains(role) { throw .missing(role) }
+        if needsStore, !roles.contains(.store) { throw .missing(.store) }
+        if !roles.contains(.api) { throw .missing(.api) }
         self.roles = roles
     }
 

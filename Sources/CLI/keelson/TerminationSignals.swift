@@ -23,6 +23,25 @@ struct TerminationSignals {
         return number == SIGINT ? "interrupt" : "terminated"
     }
 
+    /// Runs a step of the start that may wait for long. A signal meanwhile ends the process.
+    func interruptible<Value: Sendable>(
+        _ body: @Sendable () async throws -> Value
+    ) async throws -> Value {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask {
+                while (try? await Task.sleep(for: .milliseconds(500))) != nil {
+                    var pending: sigset_t = sigset_t()
+                    unsafe sigpending(&pending)
+                    if unsafe sigismember(&pending, SIGTERM) + sigismember(&pending, SIGINT) > 0 {
+                        exit(0)
+                    }
+                }
+            }
+            defer { group.cancelAll() }
+            return try await body()
+        }
+    }
+
     /// Waits on a thread of its own: it may be for long.
     /// - Throws: `CancellationError`; the thread waits on, until the process ends.
     func next() async throws -> String {

@@ -49,6 +49,7 @@ import Testing
             make -s -C clone install KEELSON='\(Programs.keelson)' PREFIX=$HOME/prefix
             rm -rf origin clone
             PATH=$HOME/prefix/bin:$PATH share=$HOME/prefix/share
+            grep "^ExecStart=$HOME/prefix/bin/keelson agent " prefix/lib/systemd/system/keelson-agent.service
             systemd-analyze verify prefix/lib/systemd/system/*.service 2>&1 | tee verified
             ! grep keelson verified || exit 1
             \(Self.mainJob)

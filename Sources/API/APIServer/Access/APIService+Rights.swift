@@ -36,6 +36,7 @@ extension APIService {
         _ given: JSON, old: JSON?, _ call: ResourceCall
     ) async throws(APIFailure) -> JSON {
         let object = try completed(given, old: old, call.resource)
+        try checkNodeWrite(object, old: old, call)
         try await checkGrant(object, old: old, call)
         try await checkModelFile(object, old: old, call)
         if old == nil, call.kind.group == "certificates.k8s.io", !call.resource.isCustom {

@@ -16,9 +16,13 @@ struct HTTPRequest: Sendable {
     /// The client's certificate in DER; verified.
     var peerCertificate: Bytes?
 
+    /// Path and query as they were sent.
+    let target: String
+
     /// Decodes a head.
     init(_ head: RequestHead, peerCertificate: Bytes?) throws(MalformedTarget) {
         method = head.method
+        target = head.target
         segments = []
         for part in head.path.split(separator: "/") {
             segments.append(try QueryParameters.decoded(part))

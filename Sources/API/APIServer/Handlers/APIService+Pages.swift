@@ -15,7 +15,7 @@ extension APIService {
             let watches = try await onLoop { $0.sessionCount }
             return Answer(
                 contentType: "text/plain; version=0.0.4; charset=utf-8",
-                body: Bytes(metrics.text(watches: watches).utf8))
+                body: Bytes((metrics.text(watches: watches) + (await clusterMetrics())).utf8))
         case "healthz", "livez", "readyz":
             guard path.count <= 2 else { throw .pageNotFound }
             return try await health(request, page: path[0], only: path.dropFirst().first)

@@ -26,17 +26,24 @@ struct APIService: Sendable {
     let settledNetwork: SettledNetwork = SettledNetwork()
     let admission: AdmissionState = AdmissionState()
     let aggregator: Aggregator = Aggregator()
+    let nodePods: NodePods = NodePods()
 
     /// Answers a request, whatever becomes of it.
     func answer(_ exchange: Exchange) async {
         let start = surroundings.monotonic()
         let request = exchange.request
+        let entry: AuditEntry? = facts.cluster?.hooks.audit.map {
+            AuditEntry(receivedAtMicroseconds: $0.nowMicroseconds)
+        }
         do throws(APIFailure) {
-            switch try await outcome(of: exchange) {
+            switch try await outcome(of: exchange, entry) {
             case .answer(let answer):
+                audit(entry, request, status: answer.status)
                 exchange.answer(answer)
                 metrics.count(request, answer.status, since: start, until: surroundings.monotonic())
-            case .stream: metrics.count(request, 200, since: start, until: start)
+            case .stream:
+                audit(entry, request, status: 200, isStream: true)
+                metrics.count(request, 200, since: start, until: start)
             }
         } catch {
             if error.code >= 500 {
@@ -47,6 +54,7 @@ struct APIService: Sendable {
                         "reason": "\(error.message)",
                     ])
             }
+            audit(entry, request, status: error.code, failure: error)
             exchange.answer(Answer(error))
             metrics.count(request, error.code, since: start, until: surroundings.monotonic())
         }
@@ -59,9 +67,16 @@ struct APIService: Sendable {
         case stream
     }
 
-    private func outcome(of exchange: Exchange) async throws(APIFailure) -> Outcome {
+    private func outcome(
+        of exchange: Exchange, _ entry: AuditEntry?
+    ) async throws(APIFailure) -> Outcome {
         let request = exchange.request
-        let user = try await actor(of: request, try await client(of: request))
+        let sender = try await client(of: request)
+        entry?.authenticated(as: sender)
+        try await checkRegistration(of: sender)
+        let user = try await actor(of: request, sender)
+        entry?.acts(as: user)
+        if let answer = try await clusterAnswer(to: request, from: user) { return .answer(answer) }
         guard case .resource(let address) = ResourcePath(request.segments) else {
             try await authorize(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
@@ -73,7 +88,9 @@ struct APIService: Sendable {
             throw .methodNotAllowed(
                 GroupName(address.resource, group: address.group), request.method)
         }
-        try await authorize(Self.attributes(of: address, verb, request), user)
+        let attributes = Self.attributes(of: address, verb, request)
+        entry?.addresses(attributes)
+        try await authorize(attributes, user, request)
         if try await proxy(exchange, for: user) { return .stream }
         if address.group == ResourceMetrics.group {
             return .answer(try await resourceMetrics(address, verb, request, user))

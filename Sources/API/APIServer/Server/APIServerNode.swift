@@ -1,4 +1,3 @@
-internal import Certificates
 package import Environment
 package import Logging
 internal import NIOCore
@@ -7,6 +6,7 @@ internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
 package import StoreModel
+internal import Synchronization
 internal import Transport
 
 /// A Kubernetes-style API server on a store: TLS, HTTP/1.1 and HTTP/2 on one port.
@@ -19,6 +19,7 @@ package struct APIServerNode: Sendable {
     private let store: any KeyValueClient
     private let surroundings: Surroundings
     private let podStreams: any PodStreams
+    private let hooks: ClusterHooks
     private let keelsonVersion: String
     private let log: Logger
 
@@ -29,12 +30,14 @@ package struct APIServerNode: Sendable {
     /// - Parameter podStreams: leads to the pods, for their logs.
     package init(
         settings: APIServerSettings, store: any KeyValueClient, surroundings: Surroundings,
-        podStreams: any PodStreams = NoPodStreams(), keelsonVersion: String, log: Logger
+        podStreams: any PodStreams = NoPodStreams(), hooks: ClusterHooks = ClusterHooks(),
+        keelsonVersion: String, log: Logger
     ) {
         self.settings = settings
         self.store = store
         self.surroundings = surroundings
         self.podStreams = podStreams
+        self.hooks = hooks
         self.keelsonVersion = keelsonVersion
         self.log = log
     }
@@ -46,7 +49,7 @@ package struct APIServerNode: Sendable {
         disk: sending any Disk,
         ready: @escaping @Sendable (_ port: Int, _ api: LocalTransport) -> Void
     ) async throws {
-        let identity = ServerIdentity(root: settings.dataDirectory, disk: disk)
+        let identity = ServerIdentity(root: settings.dataDirectory)
         var authentication = try authentication(disk)
         let localToken = token()
         let peerToken = token()
@@ -60,28 +63,31 @@ package struct APIServerNode: Sendable {
         // The certificate is made before the store has a quorum, so it goes by the local member.
         let expected: ClusterNetwork = settings.network.applied(
             to: await NetworkRecord.peek(in: store))
-        let authority = try identity.prepareServer(
-            names: Array(Set(names)).sorted(), addresses: addresses + [expected.apiAddress.octets],
-            surroundings)
-        let pem: String = authority.identity.certificate
+        let outer: String = settings.advertiseAddress ?? settings.outerAddress(among: addresses)
+        let more: [[UInt8]] = [expected.apiAddress, IPv4Address(outer) ?? .localhost].map(\.octets)
+        let certificates: ServerCertificates = try ServerCertificates(
+            identity, names: Set(names + settings.extraNames).sorted(),
+            addresses: Set(addresses + more + settings.extraAddresses).sorted {
+                $0.lexicographicallyPrecedes($1)
+            }, now: surroundings.now, log: log)
+        try await certificates.prepare(store, replacesClusterCA: settings.replacesClusterCA)
+        let cluster: ClusterState = ClusterState(
+            certificates: certificates, hooks: hooks, settings: settings)
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         do {
             try await serve(
-                group.next(), identity, authority, authentication,
-                NodeWay(
-                    address: settings.outerAddress(among: addresses),
-                    authority: authority.identity.certificate, token: peerToken)
+                group.next(), identity, cluster, authentication,
+                NodeWay(address: outer, authority: "", token: peerToken)
             ) { port, connection, network in
-                if network.apiAddress != expected.apiAddress {
-                    log.warning(
-                        "the serving certificate lacks the kubernetes Service's address: restart",
-                        metadata: ["address": "\(network.apiAddress)"])
-                }
-                let server: ServerPresence = ServerPresence(
-                    network: network, host: IPv4Address(settings.host) ?? .localhost,
-                    port: UInt16(clamping: port), caCertificate: pem)
-                ready(
-                    port, LocalTransport(connection: connection, token: localToken, server: server))
+                var server: ServerPresence = ServerPresence()
+                server.network = network
+                server.host = IPv4Address(settings.host) ?? .localhost
+                server.port = UInt16(clamping: port)
+                server.caCertificate = cluster.way.authority
+                let local: LocalTransport = LocalTransport(
+                    connection: connection, token: localToken, server: server)
+                cluster.changing.withLock { $0.transport = local }
+                ready(port, local)
             }
         } catch {
             // What went wrong first is what the operator needs to hear.
@@ -105,7 +111,7 @@ package struct APIServerNode: Sendable {
     }
 
     private func serve(
-        _ loop: any EventLoop, _ identity: ServerIdentity, _ authority: CertificateAuthority,
+        _ loop: any EventLoop, _ identity: ServerIdentity, _ cluster: ClusterState,
         _ authentication: Authentication, _ way: NodeWay,
         _ ready: @escaping @Sendable (Int, LocalConnection, ClusterNetwork) -> Void
     ) async throws {
@@ -113,27 +119,28 @@ package struct APIServerNode: Sendable {
             address: "\(settings.host):\(settings.port)", keelsonVersion: keelsonVersion,
             nodeName: settings.nodeName)
         facts.networkRequest = settings.network
+        facts.cluster = cluster
         let parts = try await APIServerParts.make(
             loop: loop, store: store, authentication: authentication, facts: facts,
             surroundings: surroundings, podStreams: podStreams, log: log)
         let files = TLSFiles(
-            certificate: identity.serverFile, key: identity.serverKeyFile,
-            trustedAuthorities: identity.authorityFile, acceptsClientCertificate: true)
+            certificate: identity.serverStem + ".crt", key: identity.serverStem + ".key",
+            trustedAuthorities: await cluster.certificates.trustFile, acceptsClientCertificate: true)
         let listener = try await loop.submit {
             try Listener(
                 loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: files)
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
         let port = try await listener.bind(host: host, port: settings.port).get()
-        try identity.writeKubeconfig(
-            serverURL: "https://\(settings.host):\(port)", authority: authority, surroundings)
+        try await cluster.certificates.writeKubeconfig(serverURL: "https://\(settings.host):\(port)")
         let connection = try await loop.submit {
             LocalConnection(
                 loop: loop, router: NIOLoopBound(parts.router.value, eventLoop: loop))
         }.get()
         var way = way
         way.address += ":\(port)"
-        await parts.run(way: settings.peerHost == nil ? nil : way, clientCA: way.authority) {
+        cluster.changing.withLock { [way] in $0.way = way }
+        await parts.run {
             ready(port, connection, parts.service.settledNetwork.network)
         }
         // Requests under way may finish.

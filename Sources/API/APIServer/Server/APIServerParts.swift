@@ -2,6 +2,7 @@ internal import Logging
 internal import NIOCore
 internal import Primitives
 internal import ResourceModel
+internal import ServiceModel
 internal import StoreModel
 internal import Transport
 
@@ -79,8 +80,12 @@ struct APIServerParts: Sendable {
                 group.addTask { await service.follow(source) }
             }
             group.addTask { await service.maintainQuotas() }
-            group.addTask { await service.maintainAPIServices(clientCA: clientCA) }
+            group.addTask {
+                let authority = await service.facts.cluster?.certificates.clientAuthorities
+                await service.maintainAPIServices(clientCA: authority ?? clientCA)
+            }
             if let way { group.addTask { await service.announce(way) } }
+            group.addTask { await service.maintainCluster() }
             if !isComplete { group.addTask { await service.keepPreparingDefaults() } }
             let compaction = HistoryCompaction(
                 client: service.store.client, clock: service.surroundings.clock, log: service.log)
@@ -105,6 +110,9 @@ struct APIServerParts: Sendable {
         while !Task.isCancelled {
             do throws(APIFailure) {
                 guard try await service.prepareNetwork() else { return false }
+                await service.facts.cluster?.certificates.include(
+                    address: service.settledNetwork.network.apiAddress.octets)
+                try await service.facts.cluster?.settle(service.store)
                 try await service.prepareNamespaces()
                 try await service.loadAdmissionState()
                 _ = try await housekeeper.tendDefinitions()

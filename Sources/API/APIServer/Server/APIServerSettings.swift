@@ -15,6 +15,15 @@ package struct APIServerSettings: Sendable, Equatable {
     /// By which host other servers that use the same store reach this machine's member, and so are
     /// to be told the way to the node; nil if there are none.
     package var peerHost: String?
+    /// Whether other servers may use the same store, and so are to be told of this one.
+    package var hasOtherServers: Bool = false
+    /// The IPv4 address at which other machines reach this server; nil to guess it.
+    package var advertiseAddress: String?
+    /// `--tls-san`.
+    package var extraNames: [String] = []
+    package var extraAddresses: [[UInt8]] = []
+    /// Whether the CA in the data directory becomes the cluster's, even if that has another.
+    package var replacesClusterCA: Bool = false
     /// What the flags say about the cluster network.
     package var network: NetworkRequest = NetworkRequest()
 

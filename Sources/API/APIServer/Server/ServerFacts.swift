@@ -11,6 +11,8 @@ package struct ServerFacts: Sendable {
     /// The node whose pods this server reaches by itself; nil for none.
     package var nodeName: String?
     var networkRequest: NetworkRequest = NetworkRequest()
+    /// Nil for a server without a port.
+    var cluster: ClusterState?
 
     /// The Kubernetes version whose API this is; clients compare it with their own.
     static let kubernetesVersion = "v1.34.3"

@@ -8,4 +8,6 @@ package struct ServerPresence: Sendable {
     package var port: UInt16 = 6_443
     /// The CA that signed the serving certificate, in PEM.
     package var caCertificate: String = ""
+
+    package init() {}
 }

@@ -16,14 +16,20 @@ struct StatusCommand: ClusterCommand {
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
-        let store = try StoreOverview.ask(
-            endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
-                ?? LocalStore.endpoint(ProcessInfo.processInfo.environment),
-            ProcessInfo.processInfo.environment)
+        let servers = ServerReports(cluster)
+        let named = endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
+        let place = named ?? LocalStore.endpoint(ProcessInfo.processInfo.environment)
+        // Members of joined servers have no client port, and a remote user has no socket.
+        let asksStore =
+            named != nil || servers.count == 0 || (servers.count == 1 && place.hasPrefix("unix"))
+        let store =
+            asksStore
+            ? try StoreOverview.ask(place, ProcessInfo.processInfo.environment) : servers.store
         var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
         var backups = BackupOverview()
         var version: String?
-        var problems = store.problems
+        var problems = store.problems + servers.problems
+        for warning in servers.warnings { Standard.complain("Warning: " + warning) }
         do {
             let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
             version = answer["gitVersion"].stringValue

@@ -42,7 +42,7 @@ struct ClusterOptions: ParsableArguments {
     var impersonatedGroups: [String] = []
 
     /// What the flags and files lead to.
-    func session() throws -> Session {
+    func session(warns: Bool = true) throws -> Session {
         var overrides = Kubeconfig.Overrides()
         // As for kubectl, `--context "$UNSET"` says nothing.
         overrides.context = context == "" ? nil : context
@@ -60,7 +60,7 @@ struct ClusterOptions: ParsableArguments {
         overrides.impersonatedGroups = impersonatedGroups
         let endpoint = try configuration().access(overrides, readFile: Standard.read)
         try ObjectPlace.check(endpoint.namespace, as: "namespace")
-        if endpoint.withholdsCredentials {
+        if warns, endpoint.withholdsCredentials {
             Standard.complain("Warning: credentials are not sent to \(endpoint.server): no TLS")
         }
         let timeout = try requestTimeout.flatMap {

@@ -9,6 +9,11 @@ import Testing
     private static let unrecorded = [
         "server": "serves until it is ended; every test here runs it",
         "store": "serves until it is ended; the stories run it",
+        "agent": "serves until it is ended; ClusterScenarioTests run it",
+        "token create": "prints random tokens; ClusterScenarioTests run it",
+        "token list": "prints random tokens; ClusterScenarioTests run it",
+        "token delete": "needs a random token; ClusterScenarioTests run it",
+        "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",
         "image import": "needs containerd; ContainerTests run it",

@@ -1,0 +1,198 @@
+internal import Authorization
+internal import NIOCore
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+internal import Synchronization
+
+extension UserInfo {
+    /// Begins the group that ties an agent's certificate to one registration of its node.
+    static let registrationPrefix: String = "keelson:registration:"
+
+    var node: String? { NodeRules.node(ofUser: name, groups: groups) }
+
+    var registration: String? {
+        groups.first { $0.hasPrefix(Self.registrationPrefix) }
+            .map { String($0.dropFirst(Self.registrationPrefix.count)) }
+    }
+}
+
+/// Applies `NodeRules`.
+extension APIService {
+    private static let podKeys: RegistryKeys = RegistryKeys(
+        group: "", resource: "pods", isNamespaced: true)
+
+    /// Refuses the certificate of an agent that has been removed.
+    func checkRegistration(of user: UserInfo) async throws(APIFailure) {
+        guard let registration = user.registration, let node = user.node else { return }
+        for isLocal in [true, false] {
+            let record: JSON? = try await records(.agents).get(node, isLocal: isLocal)
+            if record["registration"].stringValue == registration { return }
+        }
+        throw APIFailure(
+            401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
+    }
+
+    /// Authorizes a request for a resource, by the rules for nodes and then by RBAC.
+    func authorize(
+        _ attributes: AccessAttributes, _ user: UserInfo, _ request: HTTPRequest
+    ) async throws(APIFailure) {
+        if let node = user.node, try await allows(node, attributes, request) { return }
+        try await authorize(attributes, user)
+    }
+
+    func checkNodeWrite(_ object: JSON, old: JSON?, _ call: ResourceCall) throws(APIFailure) {
+        guard let node = call.user.node,
+            let objection = NodeRules.objection(
+                toWriting: object, old: old, resource: "\(call.kind.group)/\(call.kind.resource)",
+                namespace: call.address.namespace ?? "", node: node)
+        else { return }
+        throw .forbidden(
+            call.kind.groupVersionResource.groupResource,
+            object["metadata"]["name"].stringValue ?? "", objection)
+    }
+
+    private func allows(
+        _ node: String, _ attributes: AccessAttributes, _ request: HTTPRequest
+    ) async throws(APIFailure) -> Bool {
+        switch NodeRules.decide(attributes, node: node) {
+        case .allowed: return true
+        case .noOpinion: return false
+        case .ownPodList:
+            let selector: FieldSelector? = try? FieldSelector(
+                parsing: request.query["fieldSelector"] ?? "")
+            if selector?.requiredValue(of: "spec.nodeName") == node { return true }
+            // To enforce a NetworkPolicy, a node needs the labels and addresses of all pods.
+            let policies: RegistryKeys = RegistryKeys(
+                group: "networking.k8s.io", resource: "networkpolicies", isNamespaced: true)
+            return try await store.range(
+                RangeRequest(policies.range(namespace: nil), isCountOnly: true)
+            ).answer.count > 0
+        case .ownPod:
+            guard let found = try await boundNode(attributes.namespace, attributes.name) else {
+                throw .notFound(GroupName("pods", group: ""), attributes.name)
+            }
+            return found == node
+        case .podToken:
+            let bound: JSON? = try body(of: request).json["spec"]["boundObjectRef"]
+            guard bound["kind"] == "Pod", let pod = bound["name"].stringValue else { return false }
+            return try await boundNode(attributes.namespace, pod) == node
+        case .usedByPod:
+            if try await isUsed(attributes, by: node) { return true }
+            // The node may have heard of its pod from a faster server.
+            let revision: Revision = try await store.revision(of: Self.podKeys)
+            do {
+                try await loop.flatSubmit { [loop, caches] in
+                    caches.value.cache(Self.podKeys)?.wait(
+                        for: revision, on: loop, atMost: .seconds(10))
+                        ?? loop.makeFailedFuture(CacheClosed())
+                }.get()
+            } catch {
+                throw .serviceUnavailable("the pods are not known yet", retryAfterSeconds: 1)
+            }
+            return try await isUsed(attributes, by: node)
+        }
+    }
+
+    /// Nil if there is no such pod, and empty if it is not scheduled.
+    private func boundNode(_ namespace: String, _ pod: String) async throws(APIFailure) -> String? {
+        try await store.object(Self.podKeys.key(namespace: namespace, name: pod))
+            .map { NodePods.node(of: $0) ?? "" }
+    }
+
+    private func isUsed(_ attributes: AccessAttributes, by node: String) async throws(APIFailure)
+        -> Bool
+    {
+        let index: NodePods = nodePods
+        let pods: [VersionedObject] = try await onLoop { caches in
+            caches.cache(Self.podKeys).map { index.pods(of: node, in: attributes.namespace, $0) }
+                ?? []
+        }
+        var references: Set<String> = []
+        for pod in pods {
+            references.formUnion(NodeRules.references(of: (try? JSON(parsing: pod.bytes)) ?? .null))
+            if references.contains("\(attributes.resource)/\(attributes.name)") { return true }
+        }
+        guard attributes.resource == "secrets" else { return false }
+        if try await isIngressCertificate(attributes) { return true }
+        let accounts: RegistryKeys = RegistryKeys(
+            group: "", resource: "serviceaccounts", isNamespaced: true)
+        for reference in references where reference.hasPrefix("serviceaccounts/") {
+            let name: String = String(reference.drop { $0 != "/" }.dropFirst())
+            let account: VersionedObject? = try await store.object(
+                accounts.key(namespace: attributes.namespace, name: name))
+            let secrets: JSON? = account.flatMap { try? JSON(parsing: $0.bytes) }[
+                "imagePullSecrets"]
+            if secrets.arrayValue?.contains(where: { $0["name"].stringValue == attributes.name })
+                == true
+            {
+                return true
+            }
+        }
+        return false
+    }
+
+    /// The gateway of every node terminates TLS for every Ingress.
+    private func isIngressCertificate(_ secret: AccessAttributes) async throws(APIFailure) -> Bool {
+        let keys: RegistryKeys = RegistryKeys(
+            group: "networking.k8s.io", resource: "ingresses", isNamespaced: true)
+        let found: RangeResponse = try await store.range(
+            RangeRequest(keys.range(namespace: secret.namespace))
+        ).answer
+        let isNamed: Bool = found.keyValues.contains { entry in
+            (StoredObject(entry.value)?.value(at: "spec.tls").arrayValue ?? []).contains {
+                $0["secretName"].stringValue == secret.name
+            }
+        }
+        guard isNamed else { return false }
+        // Or an Ingress could expose any Secret of its namespace.
+        let secrets: RegistryKeys = RegistryKeys(group: "", resource: "secrets", isNamespaced: true)
+        guard
+            let stored = try await store.object(
+                secrets.key(namespace: secret.namespace, name: secret.name))
+        else { return true }
+        let data: JSON? = StoredObject(stored.bytes)?.value(at: "data")
+        return data["tls.crt"] != nil
+    }
+}
+
+/// The pods of each node, kept up with the watch cache so that a request costs no more than the
+/// node has pods.
+final class NodePods: Sendable {
+    private struct Index {
+        var revision: Revision = .zero
+        var nodes: [String: String] = [:]
+        var places: [String: Set<String>] = [:]
+
+        mutating func note(_ pod: VersionedObject?, at place: String) {
+            if let old = nodes.removeValue(forKey: place) { places[old]?.remove(place) }
+            guard let node = pod.flatMap(NodePods.node(of:)) else { return }
+            nodes[place] = node
+            places[node, default: []].insert(place)
+        }
+    }
+
+    private let index: Mutex<Index> = Mutex(Index())
+
+    static func node(of pod: VersionedObject) -> String? {
+        StoredObject(pod.bytes)?.value(at: "spec.nodeName").stringValue
+    }
+
+    /// On the cache's event loop.
+    func pods(of node: String, in namespace: String, _ cache: ResourceCache) -> [VersionedObject] {
+        var current: Index = index.withLock { index in
+            defer { index = Index() }
+            return index
+        }
+        if current.revision > .zero, let events = cache.events(after: current.revision) {
+            for event in events { current.note(event.object, at: event.place) }
+        } else {
+            current = Index()
+            for entry in cache.entries { current.note(entry.object, at: entry.place) }
+        }
+        current.revision = cache.revision
+        index.withLock { [current] in $0 = current }
+        return (current.places[node] ?? []).filter { $0.hasPrefix(namespace + "/") }
+            .compactMap { cache.object(at: $0) }
+    }
+}

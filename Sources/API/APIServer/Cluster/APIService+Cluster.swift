@@ -1,0 +1,165 @@
+internal import Authorization
+internal import Certificates
+internal import Joining
+internal import Primitives
+internal import ResourceModel
+
+/// The routes under `/keelson/v1` (docs/formats/registry.md): tokens, joining, removal and status.
+extension APIService {
+    /// Nil if the request is for another route.
+    func clusterAnswer(
+        to request: HTTPRequest, from user: UserInfo
+    ) async throws(APIFailure) -> Answer? {
+        guard let cluster = facts.cluster, request.segments.starts(with: ["keelson", "v1"]) else {
+            return nil
+        }
+        let path: [String] = Array(request.segments.dropFirst(2))
+        let route: String = "\(request.method) \(path.first ?? "")" + (path.count > 1 ? "/" : "")
+        guard path.count <= 2 else { throw .pageNotFound }
+        switch route {
+        case "GET ca": return .text(await cluster.certificates.cluster.identity.certificate)
+        case "POST join": return Answer(body: try await join(request, cluster).encoded)
+        case "POST node" where user.registration != nil:
+            return Answer(body: try await checkIn(request, user, cluster).encoded)
+        default:
+            try await authorize(
+                AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
+        }
+        let result: JSON
+        switch route {
+        case "GET status": result = try await report(cluster)
+        case "GET servers": result = ["items": .array(try await servers(cluster))]
+        case "GET tokens": result = ["items": .array(try await liveTokens())]
+        case "POST tokens": result = try await createToken(try body(of: request).json, cluster)
+        case "DELETE tokens/":
+            guard try await records(.tokens).get(path[1]) != nil else {
+                throw .notFound(GroupName("token", group: ""), path[1])
+            }
+            try await records(.tokens).delete(path[1])
+            result = .emptyObject
+        case "POST promote/":
+            try await promote(path[1], cluster)
+            result = .emptyObject
+        case "DELETE nodes/":
+            result = try await removeMachine(
+                path[1], isDryRun: request.query["dryRun"] != nil, cluster)
+        default: throw .pageNotFound
+        }
+        return Answer(body: result.encoded)
+    }
+
+    /// The `url`, `node` and `member` of each server, this one first.
+    func servers(_ cluster: ClusterState) async throws(APIFailure) -> [JSON] {
+        var others: [JSON] = try await records(.servers).all(isLocal: true).map(\.record)
+        var own: JSON = ["url": .string(cluster.url)]
+        own["node"] = facts.nodeName.map(JSON.string)
+        if let administration = cluster.hooks.administration {
+            let status: MemberStatus = try await administration.status()
+            own["member"] = .string(status.hexID)
+            // Records outlive members that `member remove` or a restore has taken away.
+            if status.leader != 0, !others.isEmpty,
+                let members = try? await administration.members()
+            {
+                others.removeAll { record in
+                    !members.contains { $0.hexID == record["member"].stringValue }
+                }
+            }
+        }
+        return [own] + others.filter { $0["url"] != own["url"] }
+    }
+
+    /// Tells the other servers and the agents where this server is.
+    func publishServer(_ cluster: ClusterState) async throws(APIFailure) {
+        let own: JSON = try await servers(cluster)[0]
+        try await records(.servers).set(own["member"].stringValue ?? cluster.way.address, own)
+        if let node = facts.nodeName { try await cluster.way.publish(for: node, store) }
+    }
+
+    private func createToken(
+        _ wish: JSON, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        guard let role = JoinRole(rawValue: wish["role"].stringValue ?? "") else {
+            throw .badRequest("role must be server or agent")
+        }
+        guard let seconds = wish["ttlSeconds"].integerValue, (1...315_360_000).contains(seconds)
+        else { throw .badRequest("the TTL of a token must be between a second and ten years") }
+        guard role == .agent || cluster.hooks.administration != nil else {
+            throw .badRequest(Self.externalStoreAdvice)
+        }
+        // Expired tokens are kept for a while, so that their holders are told why they fail.
+        for (id, record) in try await records(.tokens).all()
+        where (record["expires"].integerValue ?? 0) < surroundings.now() - 7 * 86_400 {
+            try await records(.tokens).delete(id)
+        }
+        let token: JoinToken = JoinToken(
+            authority: await cluster.certificates.cluster.identity.certificate)
+        let expires: Int64 = surroundings.now() + seconds
+        try await records(.tokens).set(
+            token.id,
+            [
+                "role": .string(role.rawValue), "expires": .integer(expires),
+                "secretHash": .string(JoinToken.hash(token.secret)),
+            ])
+        return [
+            "token": .string(token.text), "url": .string(cluster.url),
+            "expires": .string(Timestamp.text(seconds: expires)),
+            "networkMode": .string(settledNetwork.network.mode.rawValue),
+            "isEncrypted": .bool(!cluster.hooks.encryptionKey.isEmpty),
+        ]
+    }
+
+    private func liveTokens() async throws(APIFailure) -> [JSON] {
+        var tokens: [JSON] = []
+        for (id, record) in try await records(.tokens).all() {
+            guard let end = record["expires"].integerValue, end > surroundings.now() else {
+                continue
+            }
+            tokens.append([
+                "id": .string(id), "role": record["role"] ?? "",
+                "expires": .string(Timestamp.text(seconds: end)),
+            ])
+        }
+        return tokens
+    }
+
+    static let externalStoreAdvice: String =
+        "this cluster uses an external store: start further servers with --store-endpoints"
+
+    private func promote(_ id: String, _ cluster: ClusterState) async throws(APIFailure) {
+        guard let administration = cluster.hooks.administration,
+            let member = try await administration.members().first(where: { $0.hexID == id })
+        else { throw .notFound(GroupName("member", group: ""), id) }
+        if member.isLearner { try await administration.promote(member.id) }
+    }
+
+    /// Revokes an agent's certificate, or removes a server's member. The Node is left to the
+    /// client.
+    private func removeMachine(
+        _ name: String, isDryRun: Bool, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        var result: JSON = .emptyObject
+        if try await records(.agents).get(name) != nil { result["agent"] = true }
+        let server: JSON? = try await servers(cluster).first { $0["node"].stringValue == name }
+        if result["agent"] == nil, let administration = cluster.hooks.administration {
+            let members: [StoreMember] = try await administration.members()
+            let member: StoreMember? =
+                members.first { $0.hexID == server["member"].stringValue }
+                ?? members.first { $0.name == name }
+            if let member {
+                guard members.contains(where: { !$0.isLearner && $0.id != member.id }) else {
+                    throw .badRequest("\(name) is the only server of the cluster")
+                }
+                result["member"] = .string(member.hexID)
+                if !isDryRun { try await administration.remove(member.id) }
+            }
+        }
+        guard !isDryRun else { return result }
+        for (id, record) in try await records(.servers).all()
+        where record["node"].stringValue == name || id == result["member"].stringValue {
+            try await records(.servers).delete(id)
+        }
+        try await records(.agents).delete(name)
+        try await records(.nodes).delete(name)
+        return result
+    }
+}

@@ -1,0 +1,191 @@
+internal import Authorization
+internal import Certificates
+internal import Joining
+internal import Logging
+internal import Primitives
+internal import ResourceModel
+internal import ServiceModel
+
+/// Admits servers and agents. Everything is checked before anything changes, and a machine that
+/// did not get the response may repeat its request.
+extension APIService {
+    func join(_ request: HTTPRequest, _ cluster: ClusterState) async throws(APIFailure) -> JSON {
+        guard let role = JoinRole(rawValue: request.query["role"] ?? "") else {
+            throw .badRequest("role must be server or agent")
+        }
+        try await checkToken(request.header(JoinToken.header) ?? "", for: role)
+        let name: String = request.query["name"] ?? ""
+        guard NameRule.dns1123Subdomain.allows(name) else {
+            throw .badRequest("the node name \(GoText.quoted(name)) is not a lower-case DNS name")
+        }
+        let network: ClusterNetwork = settledNetwork.network
+        if let mode = request.query["networkMode"], mode != network.mode.rawValue {
+            let runtime: String = network.mode == .pod ? "containerd" : "process"
+            throw .badRequest("this cluster uses \(network): join with --runtime \(runtime)")
+        }
+        let ranges: [String: String] = [
+            "pods": "\(network.pods)", "services": "\(network.services)",
+            "nodePrefixBits": "\(network.nodePrefixBits)",
+        ]
+        guard ranges.allSatisfy({ (request.query[$0.key] ?? $0.value) == $0.value }) else {
+            throw .badRequest("this cluster uses \(network): join without flags for the ranges")
+        }
+        if !(await cluster.certificates.isPublished) { try await cluster.settle(store) }
+        let result: JSON =
+            role == .agent
+            ? try await admitAgent(name, request, cluster)
+            : try await admitServer(name, request, cluster)
+        log.info("a machine joined", metadata: ["name": "\(name)", "role": "\(role.rawValue)"])
+        return result
+    }
+
+    /// An agent says where it serves logs and exec, and learns of the servers.
+    func checkIn(
+        _ request: HTTPRequest, _ user: UserInfo, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        guard let node = user.node, let registration = user.registration else {
+            throw .unauthorized
+        }
+        let given: JSON = try body(of: request).json
+        let way: [String] = ["address", "authority", "token"].compactMap { given[$0].stringValue }
+        // The token becomes a header of the requests that servers relay.
+        if way.count == 3, way[2].utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {
+            let record: NodeWay = NodeWay(address: way[0], authority: way[1], token: way[2])
+            if try await NodeWay.find(node, store) != record {
+                try await record.publish(for: node, store)
+            }
+        }
+        return try await agentFacts(
+            node, registration: given["renew"] == true ? registration : nil, cluster)
+    }
+
+    private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure) {
+        func refusal(_ why: String) -> APIFailure {
+            APIFailure(401, .unauthorized, "\(why); create one with: keelson token create")
+        }
+        guard let token = try? JoinToken(text),
+            let record = try await records(.tokens).get(token.id),
+            record["secretHash"].stringValue == JoinToken.hash(token.secret)
+        else { throw refusal("the join token is not valid") }
+        let end: Int64 = record["expires"].integerValue ?? 0
+        guard surroundings.now() < end else {
+            throw refusal("the join token expired at \(Timestamp.text(seconds: end))")
+        }
+        guard role == .agent || record["role"] == "server" else {
+            throw refusal("this token is for agents, and a server needs a server token")
+        }
+    }
+
+    private func nameIsTaken(_ name: String) -> APIFailure {
+        APIFailure(
+            409, .alreadyExists,
+            "the cluster already has a node \(GoText.quoted(name)): choose another --node-name, "
+                + "or run: keelson node remove \(name)")
+    }
+
+    private func isNode(_ name: String) async throws(APIFailure) -> Bool {
+        if name == facts.nodeName { return true }
+        let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
+        if try await store.object(keys.key(namespace: nil, name: name)) != nil { return true }
+        return try await records(.nodes).get(name) != nil
+    }
+
+    private func admitAgent(
+        _ name: String, _ request: HTTPRequest, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        guard let secret = request.header(JoinToken.nodeSecretHeader), secret.utf8.count >= 32
+        else { throw .badRequest("an agent must send \(JoinToken.nodeSecretHeader)") }
+        let registration: String = String(JoinToken.hash(secret).prefix(32))
+        let record: JSON = ["registration": .string(registration)]
+        if try await records(.agents).get(name) != record {
+            guard try await !isNode(name), try await records(.agents).create(name, record) else {
+                throw nameIsTaken(name)
+            }
+        }
+        return try await agentFacts(name, registration: registration, cluster)
+    }
+
+    /// - Parameter registration: asks for a new client certificate.
+    private func agentFacts(
+        _ node: String, registration: String?, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        let network: ClusterNetwork = settledNetwork.network
+        var result: JSON = [
+            "servers": .array(try await servers(cluster).compactMap { $0["url"] }),
+            "network": [
+                "mode": .string(network.mode.rawValue), "pods": .string("\(network.pods)"),
+                "services": .string("\(network.services)"),
+                "nodePrefixBits": .integer(Int64(network.nodePrefixBits)),
+            ],
+        ]
+        guard let registration else { return result }
+        let authority: CertificateAuthority = await cluster.certificates.cluster
+        do throws(CertificateError) {
+            let identity: CertificateAuthority.Identity = try authority.issue(
+                to: CertificateSubject(
+                    commonName: NodeRules.userPrefix + node,
+                    organizations: [NodeRules.group, UserInfo.registrationPrefix + registration]),
+                for: .client, now: surroundings.now())
+            result["certificate"] = .string(identity.certificate)
+            result["key"] = .string(identity.key)
+        } catch {
+            throw .internalError("cannot issue a client certificate: \(error)")
+        }
+        return result
+    }
+
+    private func admitServer(
+        _ name: String, _ request: HTTPRequest, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        guard let administration = cluster.hooks.administration else {
+            throw .badRequest(Self.externalStoreAdvice)
+        }
+        let urls: [String] = request.query.all("peerURL").sorted()
+        guard (request.query["ownPeerFlags"] == nil) == (administration.peerAuthority != nil) else {
+            throw .badRequest(
+                administration.peerAuthority == nil
+                    ? "this cluster's servers have --listen-peer-urls: join with peer flags as well"
+                    : "this cluster manages its peer certificates: join without peer flags")
+        }
+        let key: String = cluster.hooks.encryptionKey
+        guard key.isEmpty || request.query.all("encryptionKey").contains(key) else {
+            throw .badRequest(
+                "this cluster encrypts at rest: join with the same --encryption-provider-config")
+        }
+        guard !key.isEmpty || request.query["encrypts"] == nil else {
+            throw .badRequest(
+                "this cluster does not encrypt at rest: give the other servers "
+                    + "--encryption-provider-config first")
+        }
+        let members: [StoreMember] = try await administration.members()
+        let same: StoreMember? = members.first { $0.peerURLs.sorted() == urls }
+        if let same, !same.name.isEmpty || !same.isLearner {
+            throw APIFailure(
+                409, .alreadyExists,
+                "member \(same.hexID) already has the address \(urls.joined(separator: ",")): "
+                    + "remove it first with: keelson node remove \(same.name)")
+        }
+        let isAgent: Bool = try await records(.agents).get(name) != nil
+        guard try await !isNode(name), !isAgent, !members.contains(where: { $0.name == name })
+        else { throw nameIsTaken(name) }
+        try await administration.acceptPeers(at: cluster.way.target.host)
+        try await publishServer(cluster)
+        if same == nil { try await administration.addLearner(peerURLs: urls) }
+        let authority: CertificateAuthority = await cluster.certificates.cluster
+        var result: JSON = [
+            "authorityKey": .string(authority.identity.key),
+            "servers": .array(try await servers(cluster).compactMap { $0["url"] }),
+        ]
+        result["peerAuthority"] = administration.peerAuthority
+        var peers: [JSON] = []
+        for member in try await administration.members() {
+            if member.peerURLs.sorted() == urls {
+                result["member"] = .string(member.hexID)
+            } else if !member.isLearner {
+                peers += member.peerURLs.map(JSON.string)
+            }
+        }
+        result["peers"] = .array(peers)
+        return result
+    }
+}

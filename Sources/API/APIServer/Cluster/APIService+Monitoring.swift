@@ -1,0 +1,167 @@
+internal import APIClient
+internal import Certificates
+internal import Logging
+internal import Primitives
+internal import ResourceModel
+internal import ServiceModel
+internal import StoreModel
+internal import Synchronization
+
+/// Something that needs an operator. The message ends with the remedy.
+struct ClusterProblem: Sendable {
+    enum Reason: String, CaseIterable {
+        case storeAlarm = "StoreAlarm"
+        case noLeader = "NoLeader"
+        case memberBehind = "MemberBehind"
+        case certificateExpiring = "CertificateExpiring"
+        case jobFailing = "JobFailing"
+        /// A warning: `keelson status` shows it and does not fail.
+        case loopbackNetwork = "LoopbackNetwork"
+    }
+
+    var reason: Reason
+    var message: String
+}
+
+/// Renews certificates, and reports problems in `keelson status`, as Events and as metrics.
+extension APIService {
+    private static let checkInterval: Duration = .seconds(10)
+    private static let entriesBehindMax: UInt64 = 5_000
+    private static let expiryWarningSeconds: Int64 = 90 * 86_400
+
+    /// Runs until the task is cancelled.
+    func maintainCluster() async {
+        guard let cluster = facts.cluster else { return }
+        var isPublished: Bool = !cluster.settings.hasOtherServers
+        var announced: Set<ClusterProblem.Reason> = []
+        while !Task.isCancelled {
+            // A store that takes no writes is asked until it does.
+            if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
+            let pause: Duration = isPublished ? Self.checkInterval : .seconds(1)
+            guard (try? await surroundings.clock.sleep(for: pause)) != nil else { return }
+            if !(await cluster.certificates.isPublished) { try? await cluster.settle(store) }
+            await cluster.certificates.renewIfDue()
+            let status: MemberStatus? = try? await cluster.hooks.administration?.status()
+            let found: [ClusterProblem] = await problems(cluster, status)
+            let before: [String] = cluster.changing.withLock { state in
+                defer { state.problems = found.map(\.reason.rawValue) }
+                return state.problems
+            }
+            announced.formIntersection(found.map(\.reason))
+            for problem in found where !announced.contains(problem.reason) {
+                if !before.contains(problem.reason.rawValue) { log.warning("\(problem.message)") }
+                if await record(problem, cluster) { announced.insert(problem.reason) }
+            }
+        }
+    }
+
+    /// `GET /keelson/v1/status`.
+    func report(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
+        let status: MemberStatus? = try await cluster.hooks.administration?.status()
+        let found: [JSON] = await problems(cluster, status).map {
+            ["reason": .string($0.reason.rawValue), "message": .string($0.message)]
+        }
+        var result: JSON = ["problems": .array(found)]
+        guard let status else { return result }
+        result["member"] = [
+            "id": .string(status.hexID), "isLeader": .bool(status.leader == status.id),
+            "term": .integer(Int64(clamping: status.term)), "sizeBytes": .integer(status.sizeBytes),
+            "appliedIndex": .integer(Int64(clamping: status.appliedIndex)),
+        ]
+        return result
+    }
+
+    func clusterMetrics() async -> String {
+        guard let cluster = facts.cluster else { return "" }
+        let found: [String] = cluster.changing.withLock { $0.problems }
+        var text: String = """
+            # HELP keelson_problem Whether the server needs an operator; see keelson status.
+            # TYPE keelson_problem gauge
+
+            """
+        for reason in ClusterProblem.Reason.allCases.map(\.rawValue) {
+            text += "keelson_problem{reason=\"\(reason)\"} \(found.contains(reason) ? 1 : 0)\n"
+        }
+        return text + """
+            # HELP keelson_ca_expiration_timestamp_seconds When the CA certificate expires.
+            # TYPE keelson_ca_expiration_timestamp_seconds gauge
+            keelson_ca_expiration_timestamp_seconds \(await authorityExpiry(cluster))
+
+            """
+    }
+
+    private func authorityExpiry(_ cluster: ClusterState) async -> Int64 {
+        CertificateAuthority.expiry(of: await cluster.certificates.local.identity.certificate)
+    }
+
+    private func problems(_ cluster: ClusterState, _ status: MemberStatus?) async
+        -> [ClusterProblem]
+    {
+        var found: [ClusterProblem] = []
+        func add(_ reason: ClusterProblem.Reason, _ message: String) {
+            found.append(ClusterProblem(reason: reason, message: message))
+        }
+        if let status {
+            for error in status.errors where error.firstRange(of: "no leader") == nil {
+                let remedy: String =
+                    error.firstRange(of: "NOSPACE") == nil
+                    ? "see: keelson alarm list"
+                    : "the store is full. Delete objects, free disk space or raise "
+                        + "--quota-backend-bytes; then: keelson defrag && keelson alarm disarm"
+                add(.storeAlarm, "\(error): \(remedy)")
+            }
+            if status.leader == 0 {
+                add(.noLeader, "the store has no leader: start or reconnect the other servers")
+            }
+            if status.commitIndex > status.appliedIndex + Self.entriesBehindMax {
+                add(
+                    .memberBehind,
+                    "the member is \(status.commitIndex - status.appliedIndex) entries behind: "
+                        + "check its disk and load with: keelson check perf")
+            }
+        }
+        let expiry: Int64 = await authorityExpiry(cluster)
+        if expiry - surroundings.now() < Self.expiryWarningSeconds {
+            add(
+                .certificateExpiring,
+                "the CA expires at \(Timestamp.text(seconds: expiry)): put a renewed pki/ca.crt in "
+                    + "the data directory and restart with --replace-cluster-ca")
+        }
+        if let failure = await cluster.certificates.failure {
+            add(.jobFailing, "certificates cannot be renewed: \(failure)")
+        }
+        for job in cluster.hooks.failingJobs() { add(.jobFailing, job) }
+        if settledNetwork.network.mode == .loopback, await nodeCount() > 1 {
+            add(
+                .loopbackNetwork,
+                "in loopback mode, pods and Services are reachable only on their own node: restart "
+                    + "with --runtime containerd --migrate-network")
+        }
+        return found
+    }
+
+    private func nodeCount() async -> Int64 {
+        let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
+        let request: RangeRequest = RangeRequest(keys.range(namespace: nil), isCountOnly: true)
+        return (try? await store.client.range(request, isSerializable: true).answer.count) ?? 0
+    }
+
+    /// - Returns: whether the Event was stored.
+    private func record(_ problem: ClusterProblem, _ cluster: ClusterState) async -> Bool {
+        guard let transport = cluster.changing.withLock({ $0.transport }) else { return false }
+        let name: String = facts.nodeName ?? "keelson"
+        let now: JSON = .string(Timestamp.text(seconds: surroundings.now()))
+        let event: JSON = [
+            "apiVersion": "v1", "kind": "Event",
+            "metadata": ["generateName": "keelson-", "namespace": "default"],
+            "involvedObject": ["apiVersion": "v1", "kind": "Node", "name": .string(name)],
+            "type": "Warning", "reason": .string(problem.reason.rawValue),
+            "message": .string(problem.message), "count": 1, "firstTimestamp": now,
+            "lastTimestamp": now, "source": ["component": "keelson-server", "host": .string(name)],
+        ]
+        let address: ObjectClient.Address = ObjectClient.Address(
+            GroupVersionKind(group: "", version: "v1", kind: "Event"), namespace: "default")
+        let client: ObjectClient = ObjectClient(transport, manager: "keelson-server")
+        return (try? await client.create(event, at: address)) != nil
+    }
+}

@@ -1,0 +1,113 @@
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+internal import Synchronization
+
+/// A server's part in its cluster.
+final class ClusterState: Sendable {
+    struct Changing: Sendable {
+        /// How other machines reach this server; known once its port is bound.
+        var way: NodeWay = NodeWay(address: "", authority: "", token: "")
+        var transport: LocalTransport?
+        /// The reasons of the problems that the last check found.
+        var problems: [String] = []
+    }
+
+    let certificates: ServerCertificates
+    let hooks: ClusterHooks
+    let settings: APIServerSettings
+    let changing: Mutex<Changing> = Mutex(Changing())
+
+    init(certificates: ServerCertificates, hooks: ClusterHooks, settings: APIServerSettings) {
+        self.certificates = certificates
+        self.hooks = hooks
+        self.settings = settings
+    }
+
+    var way: NodeWay { changing.withLock { $0.way } }
+    var url: String { "https://" + way.address }
+
+    /// Agrees on the cluster CA. Needs a quorum.
+    func settle(_ store: ObjectStore) async throws(APIFailure) {
+        do {
+            try await certificates.settle(
+                store.client, replacesClusterCA: settings.replacesClusterCA)
+        } catch {
+            throw (error as? KeyValueFailure).map { APIFailure($0) } ?? .internalError("\(error)")
+        }
+        let authority: String = await certificates.local.identity.certificate
+        changing.withLock { $0.way.authority = authority }
+    }
+}
+
+/// The JSON records under `/keelson/KIND/` (docs/formats/registry.md).
+struct ClusterRecords: Sendable {
+    enum Kind: String {
+        case tokens, agents, servers, nodes
+    }
+
+    let store: ObjectStore
+    let kind: Kind
+
+    private func key(_ name: String) -> Bytes { Bytes("/keelson/\(kind.rawValue)/\(name)".utf8) }
+
+    /// - Parameter isLocal: reads what this member has, which needs no quorum but may be outdated.
+    func get(_ name: String, isLocal: Bool = false) async throws(APIFailure) -> JSON? {
+        try await read(KeyRange(key: key(name)), isLocal: isLocal).first?.record
+    }
+
+    func all(isLocal: Bool = false) async throws(APIFailure) -> [(name: String, record: JSON)] {
+        try await read(KeyRange(key: key(""), end: key("").dropLast() + [0x30]), isLocal: isLocal)
+    }
+
+    /// - Returns: false if the name is taken.
+    func create(_ name: String, _ record: JSON) async throws(APIFailure) -> Bool {
+        let value: VersionedObject = VersionedObject(bytes: record.encoded, revision: .zero)
+        guard case .done = try await store.write(value, to: key(name), expecting: .zero) else {
+            return false
+        }
+        return true
+    }
+
+    func set(_ name: String, _ record: JSON) async throws(APIFailure) {
+        guard try await get(name) != record else { return }
+        try await perform(.put(PutRequest(key: key(name), value: record.encoded)))
+    }
+
+    func delete(_ name: String) async throws(APIFailure) {
+        try await perform(.deleteRange(DeleteRangeRequest(KeyRange(key: key(name)))))
+    }
+
+    private func perform(_ operation: TransactionOperation) async throws(APIFailure) {
+        do throws(KeyValueFailure) {
+            _ = try await store.client.transaction(TransactionRequest(success: [operation]))
+        } catch {
+            throw APIFailure(error)
+        }
+    }
+
+    private func read(
+        _ range: KeyRange, isLocal: Bool
+    ) async throws(APIFailure) -> [(name: String, record: JSON)] {
+        let found: RangeResponse
+        do throws(KeyValueFailure) {
+            found = try await store.client.range(RangeRequest(range), isSerializable: isLocal)
+                .answer
+        } catch {
+            throw APIFailure(error)
+        }
+        let start: Int = key("").count
+        return found.keyValues.map { entry in
+            (
+                String(decoding: entry.key.dropFirst(start), as: UTF8.self),
+                (try? JSON(parsing: entry.value)) ?? .null
+            )
+        }
+    }
+}
+
+extension APIService {
+    func records(_ kind: ClusterRecords.Kind) -> ClusterRecords {
+        ClusterRecords(store: store, kind: kind)
+    }
+}

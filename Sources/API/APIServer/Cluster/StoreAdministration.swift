@@ -1,0 +1,61 @@
+package import ResourceModel
+
+/// The embedded store member, as far as joining and monitoring need it.
+package protocol StoreAdministration: Sendable {
+    /// The `certificate` and `key` of the CA for store peers; nil if flags configure the peers.
+    var peerAuthority: JSON? { get }
+    /// Needs no quorum.
+    func status() async throws(APIFailure) -> MemberStatus
+    func members() async throws(APIFailure) -> [StoreMember]
+    /// Lets other members reach this one at `host`, if they cannot yet.
+    func acceptPeers(at host: String) async throws(APIFailure)
+    func addLearner(peerURLs: [String]) async throws(APIFailure)
+    func promote(_ member: UInt64) async throws(APIFailure)
+    func remove(_ member: UInt64) async throws(APIFailure)
+}
+
+package struct StoreMember: Sendable {
+    package var id: UInt64
+    /// Empty until it has started.
+    package var name: String
+    package var peerURLs: [String]
+    package var isLearner: Bool
+
+    package init(id: UInt64, name: String, peerURLs: [String], isLearner: Bool) {
+        self.id = id
+        self.name = name
+        self.peerURLs = peerURLs
+        self.isLearner = isLearner
+    }
+
+    var hexID: String { String(id, radix: 16) }
+}
+
+package struct MemberStatus: Sendable {
+    package var id: UInt64 = 0
+    /// 0 without a leader.
+    package var leader: UInt64 = 0
+    package var term: UInt64 = 0
+    package var commitIndex: UInt64 = 0
+    package var appliedIndex: UInt64 = 0
+    package var sizeBytes: Int64 = 0
+    /// Alarms and other faults, in the store's words.
+    package var errors: [String] = []
+
+    package init() {}
+
+    var hexID: String { String(id, radix: 16) }
+}
+
+/// What a server needs to take part in a cluster, beyond its flags.
+package struct ClusterHooks: Sendable {
+    /// Nil with an external store.
+    package var administration: (any StoreAdministration)?
+    /// Identifies the key that encrypts Secrets; empty for none. Joining servers must have it.
+    package var encryptionKey: String = ""
+    package var audit: (any AuditSink)?
+    /// The background jobs of this process that keep failing, each with its last error.
+    package var failingJobs: @Sendable () -> [String] = { [] }
+
+    package init() {}
+}

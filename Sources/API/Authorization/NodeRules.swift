@@ -1,0 +1,168 @@
+package import ResourceModel
+
+/// What the user `system:node:NAME` may do without any role: Kubernetes' Node authorizer and its
+/// NodeRestriction admission plugin. Roles can add to it.
+package enum NodeRules {
+    package static let group: String = "system:nodes"
+    package static let userPrefix: String = "system:node:"
+
+    package enum Verdict: Equatable, Sendable {
+        case allowed
+        /// Left to RBAC.
+        case noOpinion
+        /// Allowed if the pod is bound to the node.
+        case ownPod
+        /// Allowed if a pod of the node refers to the object.
+        case usedByPod
+        /// Allowed if the token is bound to a pod of the node.
+        case podToken
+        /// Allowed with the field selector `spec.nodeName=NAME`, or if there is a NetworkPolicy.
+        case ownPodList
+    }
+
+    /// What every node reads whole, to route Services and find volumes.
+    private static let readable: Set<String> = [
+        "/services", "/endpoints", "/nodes", "/persistentvolumes", "/namespaces",
+        "discovery.k8s.io/endpointslices", "networking.k8s.io/ingresses",
+        "networking.k8s.io/ingressclasses", "networking.k8s.io/networkpolicies",
+        "node.k8s.io/runtimeclasses", "storage.k8s.io/csidrivers",
+    ]
+
+    /// The node that a user is; nil for any other user.
+    package static func node(ofUser name: String, groups: [String]) -> String? {
+        guard name.hasPrefix(userPrefix), groups.contains(group) else { return nil }
+        return String(name.dropFirst(userPrefix.count))
+    }
+
+    package static func decide(_ request: AccessAttributes, node: String) -> Verdict {
+        let resource: String = "\(request.group)/\(request.qualifiedResource)"
+        let verb: String = request.verb
+        let reads: Bool = ["get", "list", "watch"].contains(verb)
+        let changes: Bool = ["update", "patch"].contains(verb)
+        if reads, readable.contains(resource) { return .allowed }
+        func allowed(if condition: Bool) -> Verdict { condition ? .allowed : .noOpinion }
+        switch resource {
+        case "/pods" where ["list", "watch"].contains(verb): return .ownPodList
+        case "/pods" where ["get", "delete"].contains(verb): return .ownPod
+        case "/pods/status" where changes: return .ownPod
+        case "/pods/eviction": return .ownPod
+        case "/secrets", "/configmaps", "/persistentvolumeclaims", "/serviceaccounts":
+            let isNamed: Bool = !request.name.isEmpty && !request.namespace.isEmpty
+            return reads && isNamed ? .usedByPod : .noOpinion
+        case "/serviceaccounts/token": return .podToken
+        case "/nodes", "/nodes/status", "/nodes/usage", "storage.k8s.io/csinodes":
+            let creates: Bool = verb == "create" && request.subresource.isEmpty
+            return allowed(if: creates || ((reads || changes) && request.name == node))
+        case "/events", "events.k8s.io/events": return allowed(if: verb == "create" || changes)
+        case "/persistentvolumes": return allowed(if: changes)
+        case "coordination.k8s.io/leases":
+            return allowed(
+                if: verb == "create"
+                    || ((verb == "get" || changes)
+                        && isOwnLease(request.namespace, request.name, node))
+            )
+        case "authentication.k8s.io/tokenreviews", "authorization.k8s.io/subjectaccessreviews":
+            return allowed(if: verb == "create")
+        default: return .noOpinion
+        }
+    }
+
+    /// Why a node may not write an object; nil if it may.
+    /// - Parameter resource: `GROUP/RESOURCE`.
+    package static func objection(
+        toWriting object: JSON, old: JSON?, resource: String, namespace: String, node: String
+    ) -> String? {
+        let name: String = object["metadata"]["name"].stringValue ?? ""
+        switch resource {
+        case "/nodes", "storage.k8s.io/csinodes":
+            guard name == node else { return "node \(GoText.quoted(node)) may only write itself" }
+            return resource == "/nodes" ? objection(toNode: object, old: old) : nil
+        case "/pods":
+            let isSame: Bool = ["labels", "ownerReferences"].allSatisfy {
+                object["metadata"][$0] == old["metadata"][$0]
+            }
+            return isSame ? nil : "a node may not change the labels or owners of a pod"
+        case "coordination.k8s.io/leases":
+            let holders: [JSON] = namespace == "kube-node-lease" ? [] : [object, old ?? object]
+            let isOwn: Bool =
+                isOwnLease(namespace, name, node)
+                && holders.allSatisfy { $0["spec"]["holderIdentity"].stringValue == node }
+            return isOwn ? nil : "a node may only write its own leases"
+        case "/persistentvolumes":
+            let isLocal: Bool = strings(in: old["spec"]["nodeAffinity"] ?? .null).contains(node)
+            return isLocal && object["spec"] == old["spec"]
+                ? nil : "a node may only release its own volumes"
+        default: return nil
+        }
+    }
+
+    /// The objects in its namespace that a pod needs, as `RESOURCE/NAME`.
+    package static func references(of pod: JSON) -> Set<String> {
+        let spec: JSON = pod["spec"] ?? .null
+        let account: String = spec["serviceAccountName"].stringValue ?? ""
+        var found: Set<String> = [
+            "serviceaccounts/" + (account.isEmpty ? "default" : account),
+            "configmaps/kube-root-ca.crt",
+        ]
+        for volume in spec["volumes"].arrayValue ?? [] where volume["ephemeral"] != nil {
+            let names: [String] = [pod["metadata"]["name"], volume["name"]].map {
+                $0.stringValue ?? ""
+            }
+            found.insert("persistentvolumeclaims/" + names.joined(separator: "-"))
+        }
+        collect(spec, under: "", into: &found)
+        return found
+    }
+
+    private static func collect(_ value: JSON, under field: String, into found: inout Set<String>) {
+        for item in value.arrayValue ?? [] { collect(item, under: field, into: &found) }
+        for member in value.objectValue?.members ?? [] {
+            guard let text = member.value.stringValue else {
+                collect(member.value, under: member.name, into: &found)
+                continue
+            }
+            switch (field, member.name) {
+            case (_, "secretName"), ("secret", "name"), ("secretRef", "name"),
+                ("secretKeyRef", "name"), ("imagePullSecrets", "name"),
+                ("nodePublishSecretRef", "name"):
+                found.insert("secrets/" + text)
+            case ("configMap", "name"), ("configMapRef", "name"), ("configMapKeyRef", "name"):
+                found.insert("configmaps/" + text)
+            case (_, "claimName"): found.insert("persistentvolumeclaims/" + text)
+            case ("volumeAttributes", "uri") where text.hasPrefix("pvc://"):
+                found.insert("persistentvolumeclaims/\(text.dropFirst(6).prefix { $0 != "/" })")
+            default: continue
+            }
+        }
+    }
+
+    /// Its heartbeat, and the gateway's traffic reports.
+    private static func isOwnLease(_ namespace: String, _ name: String, _ node: String) -> Bool {
+        namespace == "kube-node-lease" ? name == node : name.firstRange(of: "-gateway-") != nil
+    }
+
+    private static func objection(toNode node: JSON, old: JSON?) -> String? {
+        let fixed: [String] =
+            ["podCIDR", "podCIDRs"] + (old == nil ? [] : ["taints", "unschedulable"])
+        if let field = fixed.first(where: { node["spec"][$0] != old["spec"][$0] }) {
+            return "a node may not set its spec.\(field)"
+        }
+        let labels: [JSON?] = [node["metadata"]["labels"], old["metadata"]["labels"]]
+        for label in labels.flatMap({ $0.objectValue?.members ?? [] }).map(\.name) {
+            let domain: String = "." + label.prefix { $0 != "/" }
+            let isReserved: Bool = ["node-restriction", "node-role"].contains {
+                domain.hasSuffix(".\($0).kubernetes.io")
+            }
+            if isReserved, labels[0][label] != labels[1][label] {
+                return "a node may not set its label \(label)"
+            }
+        }
+        return nil
+    }
+
+    private static func strings(in value: JSON) -> [String] {
+        if let text = value.stringValue { return [text] }
+        let inner: [JSON] = value.arrayValue ?? value.objectValue?.members.map(\.value) ?? []
+        return inner.flatMap { strings(in: $0) }
+    }
+}

@@ -1,0 +1,154 @@
+package import APIClient
+internal import HTTPClient
+internal import Primitives
+package import ResourceModel
+internal import Synchronization
+
+/// Talks to one server of a cluster at a time, and moves to the next when that one fails.
+package final class FailoverTransport: APITransport {
+    private struct State {
+        var servers: [String]
+        var current: String
+        var pool: HTTPConnectionPool
+        /// Open watches. They end with a failover: their server may have lost its quorum.
+        var watches: [Int: HTTPAnswer] = [:]
+        var watchCount: Int = 0
+    }
+
+    private let authority: String
+    private let onFailover: @Sendable (_ server: String, _ reason: String) -> Void
+    private let state: Mutex<State>
+
+    /// - Parameter servers: URLs; at least one.
+    package init(
+        servers: [String], authority: String, certificate: String, key: String,
+        onFailover: @escaping @Sendable (_ server: String, _ reason: String) -> Void = { _, _ in }
+    ) {
+        self.authority = authority
+        self.onFailover = onFailover
+        state = Mutex(
+            State(
+                servers: servers, current: servers[0], pool: Self.pool(authority, certificate, key))
+        )
+    }
+
+    package func use(servers: [String]) {
+        if !servers.isEmpty { state.withLock { $0.servers = servers } }
+    }
+
+    package func use(certificate: String, key: String) {
+        state.withLock { $0.pool = Self.pool(authority, certificate, key) }
+    }
+
+    /// Sends a request with a JSON body, and reads the response.
+    package func post(_ path: String, _ body: JSON) async throws(APIFailure) -> JSON {
+        let answer: any APIAnswer = try await send(
+            APIRequest("POST", path, contentType: "application/json", body: body.encoded))
+        let json: JSON = (try? JSON(parsing: try await answer.body())) ?? .null
+        guard answer.status != 200 || json == .null else { return json }
+        throw APIFailure(status: json)
+            ?? .serviceUnavailable("HTTP \(answer.status) without a body")
+    }
+
+    package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
+        let isWatch: Bool = request.target.firstRange(of: "watch=true") != nil
+        var attemptsLeft: Int = state.withLock { $0.servers.count }
+        while true {
+            attemptsLeft -= 1
+            let (server, pool): (String, HTTPConnectionPool) = state.withLock {
+                ($0.current, $0.pool)
+            }
+            var sent: HTTPRequest = HTTPRequest(
+                request.method, server + request.target,
+                headers: [
+                    HTTPHeader("Accept", "application/json"), HTTPHeader("User-Agent", "keelson"),
+                ],
+                connectTimeout: .seconds(3), timeout: isWatch ? nil : .seconds(60))
+            // A watch gets a bookmark every few seconds.
+            sent.stallTimeout = .seconds(isWatch ? 60 : 12)
+            if !request.contentType.isEmpty {
+                sent.headers.append(HTTPHeader("Content-Type", request.contentType))
+                sent.body = request.body
+            }
+            // A write is repeated only if it cannot have arrived.
+            var mayRepeat: Bool = request.method == "GET"
+            do throws(HTTPFailure) {
+                let answer: HTTPAnswer = try await pool.send(sent)
+                if [503, 504].contains(answer.status) {
+                    leave(server, "HTTP \(answer.status)")
+                    if mayRepeat, attemptsLeft > 0 { continue }
+                }
+                return Response(answer, watch: isWatch ? track(answer) : nil, self)
+            } catch {
+                switch error {
+                case .stopped: throw .serviceUnavailable(error.description)
+                case .refused, .unreachable, .unknownHost, .untrusted: mayRepeat = true
+                default: break
+                }
+                leave(server, error.description)
+                guard mayRepeat, attemptsLeft > 0 else {
+                    throw .serviceUnavailable("\(server): \(error)")
+                }
+            }
+        }
+    }
+
+    private func leave(_ failed: String, _ reason: String) {
+        let moved: (server: String, watches: [HTTPAnswer])? = state.withLock { state in
+            let next: Int = state.servers.firstIndex(of: failed).map { $0 + 1 } ?? 0
+            let server: String = state.servers[next % state.servers.count]
+            guard state.current == failed, server != failed else { return nil }
+            state.current = server
+            defer { state.watches = [:] }
+            return (server, Array(state.watches.values))
+        }
+        guard let moved else { return }
+        for watch in moved.watches { watch.close() }
+        onFailover(moved.server, "\(failed): \(reason)")
+    }
+
+    private func track(_ watch: HTTPAnswer) -> Int {
+        state.withLock { state in
+            state.watchCount += 1
+            state.watches[state.watchCount] = watch
+            return state.watchCount
+        }
+    }
+
+    private static func pool(_ authority: String, _ certificate: String, _ key: String)
+        -> HTTPConnectionPool
+    {
+        HTTPConnectionPool(
+            HTTPIdentity(
+                authorities: Bytes(authority.utf8), certificate: Bytes(certificate.utf8),
+                key: Bytes(key.utf8)))
+    }
+
+    private final class Response: APIAnswer {
+        private let answer: HTTPAnswer
+        private let watch: Int?
+        private let transport: FailoverTransport
+
+        init(_ answer: HTTPAnswer, watch: Int?, _ transport: FailoverTransport) {
+            self.answer = answer
+            self.watch = watch
+            self.transport = transport
+        }
+
+        deinit {
+            if let watch { transport.state.withLock { $0.watches[watch] = nil } }
+        }
+
+        var status: Int { answer.status }
+
+        func next() async throws(APIFailure) -> Bytes? {
+            do {
+                return try await answer.next()
+            } catch {
+                throw .serviceUnavailable(error.description)
+            }
+        }
+
+        func close() { answer.close() }
+    }
+}

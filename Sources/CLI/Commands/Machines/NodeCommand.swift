@@ -1,0 +1,162 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import ResourceModel
+
+/// `keelson node`: the machines of a cluster.
+struct NodeCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "node", abstract: "Manage the machines of the cluster.",
+        subcommands: [NodeRemoveCommand.self])
+}
+
+struct NodeRemoveCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "remove",
+        abstract: "Drain a node, remove its store member or revoke its certificate, and delete it.",
+        discussion: "keelson node remove worker-1")
+
+    @Argument(help: "Name of the node.") var name: String
+    @Option(help: "How long to wait for its pods to end.") var timeout: String = "5m"
+    @Flag(help: "Remove the node even if pods remain after the timeout.") var force: Bool = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    private var nodePath: String { "/api/v1/nodes/" + name }
+
+    func run(_ given: Session) throws {
+        guard NameRule.dns1123Subdomain.allows(name) else {
+            throw CommandFailure("\(GoText.quoted(name)) is not the name of a node")
+        }
+        let patience: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
+        let client: ClusterClient = try otherServer(given).client
+        var removal: ClusterClient.Request = ClusterClient.Request(
+            "DELETE", "/keelson/v1/nodes/" + name)
+        removal.query = [("dryRun", "All")]
+        let planned: JSON = try client.json(removal)
+        if try send(ClusterClient.Request("GET", nodePath), client) != nil {
+            try drain(client, until: .now + patience)
+        } else if planned == .emptyObject {
+            throw APIFailure.notFound(GroupName("nodes", group: ""), name)
+        }
+        removal.query = []
+        // The store refuses while its members are not all connected, and may lose its leader.
+        let result: JSON = try retrying { try client.json(removal) }
+        if let member = (result["member"] ?? planned["member"]).stringValue {
+            Standard.say("member \(member) removed")
+        }
+        try retrying {
+            _ = try send(ClusterClient.Request("DELETE", nodePath), client)
+            let lease: String = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/"
+            _ = try send(ClusterClient.Request("DELETE", lease + name), client)
+            for pod in try pods(client) {
+                var request: ClusterClient.Request = ClusterClient.Request("DELETE", Self.path(pod))
+                request.query = [("gracePeriodSeconds", "0")]
+                _ = try send(request, client)
+            }
+        }
+        Standard.say("node/\(name) removed")
+    }
+
+    /// A server stops when its member is removed, so another one has to finish the job.
+    private func otherServer(_ session: Session) throws -> Session {
+        let servers: [JSON] =
+            try session.client.json(ClusterClient.Request("GET", "/keelson/v1/servers"))["items"]
+            .arrayValue ?? []
+        guard servers.first["node"].stringValue == name else { return session }
+        for server in servers.dropFirst() {
+            var options: ClusterOptions = cluster
+            options.server = server["url"].stringValue
+            let other: Session = try options.session()
+            if (try? other.client.bytes(ClusterClient.Request("GET", "/readyz"))) != nil {
+                return other
+            }
+        }
+        return session
+    }
+
+    private func drain(_ client: ClusterClient, until deadline: ContinuousClock.Instant) throws {
+        var cordon: ClusterClient.Request = ClusterClient.Request("PATCH", nodePath)
+        cordon.contentType = "application/merge-patch+json"
+        cordon.body = Array(#"{"spec":{"unschedulable":true}}"#.utf8)
+        _ = try client.json(cordon)
+        Standard.say("node/\(name) cordoned")
+        while true {
+            let left: [JSON] = try pods(client).filter { pod in
+                let owners: [JSON] = pod["metadata"]["ownerReferences"].arrayValue ?? []
+                return !owners.contains { $0["kind"] == "DaemonSet" || $0["kind"] == "Node" }
+            }
+            let conditions: [JSON] =
+                try send(ClusterClient.Request("GET", nodePath), client)["status"]["conditions"]
+                .arrayValue ?? []
+            // A node that is down will never confirm that its pods have ended.
+            let isUp: Bool = conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
+            guard isUp, !left.isEmpty else { return }
+            for pod in left where pod["metadata"]["deletionTimestamp"] == nil {
+                try evict(pod, client)
+            }
+            if .now > deadline {
+                guard !force else { return }
+                throw CommandFailure(
+                    "pods remain on \(name), which stays cordoned: "
+                        + left.prefix(5).map(Self.label).joined(separator: ", ")
+                        + ". Check their disruption budgets and finalizers, or add --force")
+            }
+            Standard.pause(.milliseconds(500))
+        }
+    }
+
+    private func evict(_ pod: JSON, _ client: ClusterClient) throws {
+        var request: ClusterClient.Request = ClusterClient.Request(
+            "POST", Self.path(pod) + "/eviction")
+        let eviction: JSON = [
+            "apiVersion": "policy/v1", "kind": "Eviction",
+            "metadata": [
+                "name": pod["metadata"]["name"] ?? "",
+                "namespace": pod["metadata"]["namespace"] ?? "",
+            ],
+        ]
+        request.body = eviction.encoded
+        do {
+            _ = try client.json(request)
+        } catch let failure as APIFailure where [404, 405].contains(failure.code) {
+            _ = try send(ClusterClient.Request("DELETE", Self.path(pod)), client)
+        } catch let failure as APIFailure where failure.code == 429 {
+            // A disruption budget does not allow it yet.
+            return
+        }
+        Standard.say("evicting pod \(Self.label(pod))")
+    }
+
+    private func pods(_ client: ClusterClient) throws -> [JSON] {
+        var request: ClusterClient.Request = ClusterClient.Request("GET", "/api/v1/pods")
+        request.query = [("fieldSelector", "spec.nodeName=" + name)]
+        return try client.json(request)["items"].arrayValue ?? []
+    }
+
+    /// Nil if the object does not exist.
+    private func send(_ request: ClusterClient.Request, _ client: ClusterClient) throws -> JSON? {
+        do {
+            return try client.json(request)
+        } catch let failure as APIFailure where failure.code == 404 {
+            return nil
+        }
+    }
+
+    private func retrying<Value>(_ body: () throws -> Value) throws -> Value {
+        let deadline: ContinuousClock.Instant = .now + .seconds(30)
+        while true {
+            do {
+                return try body()
+            } catch let failure as APIFailure where failure.code >= 500 && .now < deadline {
+                Standard.pause(.milliseconds(500))
+            }
+        }
+    }
+
+    private static func path(_ pod: JSON) -> String {
+        "/api/v1/namespaces/" + label(pod).replacing("/", with: "/pods/")
+    }
+
+    private static func label(_ pod: JSON) -> String {
+        ["namespace", "name"].map { pod["metadata"][$0].stringValue ?? "" }.joined(separator: "/")
+    }
+}

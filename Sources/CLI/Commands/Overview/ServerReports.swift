@@ -1,0 +1,60 @@
+internal import ClusterAccess
+internal import ResourceModel
+
+/// What each server of a Keelson cluster says of itself and of its store member.
+struct ServerReports {
+    private static let entriesBehindMax: Int64 = 5_000
+
+    /// 0 if the API does not respond, or is not Keelson's.
+    private(set) var count: Int = 0
+    private(set) var store: StoreOverview = StoreOverview()
+    private(set) var problems: [String] = []
+    private(set) var warnings: Set<String> = []
+
+    init(_ given: ClusterOptions) {
+        var options: ClusterOptions = given
+        options.requestTimeout = given.requestTimeout ?? "10s"
+        let servers: [JSON] = Self.get("servers", options)["items"].arrayValue ?? []
+        count = servers.count
+        var applied: [String: Int64] = [:]
+        for (index, server) in servers.enumerated() {
+            let url: String = server["url"].stringValue ?? ""
+            let name: String = server["node"].stringValue ?? url
+            // The first is the one that the kubeconfig leads to.
+            if index > 0 { options.server = url }
+            guard let report = Self.get("status", options) else {
+                store.rows.append([name, "does not answer", url, "", ""])
+                store.problems.append(
+                    "server \(name): does not answer. Start it, or run: keelson node remove \(name)"
+                )
+                continue
+            }
+            for problem in report["problems"].arrayValue ?? [] {
+                let message: String = problem["message"].stringValue ?? ""
+                switch problem["reason"].stringValue {
+                case "LoopbackNetwork": warnings.insert(message)
+                case "NoLeader": store.problems.append("server \(name): \(message)")
+                default: problems.append("server \(name): \(message)")
+                }
+            }
+            guard let member = report["member"] else { continue }
+            applied[name] = member["appliedIndex"].integerValue
+            store.rows.append([
+                name, member["isLeader"] == true ? "leader" : "follower", url,
+                StoreOverview.size(member["sizeBytes"].integerValue ?? 0),
+                "\(member["term"].integerValue ?? 0)",
+            ])
+        }
+        store.rows.sort { $0[0] < $1[0] }
+        let latest: Int64 = applied.values.max() ?? 0
+        for (name, index) in applied where latest - index > Self.entriesBehindMax {
+            problems.append(
+                "server \(name): \(latest - index) entries behind. Check its disk and network")
+        }
+    }
+
+    private static func get(_ route: String, _ options: ClusterOptions) -> JSON? {
+        guard let client = try? options.session(warns: false).client else { return nil }
+        return try? client.json(ClusterClient.Request("GET", "/keelson/v1/" + route))
+    }
+}

@@ -1,0 +1,161 @@
+internal import APIServer
+internal import Certificates
+internal import FoundationEssentials
+internal import Joining
+internal import Logging
+internal import ResourceModel
+internal import ServiceModel
+
+/// An agent's membership: its credentials and the servers that it knows, kept in `agent.json`
+/// (docs/formats/registry.md) so that it starts while servers are down.
+actor AgentSession {
+    private static let checkInInterval: Duration = .seconds(10)
+
+    nonisolated let transport: FailoverTransport
+    private let options: AgentOptions
+    private let log: Logger
+    private var state: JSON
+    private(set) var isRemoved: Bool = false
+
+    /// Joins the cluster, unless the data directory says that it has.
+    static func open(_ options: AgentOptions, _ log: Logger) async throws -> AgentSession {
+        let path: String = options.dataDirectory + "/agent.json"
+        let name: String = options.machine.nodeName
+        var state: JSON = ["version": 1, "secret": .string(JoinToken.randomHex(64))]
+        if let text = try PrivateFiles.read(path) {
+            guard let json = try? JSON(parsing: Array(text.utf8)), json["version"] == 1 else {
+                throw LifecycleError("\(path) is damaged or of a newer version")
+            }
+            state = json
+        }
+        let expiry: Int64 = CertificateAuthority.expiry(of: state["certificate"].stringValue ?? "")
+        if expiry > now {
+            guard state["node"].stringValue == name else {
+                throw LifecycleError(
+                    "\(options.dataDirectory) belongs to another node: start with --node-name "
+                        + (state["node"].stringValue ?? ""))
+            }
+            return AgentSession(state, options, log)
+        }
+        guard let join = options.join else {
+            throw LifecycleError(
+                "this machine is not in a cluster: run the command that keelson token create prints"
+            )
+        }
+        // The secret is saved first, so that a join that is cut short can be repeated.
+        try PrivateFiles.write([(path, state.encodedText + "\n")])
+        let (authority, response): (String, JSON) = try await join.join(
+            as: .agent, [("name", name), ("networkMode", options.networkMode.rawValue)],
+            nodeSecret: state["secret"].stringValue
+        ) { log.warning("cannot join yet; retrying", metadata: ["reason": "\($0)"]) }
+        state["node"] = .string(name)
+        state["joinURL"] = .string(join.url)
+        state["authority"] = .string(authority)
+        for member in response.objectValue?.members ?? [] { state[member.name] = member.value }
+        try PrivateFiles.write([(path, state.encodedText + "\n")])
+        log.info("joined the cluster", metadata: ["through": "\(join.url)"])
+        return AgentSession(state, options, log)
+    }
+
+    private init(_ state: JSON, _ options: AgentOptions, _ log: Logger) {
+        self.state = state
+        self.options = options
+        self.log = log
+        transport = FailoverTransport(
+            servers: Self.servers(in: state), authority: state["authority"].stringValue ?? "",
+            certificate: state["certificate"].stringValue ?? "", key: state["key"].stringValue ?? ""
+        ) { server, reason in
+            log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
+        }
+    }
+
+    /// The cluster's network, and a server for pods in loopback mode.
+    func presence() async throws -> ServerPresence {
+        if state["network"]["mode"].stringValue != options.networkMode.rawValue {
+            // The cluster may have been migrated while the agent was down.
+            try? await checkIn(.emptyObject)
+        }
+        let network: JSON? = state["network"]
+        let place: [Substring] = (state["servers"].arrayValue?.first.stringValue ?? "")
+            .trimmingPrefix("https://").split(separator: ":")
+        guard let mode = ClusterNetwork.Mode(rawValue: network["mode"].stringValue ?? ""),
+            let pods = IPv4Range(cidr: network["pods"].stringValue ?? ""),
+            let services = IPv4Range(cidr: network["services"].stringValue ?? ""),
+            let bits = network["nodePrefixBits"].integerValue, place.count == 2,
+            let host = IPv4Address(place[0]), let port = UInt16(place[1])
+        else { throw LifecycleError("\(options.dataDirectory)/agent.json is damaged") }
+        guard mode == options.networkMode else {
+            let runtime: String = mode == .pod ? "containerd" : "process"
+            throw LifecycleError("this cluster's network needs --runtime \(runtime)")
+        }
+        var server: ServerPresence = ServerPresence()
+        server.network = ClusterNetwork(
+            mode: mode, pods: pods, services: services, nodePrefixBits: Int(bits))
+        (server.host, server.port) = (host, port)
+        return server
+    }
+
+    /// Keeps the servers informed and the certificate renewed, until the node is removed or the
+    /// task cancelled.
+    /// - Parameter ready: is called after the first check-in that succeeds.
+    func checkInUntilRemoved(_ way: JSON, ready: @Sendable () -> Void) async throws {
+        let network: JSON? = state["network"]
+        var isReady: Bool = false
+        var problem: String?
+        while !Task.isCancelled {
+            do {
+                try await checkIn(way)
+                if !isReady { ready() }
+                (isReady, problem) = (true, nil)
+            } catch let failure as APIFailure where failure.message.hasSuffix("from the cluster") {
+                log.error("\(failure.message); stopping its pods")
+                isRemoved = true
+                state["certificate"] = nil
+                return try save(state)
+            } catch {
+                let reason: String = (error as? APIFailure)?.message ?? "\(error)"
+                if problem == nil, !Task.isCancelled {
+                    log.warning("cannot check in with a server", metadata: ["reason": "\(reason)"])
+                }
+                problem = reason
+            }
+            guard state["network"] == network else {
+                throw LifecycleError("the cluster network has changed: start the agent again")
+            }
+            try? await Task.sleep(for: problem == nil ? Self.checkInInterval : .seconds(1))
+        }
+    }
+
+    private func checkIn(_ way: JSON) async throws {
+        var body: JSON = way
+        body["renew"] = .bool(
+            CertificateAuthority.needsRenewal(state["certificate"].stringValue ?? "", now: Self.now)
+        )
+        let response: JSON = try await transport.post("/keelson/v1/node", body)
+        var next: JSON = state
+        for member in response.objectValue?.members ?? [] { next[member.name] = member.value }
+        guard next != state else { return }
+        transport.use(servers: Self.servers(in: next))
+        if let certificate = response["certificate"].stringValue,
+            let key = response["key"].stringValue
+        {
+            transport.use(certificate: certificate, key: key)
+            log.info("renewed the client certificate")
+        }
+        try save(next)
+        state = next
+    }
+
+    private func save(_ state: JSON) throws {
+        try PrivateFiles.write([(options.dataDirectory + "/agent.json", state.encodedText + "\n")])
+    }
+
+    /// The URL of `--join` comes first: it may be a load balancer's.
+    private static func servers(in state: JSON) -> [String] {
+        let first: String = state["joinURL"].stringValue ?? ""
+        let others: [String] = (state["servers"].arrayValue ?? []).compactMap(\.stringValue)
+        return [first] + others.filter { $0 != first }.sorted()
+    }
+
+    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+}

@@ -1,0 +1,72 @@
+internal import APIServer
+internal import FoundationEssentials
+internal import Glibc
+internal import Logging
+internal import Synchronization
+
+/// The file of `--audit-log-path`. At its size limit it becomes `PATH.1`, and older ones move up.
+///
+/// SAFETY: the C functions only read the paths and bytes that they are lent.
+final class AuditFile: AuditSink {
+    private struct State {
+        var descriptor: Int32
+        var size: Int
+        var isFailing: Bool = false
+    }
+
+    private let path: String
+    private let bytesMax: Int
+    private let backupsMax: Int
+    private let log: Logger
+    private let state: Mutex<State>
+
+    /// - Parameter path: `-` for standard output.
+    init(path: String, bytesMax: Int, backupsMax: Int, log: Logger) throws(FlagError) {
+        self.path = path
+        self.bytesMax = path == "-" ? .max : bytesMax
+        self.backupsMax = backupsMax
+        self.log = log
+        let descriptor: Int32 = path == "-" ? 1 : Self.open(path)
+        guard descriptor >= 0 else {
+            throw FlagError("cannot open --audit-log-path \(path): \(Self.lastError)")
+        }
+        state = Mutex(State(descriptor: descriptor, size: max(0, lseek(descriptor, 0, SEEK_END))))
+    }
+
+    var nowMicroseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1_000_000) }
+
+    func append(_ line: [UInt8]) {
+        state.withLock { state in
+            if state.size > 0, line.count > bytesMax - state.size { rotate(&state) }
+            let written: Int = unsafe write(state.descriptor, line, line.count)
+            if written != line.count, !state.isFailing {
+                log.error(
+                    "failed to write the audit log; events are lost",
+                    metadata: ["reason": "\(written < 0 ? Self.lastError : "short write")"])
+            }
+            state.isFailing = written != line.count
+            state.size += max(0, written)
+        }
+    }
+
+    private func rotate(_ state: inout State) {
+        for number in (1...backupsMax).reversed() {
+            // The older ones may not exist yet.
+            _ = unsafe rename(number == 1 ? path : "\(path).\(number - 1)", "\(path).\(number)")
+        }
+        state.size = 0
+        let next: Int32 = Self.open(path)
+        guard next >= 0 else {
+            return log.error(
+                "failed to rotate the audit log", metadata: ["reason": "\(Self.lastError)"])
+        }
+        close(state.descriptor)
+        state.descriptor = next
+    }
+
+    private static func open(_ path: String) -> Int32 {
+        unsafe Glibc.open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+    }
+
+    private static var lastError: String { unsafe String(cString: strerror(errno)) }
+}

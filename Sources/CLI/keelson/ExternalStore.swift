@@ -1,0 +1,49 @@
+internal import EtcdClient
+internal import Transport
+
+/// `--store-endpoints`: an etcd cluster, or Keelson's store, in place of the embedded member.
+enum ExternalStore {
+    /// etcdctl's name for each file, etcd's and kube-apiserver's.
+    private static let files: [[String]] = [
+        ["cacert", "trusted-ca-file", "etcd-cafile"], ["cert", "cert-file", "etcd-certfile"],
+        ["key", "key-file", "etcd-keyfile"],
+    ]
+    /// The store's flags that concern the whole server.
+    private static let serverFlags: Set<String> = [
+        "data-dir", "name", "log-level", "log-outputs", "log-format", "h", "help",
+    ]
+
+    /// Takes its flags out of the arguments; nil without `--store-endpoints`.
+    static func settings(taking arguments: inout [String]) throws -> RemoteSettings? {
+        let list: [String] = try OwnFlags.takeList("store-endpoints", from: &arguments)
+        guard !list.isEmpty else { return nil }
+        var settings: RemoteSettings = RemoteSettings(
+            endpoints: try list.map { try EtcdEndpoint($0) })
+        let values: [String: String]
+        (values, arguments) = try OwnFlags.take(Array(files.joined()), from: arguments)
+        let paths: [String?] = files.map { names in names.compactMap { values[$0] }.first }
+        guard (paths[1] == nil) == (paths[2] == nil) else {
+            throw FlagError("--cert and --key must be given together")
+        }
+        if !values.isEmpty {
+            guard !list.contains(where: { $0.hasPrefix("http://") }) else {
+                throw FlagError("certificates are given, but --store-endpoints has an http:// URL")
+            }
+            var tls: ClientTLSFiles = ClientTLSFiles()
+            (tls.trustedAuthorities, tls.certificate, tls.key) = (paths[0], paths[1], paths[2])
+            // Reads the files now, so that a wrong one is named at once.
+            _ = try TLSContext(
+                client: paths[1].map { TLSContext.Identity(certificate: $0, key: paths[2] ?? "") },
+                authorities: paths[0])
+            settings.tls = tls
+        }
+        return settings
+    }
+
+    /// - Parameter flags: the store's flags that were given.
+    static func refuseMemberFlags(_ flags: Set<String>) throws {
+        guard let flag = flags.subtracting(serverFlags).min() else { return }
+        throw FlagError(
+            "--\(flag) configures the embedded store, which --store-endpoints replaces")
+    }
+}

@@ -1,0 +1,28 @@
+internal import Synchronization
+
+/// Tells a background job that keeps failing from its log: the same error twice within three
+/// minutes. Jobs retry at least once a minute.
+enum FailingJobs {
+    private struct Failure {
+        var last: ContinuousClock.Instant
+        var reason: String
+        var isRepeated: Bool
+    }
+
+    private static let window: Duration = .seconds(180)
+    private static let failures: Mutex<[String: Failure]> = Mutex([:])
+
+    static func note(_ message: String, reason: String) {
+        failures.withLock { failures in
+            failures = failures.filter { .now - $0.value.last < window }
+            guard failures.count < 100 || failures[message] != nil else { return }
+            failures[message] = Failure(
+                last: .now, reason: reason, isRepeated: failures[message] != nil)
+        }
+    }
+
+    static func current() -> [String] {
+        failures.withLock { $0 }.filter { $0.value.isRepeated && .now - $0.value.last < window }
+            .map { "\($0.key): \($0.value.reason) (see the server's log)" }.sorted()
+    }
+}

@@ -1,0 +1,125 @@
+internal import APIServer
+internal import Console
+internal import Encryption
+internal import Glibc
+internal import Logging
+
+struct FlagError: Error, CustomStringConvertible {
+    let description: String
+
+    init(_ description: String) { self.description = description }
+}
+
+/// The server's flags for certificates, encryption at rest and auditing.
+struct SecurityFlags: Sendable {
+    private(set) var encryption: EncryptionConfiguration = EncryptionConfiguration()
+    private(set) var isEncryptionConfigured: Bool = false
+    private var auditPath: String?
+    private var auditMegabytesMax: Int = 100
+    private var auditBackupsMax: Int = 10
+
+    /// Takes its flags out of the arguments.
+    init(taking arguments: inout [String], _ api: inout APIServerSettings) throws {
+        api.replacesClusterCA = OwnFlags.takeSwitch("replace-cluster-ca", from: &arguments)
+        for entry in try OwnFlags.takeList("tls-san", from: &arguments) {
+            try Self.addAlternativeName(entry, to: &api)
+        }
+        let names: [String] = [
+            "encryption-provider-config", "audit-log-path", "audit-log-maxsize",
+            "audit-log-maxbackup",
+        ]
+        let values: [String: String]
+        (values, arguments) = try OwnFlags.take(names, from: arguments)
+        if let path = values["encryption-provider-config"] {
+            do {
+                encryption = try EncryptionConfiguration(
+                    parsing: try StandardStream.readAll(path: path))
+                isEncryptionConfigured = true
+            } catch {
+                throw FlagError("--encryption-provider-config \(path): \(error)")
+            }
+        }
+        auditPath = values["audit-log-path"]
+        func number(_ flag: String, upTo limit: Int) throws -> Int? {
+            guard let text = values[flag] else { return nil }
+            guard values["audit-log-path"] != nil else {
+                throw FlagError("--\(flag) needs --audit-log-path")
+            }
+            guard let value = Int(text), (1...limit).contains(value) else {
+                throw FlagError("invalid --\(flag) \"\(text)\": expected 1 to \(limit)")
+            }
+            return value
+        }
+        auditMegabytesMax = try number("audit-log-maxsize", upTo: 1_000_000) ?? auditMegabytesMax
+        auditBackupsMax = try number("audit-log-maxbackup", upTo: 1_000) ?? auditBackupsMax
+    }
+
+    func openAuditLog(_ log: Logger) throws(FlagError) -> AuditFile? {
+        guard let auditPath else { return nil }
+        return try AuditFile(
+            path: auditPath, bytesMax: auditMegabytesMax << 20, backupsMax: auditBackupsMax,
+            log: log)
+    }
+
+    /// Rewrites what is in clear or under an old key, so that the old key can be dropped.
+    func reencrypt(_ store: EncryptingClient, _ log: Logger) async {
+        var failures: Int = 0
+        while isEncryptionConfigured,
+            (try? await Task.sleep(for: .seconds(failures == 0 ? 1 : 10))) != nil
+        {
+            do {
+                let count: Int = try await store.reencrypt()
+                return log.info(
+                    "all stored values use the first provider", metadata: ["rewritten": "\(count)"])
+            } catch {
+                failures += 1
+                log.log(
+                    level: failures < 3 ? .debug : .error, "failed to re-encrypt stored values",
+                    metadata: ["reason": "\(error)"])
+            }
+        }
+    }
+
+    // SAFETY: `inet_pton` writes at most 16 bytes.
+    private static func addAlternativeName(_ text: String, to api: inout APIServerSettings) throws {
+        for (family, count) in [(AF_INET, 4), (AF_INET6, 16)] {
+            var bytes: [UInt8] = [UInt8](repeating: 0, count: 16)
+            guard unsafe inet_pton(family, text, &bytes) == 1 else { continue }
+            return api.extraAddresses.append(Array(bytes.prefix(count)))
+        }
+        let labels: [Substring] = (text.hasPrefix("*.") ? text.dropFirst(2) : text[...])
+            .split(separator: ".", omittingEmptySubsequences: false)
+        let isName: Bool = labels.allSatisfy { label in
+            (1...63).contains(label.utf8.count)
+                && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
+        }
+        guard isName else {
+            throw FlagError(
+                "invalid --tls-san \(text.debugDescription): expected a DNS name or an IP address")
+        }
+        api.extraNames.append(text.lowercased())
+    }
+}
+
+extension OwnFlags {
+    /// Takes out a flag that has no value, and says whether it was there.
+    static func takeSwitch(_ name: String, from arguments: inout [String]) -> Bool {
+        let forms: [String] = ["--\(name)", "--\(name)=true"]
+        defer { arguments.removeAll { forms.contains($0) || $0 == "--\(name)=false" } }
+        return arguments.contains(where: forms.contains)
+    }
+
+    /// Takes out a flag that may be repeated, and whose values may have commas between them.
+    static func takeList(_ name: String, from arguments: inout [String]) throws -> [String] {
+        var values: [String] = []
+        while let start = arguments.firstIndex(where: {
+            $0 == "--\(name)" || $0.hasPrefix("--\(name)=")
+        }) {
+            let end: Int = min(start + (arguments[start].contains("=") ? 1 : 2), arguments.count)
+            let text: String = try take([name], from: Array(arguments[start..<end])).0[name] ?? ""
+            values += text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+            arguments.removeSubrange(start..<end)
+        }
+        return values
+    }
+}

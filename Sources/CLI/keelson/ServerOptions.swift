@@ -1,0 +1,130 @@
+internal import APIServer
+internal import EtcdClient
+internal import EtcdServer
+internal import FoundationEssentials
+internal import HostNetwork
+internal import Joining
+internal import PodModel
+internal import ServiceModel
+
+/// The flags of `keelson server`.
+struct ServerOptions: Sendable {
+    var api: APIServerSettings = APIServerSettings()
+    var store: StoreSettings
+    var machine: MachineSettings
+    let security: SecurityFlags
+    /// Nil for the embedded store.
+    let external: RemoteSettings?
+    let join: JoinClient?
+    /// Whether flags configure the store's peers, instead of `PeerIdentity`.
+    let hasPeerFlags: Bool
+    let hasAPIAddress: Bool
+    let hasName: Bool
+
+    private static let peerFlags: Set<String> = [
+        "listen-peer-urls", "peer-cert-file", "peer-auto-tls",
+    ]
+
+    /// Nil if help is asked for.
+    init?(_ given: [String]) throws {
+        var arguments: [String] = given
+        var api: APIServerSettings = APIServerSettings()
+        let security: SecurityFlags = try SecurityFlags(taking: &arguments, &api)
+        let external: RemoteSettings? = try ExternalStore.settings(taking: &arguments)
+        let join: JoinClient? = try JoinFlags.client(taking: &arguments)
+        var machine: MachineSettings = try MachineSettings(taking: &arguments)
+        let (values, rest): ([String: String], [String]) = try OwnFlags.take(
+            ["api-listen", "advertise-address", "token-auth-file", "roles"], from: arguments)
+        let environment: [String: String] = ProcessInfo.processInfo.environment
+        guard case .run(var store) = try StoreFlags.parse(rest, environment: environment) else {
+            return nil
+        }
+        let names: Set<String> = OwnFlags.names(rest, environment).union(store.givenFlags)
+        if external != nil { try ExternalStore.refuseMemberFlags(OwnFlags.names(rest, [:])) }
+        if join != nil {
+            guard external == nil else {
+                throw FlagError("--join is for the embedded store: leave out --store-endpoints")
+            }
+            if let flag = names.intersection(["initial-cluster", "force-new-cluster"]).min() {
+                throw FlagError("--\(flag) cannot be combined with --join")
+            }
+        }
+        if let address = values["api-listen"] { try api.listen(on: address) }
+        if let text = values["advertise-address"] {
+            guard let address = IPv4Address(text), address.bits != 0 else {
+                throw FlagError("invalid --advertise-address \"\(text)\": expected an IPv4 address")
+            }
+            api.advertiseAddress = text
+        }
+        api.tokenFile = values["token-auth-file"] ?? ""
+        if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
+        api.dataDirectory = store.dataDirectory
+        store.localSocketPath = store.dataDirectory + "/store.sock"
+        if !names.contains("listen-client-urls") { store.listenClientURLs = [] }
+        if !names.contains("listen-peer-urls") { store.listenPeerURLs = [] }
+        // Several servers may join at once.
+        if !names.contains("max-learners") { store.learnersMax = 8 }
+        machine.roles = try ServerRoles(values["roles"], needsStore: external == nil)
+        api.nodeName = machine.roles.contains(.node) ? machine.nodeName : nil
+        // Existing clusters of servers have peer certificates that this check would reject.
+        if !store.givenFlags.contains(where: { $0.hasSuffix("skip-client-san-verification") }) {
+            store.peerTLS.skipsAddressCheck = true
+        }
+        api.network = try machine.network.request(
+            usesPodNetwork: machine.runtime.usesContainerd, hasNode: machine.roles.contains(.node),
+            dataDirectory: api.dataDirectory)
+        self.api = api
+        self.store = store
+        self.machine = machine
+        self.security = security
+        self.external = external
+        self.join = join
+        hasPeerFlags = !names.isDisjoint(with: Self.peerFlags)
+        hasAPIAddress = values["api-listen"] != nil
+        hasName = names.contains("name")
+    }
+
+    /// Derives the addresses and names that depend on the store's, once those are final.
+    mutating func settleAddresses() {
+        if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
+        api.hasOtherServers = api.peerHost != nil || external != nil
+        if api.advertiseAddress == nil, api.host == "0.0.0.0", api.peerHost == nil {
+            api.advertiseAddress =
+                (machine.network.nodeAddress ?? PodNetworkHost.nodeAddress())?
+                .description
+        }
+        let bound: String? = api.host == "0.0.0.0" ? nil : api.host
+        machine.network.peerAddress = (api.peerHost ?? api.advertiseAddress ?? bound).flatMap {
+            IPv4Address($0)
+        }
+        // Servers of an external store have no member whose name tells them apart.
+        machine.memberName =
+            external != nil && !hasName ? "\(api.host)-\(api.port)" : store.name
+    }
+}
+
+extension MachineSettings {
+    /// Takes out the flags that a server and an agent share.
+    init(taking arguments: inout [String]) throws {
+        let (runtime, remaining): (RuntimeSettings, [String]) = try RuntimeFlags.take(
+            from: arguments)
+        let (network, others): (NetworkFlags, [String]) = try NetworkFlags.take(from: remaining)
+        let values: [String: String]
+        (values, arguments) = try OwnFlags.take(
+            ["node-name", "pods-on-exit", "max-pods", "model-cache", "eviction-hard"], from: others)
+        self.init(
+            nodeName: values["node-name"] ?? ProcessInfo.processInfo.hostName.lowercased(),
+            memberName: "agent", roles: .agent,
+            endsPods: try MachineSettings.endsPods(values["pods-on-exit"]),
+            podsMax: try MachineSettings.podsMax(values["max-pods"]),
+            modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]),
+            runtime: runtime, network: network)
+        guard let text = values["eviction-hard"] else { return }
+        guard let given = Eviction(flag: text) else {
+            throw WrongValue(
+                flag: "eviction-hard", text: text,
+                expected: "thresholds such as memory.available<100Mi,nodefs.available<10%")
+        }
+        eviction = given
+    }
+}

@@ -1,0 +1,49 @@
+import Certificates
+import Foundation
+import Logging
+import Synchronization
+import Testing
+
+@testable import APIServer
+
+@Suite struct CertificateRenewalTests {
+    private final class Calendar: Sendable {
+        let seconds = Mutex<Int64>(1_800_000_000)
+    }
+
+    @Test func `a running server renews its certificate and its kubeconfig`() async throws {
+        let root = NSTemporaryDirectory() + "keelson-renewal-" + UUID().uuidString
+        defer { try? FileManager.default.removeItem(atPath: root) }
+        let calendar = Calendar()
+        let certificates = try ServerCertificates(
+            ServerIdentity(root: root), names: ["localhost"], addresses: [],
+            now: { calendar.seconds.withLock { $0 } },
+            log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        await certificates.renewIfDue()
+        try await certificates.writeKubeconfig(serverURL: "https://localhost:6443")
+        func files() throws -> [String] {
+            try ["pki/apiserver.crt", "kubeconfig", "pki/ca.crt"].map {
+                try PrivateFiles.read("\(root)/\($0)") ?? ""
+            }
+        }
+        func after(days: Int64) async throws -> [String] {
+            calendar.seconds.withLock { $0 += days * 86_400 }
+            await certificates.renewIfDue()
+            return try files()
+        }
+        let first = try files()
+        #expect(try await after(days: 100) == first)
+
+        // A failed write changes no file, is reported, and is tried again.
+        let obstacle = root + "/kubeconfig.part"
+        try FileManager.default.createDirectory(atPath: obstacle, withIntermediateDirectories: true)
+        #expect(try await after(days: 30) == first)
+        #expect(await certificates.failure?.contains("kubeconfig.part") == true)
+        try FileManager.default.removeItem(atPath: obstacle)
+
+        let renewed = try await after(days: 0)
+        #expect(CertificateAuthority.expiry(of: renewed[0]) == 1_800_000_000 + 495 * 86_400)
+        #expect(renewed[1] != first[1] && renewed[2] == first[2])
+        #expect(await certificates.failure == nil)
+    }
+}
