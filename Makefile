@@ -62,6 +62,8 @@ PACKAGES += libarchive13
 PACKAGES += tzdata
 TEST_PACKAGES += python3-grpcio
 
+# `make faults` slows a disk down with strace.
+TEST_PACKAGES += strace
 # Where `make install` puts things.
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -95,7 +97,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy drill mutants
+PARTS ?= test-heavy drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # Those whose tests start the keelson binary.
@@ -264,6 +266,21 @@ drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 	@$(call build_only,EndToEndTests keelson)
 	KEELSON_DRILLS=$(DRILLS) $(TEST) --filter '^EndToEndTests\.(RestoreCycle|Drill)Tests'
 
+MINUTES ?= 30
+# The first release, from which `make faults` upgrades.
+RELEASED ?= .build/495e27a/.build/release/keelson
+SCENARIOS := Tests/Network/PodNetworkTests/Scenarios
+HISTORY := $(if $(IS_BUILT),.build-test,.build)/debug/history
+faults: tools $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
+	@$(call build_only,history)
+	bash $(SCENARIOS)/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
+	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash $(SCENARIOS)/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
+	    $$(($(MINUTES) * 60)) $(SEED)
+
+.build/495e27a/.build/release/keelson:
+	mkdir -p .build/495e27a && git archive 495e27a | tar -x -C .build/495e27a
+	cd .build/495e27a && $(BUILD) $(RELEASE) --product keelson
+
 newcomer: tools ## Follows README.md from an empty directory, with the real build (some 10 minutes)
 	@$(call build_only,EndToEndTests keelson)
 	KEELSON_NEWCOMER_BUILDS=1 $(TEST) --filter '^EndToEndTests\.NewcomerTests'
@@ -331,6 +348,10 @@ benchmark-operator: ## Measures the example operator beside one written with kop
 	$(BUILD) $(RELEASE) --product websites
 	/usr/bin/python3 Sources/Tools/websites/Benchmark/compare.py --keelson .build/release/keelson \
 	    --websites .build/release/websites --kopf $(TOOLS)/kopf $(OBJECTS)
+
+NODES ?= 100 1000
+benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates nodes with 30 pods each, beside stock Kubernetes (NODES=counts)
+	/usr/bin/python3 Sources/Tools/benchmark/Scale/scale.py --keelson '$(PROGRAM)' --tools $(TOOLS) $(NODES)
 
 benchmark-backup: tools ## Measures snapshots beside etcd's, and what backups cost writers
 	$(BUILD) $(RELEASE) --product keelson

@@ -299,7 +299,7 @@ let network: [Module] = [
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
     module(.network, "HostNetwork", .library, "ServiceModel ServiceRules", release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
-    module(.network, "PodNetworkTests", .liveTests, exclude: ["Scenarios"]),
+    module(.network, "PodNetworkTests", .liveTests, "Primitives history", exclude: ["Scenarios"]),
     module(.network, "GatewayModel", .pure),
     module(
         .network, "Gateway", .library,
@@ -394,7 +394,8 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py"]),
+        exclude: ["Backup/snapshots.py", "Scale"]),
+    module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),
     module(

@@ -2,7 +2,7 @@
 KEELSON=$(readlink -f "${1:?usage: $0 PATH/TO/keelson}")
 if [ "$$" != 1 ]; then
     exec env -i --default-signal PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 \
-        PATIENCE="${PATIENCE:-180}" timeout --signal=KILL 1500 \
+        PATIENCE="${PATIENCE:-180}" timeout --signal=KILL "${TIME_LIMIT:-1500}" \
         unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$KEELSON" "${@:2}"
 fi
 set -u

@@ -1,0 +1,18 @@
+import Primitives
+import TestSupport
+import TestThreads
+import Testing
+
+@testable import history
+
+/// Clusters of several machines, each a network namespace.
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct ClusterScenarioTests {
+    @Test(arguments: ["cluster", "joining", "certificates", "guards", "external-store", "pressure"])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `the history leaves out the revisions of other clients`() {
+        let numbering = Numbering(revisions: [Revision(7), Revision(9)])
+        #expect([6, 7, 8, 9, 10].map { numbering[Revision($0)].rawValue } == [1, 2, 2, 3, 3])
+    }
+}

@@ -1,0 +1,115 @@
+# faults.sh KEELSON HISTORY [SECONDS [SEED]]: breaks one of three servers at a time, under writers,
+# watchers, a StatefulSet and Service traffic. Every kind of fault happens at least once.
+. "$(dirname "$0")/machines.sh"
+HISTORY=$2 DURATION=${3:-60}; RANDOM=${4:-1}
+plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 0 4
+flags() { echo "--api-listen 10.9.0.$1:6443 --listen-client-urls http://10.9.0.$1:2379 --runtime containerd"; }
+disk() { mkdir -p "$T/s$1/member" && mount -t tmpfs -o size=400m,mode=700 tmpfs "$T/s$1/member"; }
+trap 'umount -l "$T"/s?/member; finish' EXIT
+ctl() { ETCDCTL_API=3 etcdctl --dial-timeout 1s --command-timeout 2s "$@"; }
+ENDPOINTS="http://10.9.0.1:2379 http://10.9.0.2:2379 http://10.9.0.3:2379"
+leader() { ctl --endpoints "${ENDPOINTS// /,}" endpoint status | sed -n 's/.*0\.\(.\):2379,.*B, true.*/\1/p' | grep -m1 .; }
+healthy() { for m in 1 2 3; do $CURL --max-time 3 --cacert "$T/ca" "https://10.9.0.$m:6443/readyz" || return 1; done; }
+
+disk 1; start s1 server $(flags 1)
+cp "$KUBECONFIG" "$T/admin"; cp "$T/s1/pki/ca.crt" "$T/ca"; export KUBECONFIG=$T/admin
+for n in 2 3; do disk $n; launch s$n $(invitation server) $(flags $n); done
+start a1 $(invitation agent); await s2; await s3
+must k apply -f - <<END
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: unique}
+spec:
+  replicas: 3
+  serviceName: unique
+  selector: {matchLabels: {app: unique}}
+  template:
+    metadata: {labels: {app: unique}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+      - name: c
+        image: host
+        command: [sh, -c, 'exec 9> $T/\$POD; flock -n 9 || echo \$POD >> $T/duplicates; exec sleep 99999']
+        env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: web, labels: {app: web}}
+spec:
+  nodeName: a1
+  terminationGracePeriodSeconds: 1
+  containers: [{name: c, image: host, command: [python3, -IS, $HERE/peer.py, serve, web]}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
+END
+web=http://$(field service/web .spec.clusterIP)
+for n in 1 2 3; do eventually on s$n $CURL --max-time 2 "$web"; touch "$T/serves$n"; done
+eventually says '^3$' field statefulset/unique .status.readyReplicas
+must test -e "$T/unique-2"
+while sleep 0.3; do
+    for n in 1 2 3; do
+        [ -e "$T/serves$n" ] || continue
+        on s$n $CURL "$web" >> "$T/responses" 2>&1 || [ ! -e "$T/serves$n" ] || echo "s$n at ${SECONDS}s" >> "$T/unserved"
+    done
+done & traffic=$!
+mkfifo "$T/faults"; "$HISTORY" $ENDPOINTS < "$T/faults" > "$T/verdict" 2>&1 & recorder=$!
+exec 8> "$T/faults"
+
+# Each fault is given the server's number, lasts a while, and is undone.
+hold() { [ "$1" != "$leads" ] || [ -z "${2:-}" ] || echo leader >&8; sleep "2.$((RANDOM % 10))"; }
+cut_off() {
+    on "s$1" nft "add table ip cut; add chain ip cut c { type filter hook input priority 0; }; add rule ip cut c ip saddr 10.9.0.1-10.9.0.3 iif eth0 $2 drop"
+    hold "$1" "${3:-}"; on "s$1" nft delete table ip cut
+}
+crash() { kill -9 "${PIDS[s$1]}"; hold "$1" timed; }
+pause() { kill -STOP "${PIDS[s$1]}"; hold "$1" timed; kill -CONT "${PIDS[s$1]}"; }
+partition() { cut_off "$1" '' timed; }
+# A member speaks on the connections that it opened, so this one hears nothing and is still heard.
+one_way() { cut_off "$1" 'tcp dport 2380'; }
+full_disk() { cat /dev/zero > "$T/s$1/member/ballast" 2> /dev/null; hold "$1"; rm "$T/s$1/member/ballast"; }
+slow_disk() {
+    strace -f -qq -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_exit=700000 -p "${PIDS[s$1]}" 8>&- &
+    local tracer=$!; hold "$1"; must kill $tracer; wait $tracer
+}
+replace() {
+    rm "$T/serves$1"
+    eventually at 10.9.0.$other node remove "s$1"; eventually is_down "s$1"
+    must on "s$1" "$KEELSON" down --purge --data-dir "$T/s$1"
+    umount "$T/s$1/member"; rm -rf "${T:?}/s$1"; disk "$1"
+    start "s$1" $(invitation server --server https://10.9.0.$other:6443) $(flags "$1") 8>&-
+    eventually on "s$1" $CURL --max-time 2 "$web"; touch "$T/serves$1"
+}
+kinds=(crash pause partition one_way full_disk slow_disk replace crash pause partition)
+count=0 end=$((SECONDS + DURATION))
+while [ $SECONDS -lt $end ] || [ $count -lt 7 ]; do
+    eventually leader; leads=$(cat "$T/said")
+    kind=${kinds[count < 7 ? count : RANDOM % 10]}
+    n=$((RANDOM % 2 ? leads : RANDOM % 3 + 1)); other=$((n % 3 + 1)); count=$((count + 1))
+    step "$count: $kind of s$n (s$leads leads)"
+    at 10.9.0.$other delete pod "unique-$((RANDOM % 3))" --wait=false --request-timeout 2s > /dev/null 2>&1
+    $kind $n
+    if is_down s$n; then launch s$n server $(flags $n) 8>&-; fi
+    eventually healthy
+done
+
+exec 8>&-; kill $traffic
+wait $recorder; verdict=$?
+echo "$count faults, $(wc -l < "$T/responses") Service requests"; cat "$T/verdict"
+must test $verdict = 0
+must not cat "$T/duplicates"
+must not cat "$T/unserved"
+eventually says '^3$' field statefulset/unique .status.readyReplicas
+step "nothing leaks"
+must k delete statefulset/unique pod/web service/web
+eventually says 'No resources' k get pods
+leftovers() {
+    ps -e -o args= | grep -E '^(sleep 99999|python3 .*peer.py)'
+    for name in s1 s2 s3 a1; do ls "$T/$name/node/pods"; on $name ip -o link show master kbr0; done 2> /dev/null
+}
+eventually not says . leftovers
+must test "$(ctl --endpoints 10.9.0.1:2379 member list | wc -l)" = 3
+passed
