@@ -18,6 +18,7 @@ final class HTTP1Connection: ChannelInboundHandler {
     private let onRequest: () -> Void
     private let onClose: () -> Void
     private var context: ChannelHandlerContext?
+    var remoteIP: String? { context?.channel.remoteAddress?.ipAddress }
     private var stream: HTTPStream?
     private var keepsAlive = true
     private var isShuttingDown = false

@@ -22,6 +22,7 @@ final class HTTP2Connection: ChannelInboundHandler {
     let peerCertificate: Bytes?
     private var session: OpaquePointer?
     private var context: ChannelHandlerContext?
+    var remoteIP: String? { context?.channel.remoteAddress?.ipAddress }
     var streams: [Int32: HTTPStream] = [:]
     /// The stream used last: callbacks come in runs of one.
     private var recent: (id: Int32, stream: HTTPStream)?

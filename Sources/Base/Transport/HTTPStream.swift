@@ -33,6 +33,10 @@ package final class HTTPStream {
     package var isPrivileged: Bool = false
     /// The client's certificate in DER, if it showed a valid one.
     package var peerCertificate: Bytes? { carrier?.peerCertificate }
+    /// The client's IP address; nil within the process.
+    package var remoteIP: String? {
+        (carrier as? HTTP2Connection)?.remoteIP ?? (carrier as? HTTP1Connection)?.remoteIP
+    }
 
     /// Tells the connection under the stream from all others that are open.
     package var connection: ObjectIdentifier {

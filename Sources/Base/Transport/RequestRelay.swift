@@ -20,6 +20,11 @@ package final class RequestRelay: StreamReceiver {
         /// Who signs for it, in PEM.
         package var authorities: Bytes
 
+        /// Replaces the request's path and query.
+        package var path: String?
+        /// Is shown to a server that is not verified, instead of trusting `authorities`.
+        package var identity: TLSContext.Identity?
+
         /// Names a server.
         package init(host: String, port: Int, authorities: Bytes) {
             self.host = host
@@ -56,11 +61,15 @@ package final class RequestRelay: StreamReceiver {
     ) -> EventLoopFuture<Void> {
         let head = HTTPRequestHead(
             version: .http1_1, method: HTTPMethod(rawValue: stream.head.method),
-            uri: stream.head.target, headers: HTTPHeaders(headers.map { ($0.name, $0.value) }))
+            uri: target.path ?? stream.head.target,
+            headers: HTTPHeaders(headers.map { ($0.name, $0.value) }))
         let relay = NIOLoopBound(self, eventLoop: loop)
         let context: TLSContext
         do {
-            context = try TLSContext(trusting: target.authorities)
+            context =
+                target.identity == nil
+                ? try TLSContext(trusting: target.authorities)
+                : try TLSContext(client: target.identity, skipsVerification: true)
         } catch {
             over.fail(error)
             return over.futureResult

@@ -37,6 +37,7 @@ final class AuditEntry: Sendable {
             "user": known.user.map { Self.describe($0) } ?? .emptyObject,
         ]
         event["impersonatedUser"] = known.impersonated.map { Self.describe($0) }
+        event["sourceIPs"] = request.sourceAddress.map { .array([.string($0)]) }
         event["userAgent"] = request.header("user-agent").map(JSON.string)
         event["objectRef"] = known.attributes.map { Self.describe($0) }
         var response: JSON = ["metadata": .emptyObject, "code": .integer(Int64(status))]

@@ -25,6 +25,7 @@ actor ServerCertificates {
     private var serverURL: String?
     /// The serving certificate that is on disk; empty while it has to be issued again.
     private var serving: String = ""
+    private var kubeletCertificate: String = ""
     private(set) var isPublished: Bool = false
     /// Why the last renewal failed.
     private(set) var failure: String?
@@ -110,6 +111,19 @@ actor ServerCertificates {
             serving = ""
             failure = "\(error)"
         }
+    }
+
+    /// The files, without extension, with which the server authenticates to stock kubelets.
+    func kubeletClient() throws -> String {
+        let stem: String = identity.root + "/pki/kubelet-client"
+        guard CertificateAuthority.needsRenewal(kubeletCertificate, now: now()) else { return stem }
+        let client: CertificateAuthority.Identity = try cluster.issue(
+            to: CertificateSubject(
+                commonName: "kube-apiserver-kubelet-client", organizations: [UserInfo.mastersGroup]),
+            for: .client, now: now())
+        try PrivateFiles.write(client.files(stem))
+        kubeletCertificate = client.certificate
+        return stem
     }
 
     func include(address: [UInt8]) {

@@ -26,6 +26,7 @@ final class APIRouter: StreamRouter {
     /// Bytes of bodies that are kept, for each connection that has any.
     private var bodyBytes: [ObjectIdentifier: Int] = [:]
     private var isStopping = false
+    var notesSources: Bool = false
 
     init(loop: any EventLoop, authentication: Authentication) {
         self.loop = loop
@@ -36,7 +37,8 @@ final class APIRouter: StreamRouter {
 
     func accept(_ stream: HTTPStream) {
         do throws(MalformedTarget) {
-            let request = try HTTPRequest(stream.head, peerCertificate: stream.peerCertificate)
+            var request = try HTTPRequest(stream.head, peerCertificate: stream.peerCertificate)
+            if notesSources { request.sourceAddress = stream.remoteIP }
             stream.receiver = RequestInlet(stream: stream, request: request, router: self)
         } catch {
             refuse(stream, .badRequest("the address is not percent-encoded UTF-8"))

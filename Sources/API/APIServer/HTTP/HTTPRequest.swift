@@ -18,6 +18,8 @@ struct HTTPRequest: Sendable {
 
     /// Path and query as they were sent.
     let target: String
+    /// Known only if requests are audited.
+    var sourceAddress: String?
 
     /// Decodes a head.
     init(_ head: RequestHead, peerCertificate: Bytes?) throws(MalformedTarget) {

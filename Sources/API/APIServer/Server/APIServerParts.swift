@@ -45,6 +45,7 @@ struct APIServerParts: Sendable {
         authentication.accounts = accounts
         authentication.now = surroundings.now
         let router = APIRouter(loop: loop, authentication: authentication)
+        router.notesSources = facts.cluster?.hooks.audit != nil
         self.router = NIOLoopBound(router, eventLoop: loop)
         incoming = router.incoming
         self.feeds = feeds

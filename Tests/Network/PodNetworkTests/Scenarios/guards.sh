@@ -42,6 +42,7 @@ assert "c3dvcmRmaXNo" not in text
 events = [json.loads(line) for line in text.splitlines()]
 assert all(e["apiVersion"] == "audit.k8s.io/v1" and e["level"] == "Metadata" for e in events)
 ours = [e for e in events if e["user"].get("username") == "kubernetes-admin"]
+assert all(e["sourceIPs"] == ["10.9.0.254"] for e in ours)
 seen = {(e["verb"], e.get("objectRef", {}).get("resource"), e["responseStatus"]["code"],
          e.get("impersonatedUser", {}).get("username")) for e in ours}
 assert {("get", "secrets", 403, "jane"), ("create", "secrets", 201, None)} <= seen, seen
