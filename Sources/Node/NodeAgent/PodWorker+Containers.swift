@@ -114,6 +114,16 @@ extension PodWorker {
             throw ConfigurationFailure(refusal.message)
         }
         for finding in findings { await warnOnce("FieldIgnored", finding.message) }
+        guard isProcess, let limits = container["resources"]["limits"] else { return }
+        let name: String = container["name"].stringValue ?? ""
+        let resources: [String: String] = ["MemoryLimits": "memory", "CPULimits": "cpu"]
+        for feature in await runtime.status().features where !feature.isAvailable {
+            guard let resource = resources[feature.name], limits[resource] != nil else { continue }
+            await warnOnce(
+                "FieldIgnored",
+                "resources.limits.\(resource) of container \(name) is not enforced: "
+                    + feature.message)
+        }
     }
 
     /// Whether a container was made that has ended: its next start waits as its back-off has it.

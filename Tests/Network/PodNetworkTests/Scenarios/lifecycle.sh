@@ -27,7 +27,19 @@ touch /run/program && mount --bind "$KEELSON" /run/program && install -d -o nobo
 must says 'containerd needs root: run keelson with sudo' \
     setpriv --reuid nobody env HOME=/run/home /run/program up --runtime containerd
 must test "$(wc -l < "$T/heard")" = 1
-umount /run/program
+
+step "without root, up falls back to processes, and a pod is told what it does not get"
+as_nobody() { setpriv --reuid nobody env HOME=/run/home /run/program "$@"; }
+must says 'process runtime, which runs no images: containerd needs root' as_nobody up
+must as_nobody create -f - <<END
+apiVersion: v1
+kind: Pod
+metadata: {name: limited}
+spec: {containers: [{name: main, image: host, command: [sleep, "1000"], resources: {limits: {memory: 64Mi}}}]}
+END
+eventually says 'limits.memory of container main is not enforced' as_nobody get events
+must as_nobody down
+eventually umount /run/program
 
 step "loopback mode, with no store port"
 must says 'is up at https://127.0.0.1:6443 \(runtime: process\)' k up --runtime process
