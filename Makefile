@@ -360,6 +360,11 @@ benchmark-backup: tools ## Measures snapshots beside etcd's, and what backups co
 	.build/release/benchmark continuous-backup
 	.build/release/benchmark backup
 
+benchmark-containers: tools ## Measures pod starts beside stock Kubernetes; as root (FLAGS=--rounds=2)
+	$(BUILD) $(RELEASE) --product keelson
+	/usr/bin/python3 Sources/Tools/benchmark/Containers/compare.py --keelson .build/release/keelson \
+	    --tools $(TOOLS) $(FLAGS)
+
 # In a network of its own, since a machine has one address for cluster DNS.
 benchmark-reconcile: ## Measures pods from manifest to process; as root (ONLY=name)
 	$(BUILD) $(RELEASE) --product keelson

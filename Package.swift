@@ -394,7 +394,7 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py", "Scale"]),
+        exclude: ["Backup/snapshots.py", "Containers", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),
