@@ -41,6 +41,10 @@ struct PodNetworkTests {
 
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullApplicationTests {
+    @Test func `an application is updated, killed and restored`() throws {
+        try Scenario.run("application")
+    }
+
     @Test func `a node keeps DNS, collects images and survives a reboot`() throws {
         try Scenario.run("node")
     }
@@ -51,5 +55,9 @@ struct FullApplicationTests {
             "helm is not installed"))
     func `the chart of helm create installs and passes its test`() throws {
         try Scenario.run("helm")
+    }
+
+    @Test func `the end-to-end tests of pods and Services pass on containerd`() throws {
+        try Scenario.run("end-to-end", CommandLine.arguments[0])
     }
 }

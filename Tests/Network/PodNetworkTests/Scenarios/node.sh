@@ -1,4 +1,5 @@
-# A containerd node: DNS without the server, healthCheckNodePort, image collection, and a reboot.
+# A containerd node: DNS without the server, healthCheckNodePort, a reboot, image collection, and
+# --container-runtime-endpoint.
 . "$(dirname "$0")/common.sh"
 
 web_answers() { says 'Hello' on outside $CURL --max-time 3 http://192.0.2.2:30080/; }
@@ -74,6 +75,31 @@ full_disk() {
     must k down --purge
 }
 
+existing_containerd() {
+    step "a containerd that is managed elsewhere"
+    rm -rf "$DATA"
+    mkdir -p "$DATA/node/cni"
+    cat > "$T/containerd.toml" <<END
+version = 2
+root = "$T/engine"
+[plugins."io.containerd.internal.v1.opt"]
+path = "$T/opt"
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "localhost/hello:1"
+restrict_oom_score_adj = true
+cni = {bin_dir = "/usr/lib/cni", conf_dir = "$DATA/node/cni"}
+END
+    containerd --config "$T/containerd.toml" > /dev/null 2>&1 &
+    must k up --container-runtime-endpoint unix:///run/containerd/containerd.sock
+    eventually k image list --data-dir "$DATA"
+    must k image import --data-dir "$DATA" "$T/hello.tar"
+    must k create deployment sleeper --image localhost/hello:1 -- sleep 1000
+    must k rollout status deployment/sleeper --timeout 180s
+    must k down --purge
+    must ctr version
+    must not says . ctr -n k8s.io containers ls -q
+}
+
 # boot FUNCTION: runs it on a machine of its own. Its processes, mounts, links and rules end with
 # it, as at a power cut; the data directory stays.
 boot() {
@@ -86,5 +112,6 @@ boot first_boot
 for task in $(cat "$T/tasks"); do rmdir /sys/fs/cgroup/{,*/}keelson-pods/"$task" 2> /dev/null; done
 boot second_boot
 boot full_disk
+boot existing_containerd
 rm -rf "$DATA"
 passed

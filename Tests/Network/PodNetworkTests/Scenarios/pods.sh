@@ -37,6 +37,12 @@ pod locked "id -u; id -G; grep -E 'CapBnd|CapEff|NoNewPrivs|Seccomp:' /proc/self
     'securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}' \
     'securityContext: {runAsUser: 7, runAsGroup: 8, supplementalGroups: [9], seccompProfile: {type: RuntimeDefault}}'
 pod profile 'true' 'securityContext: {seccompProfile: {type: Localhost, localhostProfile: own.json}}'
+pod shared 'readlink /proc/self/ns/net' '' 'hostNetwork: true'
+pod helped 'until [ -e /run/work/up ]; do sleep 0.1; done' 'volumeMounts: [{name: work, mountPath: /run/work}]' \
+    'volumes: [{name: work, emptyDir: {}}], initContainers: [{name: sidecar, image: host, restartPolicy: Always,
+     command: [sh, -c, "touch /run/work/up; exec sleep 1000"], volumeMounts: [{name: work, mountPath: /run/work}]}]'
+pod greedy 'head -c 2M /dev/zero > /run/work/file; exec sleep 1000' 'volumeMounts: [{name: work, mountPath: /run/work}]' \
+    'volumes: [{name: work, emptyDir: {sizeLimit: 1Mi}}]'
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pod -keyout "$T/key" -out "$T/crt"
 cat "$T/key" "$T/crt" > "$T/pem"
 probed() { echo "{name: $1, image: host, command: [sleep, '1000'], readinessProbe: {$2, periodSeconds: 1, timeoutSeconds: 30}},"; }
@@ -85,6 +91,12 @@ step "probes"
 eventually says 'statuscode: 500' k get events
 eventually says 'NOT_SERVING' k get events
 eventually says '^true true true false false true$' field pod/probed '.status.containerStatuses[*].ready'
+
+step "hostNetwork, a sidecar, and emptyDir's sizeLimit"
+eventually says Succeeded field pod/shared .status.phase
+must test "$(k logs shared)" = "$(readlink /proc/self/ns/net)"
+eventually says Succeeded field pod/helped .status.phase
+eventually says '^Failed Evicted$' field pod/greedy '.status.phase} {.status.reason'
 
 step "a shim keeps less than 0.5 MB"
 shim=$(ps -o ppid= -p "$(pgrep -of "^/usr/bin/python3 $HERE/probed.py")")
