@@ -95,6 +95,7 @@ struct LiveIdentities {
         // Whose storage is whose stays: what was written since is in it.
         case "PersistentVolumeClaim":
             object["spec"]["volumeName"] = there["spec"]["volumeName"]
+        case "Service": keepAllocations(of: there["spec"], in: &object)
         case "PersistentVolume":
             object["spec"]["claimRef"] = there["spec"]["claimRef"]
             // Data that somebody has decided to keep since does not go with the claim again.
@@ -107,6 +108,24 @@ struct LiveIdentities {
         old["metadata"] = nil
         new["metadata"] = nil
         object["metadata"]["generation"] = .integer(old == new ? generation : generation + 1)
+    }
+
+    /// A Service saved without an address or node ports, as a copy is, keeps those it has got since.
+    private static func keepAllocations(of present: JSON?, in service: inout JSON) {
+        guard var spec = service["spec"], spec["type"] == present["type"] else { return }
+        for name in ["clusterIP", "clusterIPs", "healthCheckNodePort"] where spec[name] == nil {
+            spec[name] = present[name]
+        }
+        if var ports = spec["ports"].arrayValue {
+            for index in ports.indices where ports[index]["nodePort"] == nil {
+                let same: JSON? = present["ports"].arrayValue?.first {
+                    $0["port"] == ports[index]["port"] && $0["protocol"] == ports[index]["protocol"]
+                }
+                ports[index]["nodePort"] = same["nodePort"]
+            }
+            spec["ports"] = .array(ports)
+        }
+        service["spec"] = spec
     }
 
     /// Who owns an object that the garbage collector would delete at once, since all its owners are

@@ -181,7 +181,7 @@ enum SharedFile {
                 parent = nil
             } else if isInside, let mark = line.firstIndex(of: "=") {
                 let name: String = trimmed(line[..<mark]).lowercased()
-                let value: String = String(trimmed(line[mark...].dropFirst()))
+                let value: String = plain(line[mark...].dropFirst())
                 if let parent, raw.first?.isWhitespace == true {
                     settings?["\(parent).\(name)"] = value
                 } else {
@@ -191,6 +191,17 @@ enum SharedFile {
             }
         }
         return settings
+    }
+
+    /// A value without its comment and quotation marks.
+    private static func plain(_ text: Substring) -> String {
+        let comment: Substring.Index? = zip(text.indices, text.dropFirst()).first {
+            text[$0.0].isWhitespace && "#;".contains($0.1)
+        }?.0
+        let value: Substring = trimmed(text[..<(comment ?? text.endIndex)])
+        let isQuoted: Bool =
+            value.count >= 2 && value.first == value.last && ["\"", "'"].contains(value.first)
+        return String(isQuoted ? value.dropFirst().dropLast() : value)
     }
 
     static func trimmed(_ text: Substring) -> Substring {

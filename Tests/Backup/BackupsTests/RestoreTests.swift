@@ -293,6 +293,29 @@ import Testing
         }
     }
 
+    @Test func `a second copy of a service keeps its address and node ports`() async throws {
+        let key = "/registry/core/services/shop/web"
+        func service(_ address: String, _ nodePort: String) -> String {
+            #"{"kind":"Service","metadata":{"uid":"s"},"#
+                + #""spec":{\#(address)"ports":[{"port":80\#(nodePort)}]}}"#
+        }
+        var source = try TestSource()
+        try source.put(key, service("", ""))
+        try source.save(folder / "objects")
+        let image = try BackupImage(folder / "objects")
+        try await withNode(settings()) { node in
+            try await put(
+                key, service(#""clusterIP":"127.64.0.2","#, #","nodePort":30001"#), in: node)
+            var selection = RestoreSelection()
+            selection.objects = [("services", "web")]
+            var actions: [RestoreStep.Action] = []
+            try await RestorePlan(image, selection, client: node.client).forEachStep {
+                actions.append($0.action)
+            }
+            #expect(actions == [RestoreStep.Action.none])
+        }
+    }
+
     // The garbage collector deletes what comes without its owner.
     @Test func `owners go back before what they own`() async throws {
         var source = try TestSource()

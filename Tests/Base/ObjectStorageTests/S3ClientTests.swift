@@ -106,7 +106,7 @@ import Testing
     @Test func `variables win over the credentials file, and that over the config file`() throws {
         let files = [
             "/h/.aws/credentials":
-                "# c\r\n[x]\r\naws_access_key_id = a\r\naws_secret_access_key=b=\r\n",
+                "# c\r\n[x]\r\naws_access_key_id = a # old\r\naws_secret_access_key='b='\r\n",
             "/h/.aws/config":
                 "[profile  x]\naws_access_key_id=no\ns3 =\n  addressing_style = path\nregion=r\n",
         ]

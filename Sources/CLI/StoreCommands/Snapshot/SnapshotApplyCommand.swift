@@ -106,7 +106,8 @@ struct SnapshotApplyCommand: ParsableCommand {
                 }
             }
             guard counts.all > 0 else {
-                throw CommandFailure(message: "\(file) has no such object")
+                throw CommandFailure(
+                    message: "\(file) has no objects" + (namespace.map { " in namespace \($0)" } ?? ""))
             }
             print(counts.line(dryRun))
             for warning in counts.warnings { complain("Warning: \(warning)") }
