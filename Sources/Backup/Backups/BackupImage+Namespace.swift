@@ -46,7 +46,8 @@ extension BackupImage {
             guard let name = ObjectName(key: saved.key), selection.wants(name) else { continue }
             // The error of the parser would not name the object.
             guard let object = try? JSON(parsing: saved.value) else {
-                throw BackupError(description: "\(name) is not JSON and cannot be copied")
+                throw BackupError(
+                    description: "\(name) cannot be copied: it is encrypted or not JSON")
             }
             try body(saved, name, object)
         }

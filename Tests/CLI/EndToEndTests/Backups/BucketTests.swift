@@ -230,7 +230,8 @@ final class BackupSite {
                     + " --initial-cluster \(initial) --initial-advertise-peer-urls \(peers[index])")
         }
         try startAll()
-        #expect(try sh("keelson get configmap early -o name") == "configmap/early\n")
+        let early = try sh("keelson --kubeconfig old-kubeconfig get configmap early -o name")
+        #expect(early == "configmap/early\n")
         let kept = Set(try sh("$ETCDCTL get --prefix load/ --keys-only").split(separator: "\n"))
         let writes = acked()
         guard let first = writes.firstIndex(where: { !kept.contains($0.key) }) else { return 0 }
