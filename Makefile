@@ -322,10 +322,10 @@ benchmark: ## Measures the store core on this machine (ONLY=name)
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark core $(if $(ONLY),--only '$(ONLY)')
 
-benchmark-etcd: ## Measures keelson against a real etcd, in turns (ONLY=name ETCD=/path)
+benchmark-etcd: tools ## Measures keelson against a real etcd (ONLY=name ETCD=/path FLAGS=)
 	$(BUILD) $(RELEASE) --product keelson
 	$(BUILD) $(RELEASE) --product benchmark
-	.build/release/benchmark etcd $(if $(ONLY),--only '$(ONLY)')
+	.build/release/benchmark etcd $(FLAGS) $(if $(ONLY),--only '$(ONLY)')
 
 CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/CLI/EndToEndTests/Python/conformance
 

@@ -61,20 +61,21 @@ import Testing
         #expect(goal.isReached(by: ratio) == isReached)
     }
 
-    @Test func `goals are judged where the issue sets them`() {
+    @Test func `each row has its goals`() {
         let hundred = RatioGoal.referenceClients
         func figures(_ kind: WorkloadKind, _ members: Int, _ clients: Int) -> [String] {
             RatioGoal.goals(kind, members: members, clients: clients)
                 .map { "\($0.figure) \($0.text)" }
         }
-        #expect(figures(.put, 1, 1) == ["rate ≥ 2.0 ×"])
-        #expect(figures(.put, 1, hundred) == ["rate ≥ 3.0 ×", "p99 ≤ 0.5 ×", "cpu ≤ 0.33 ×"])
-        #expect(figures(.get, 1, hundred) == ["rate ≥ 2.5 ×", "p99 ≤ 0.5 ×", "cpu ≤ 0.33 ×"])
-        #expect(figures(.mixed, 1, hundred) == ["p99 ≤ 0.5 ×", "cpu ≤ 0.33 ×"])
-        #expect(figures(.put, 3, hundred) == ["rate ≥ 2.0 ×"])
-        #expect(figures(.get, 3, hundred).isEmpty)
-        #expect(figures(.put, 1, 10).isEmpty)
-        #expect(RatioGoal.watchGoals(members: 1).map(\.text) == ["≤ 0.5 ×"])
+        let p99 = "p99 ≤ 0.5 ×"
+        #expect(figures(.put, 1, 1) == ["rate ≥ 2.0 ×", p99])
+        #expect(figures(.put, 1, hundred) == ["rate ≥ 3.0 ×", p99, "cpu ≤ 0.15 ×"])
+        #expect(figures(.get, 1, hundred) == ["rate ≥ 2.5 ×", p99, "cpu ≤ 0.15 ×"])
+        #expect(figures(.largePut, 1, hundred) == [p99, "cpu ≤ 0.25 ×"])
+        #expect(figures(.mixed, 1, hundred) == [p99, "cpu ≤ 0.33 ×"])
+        #expect(figures(.put, 3, hundred) == ["rate ≥ 2.0 ×", p99])
+        #expect(figures(.get, 3, hundred) == [p99])
+        #expect(figures(.put, 1, 10) == [p99])
     }
 
     @Test func `CPU ticks are found behind a name with spaces and parentheses`() {

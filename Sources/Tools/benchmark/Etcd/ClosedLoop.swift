@@ -26,7 +26,7 @@ final class ClosedLoop: LoadPattern {
     init(_ cluster: ServerCluster, _ kind: WorkloadKind, clients: Int, seed: UInt64) throws {
         self.cluster = cluster
         self.clients = clients
-        driver = try LoadDriver(clients: clients, ports: cluster.clientPorts)
+        driver = try LoadDriver(clients: clients, ports: cluster.clientPorts, token: cluster.token)
         workload = Workload(kind, clients: clients, seed: seed)
         started = Array(repeating: 0, count: clients)
         latencies.reserveCapacity(1 << 20)

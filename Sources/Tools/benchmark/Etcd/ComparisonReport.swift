@@ -31,7 +31,7 @@ struct ComparisonReport {
 
     /// Whether the measurement is wanted.
     func wants(_ name: String) -> Bool {
-        filter.isEmpty || name.contains(filter)
+        filter.isEmpty || filter.split(separator: "|").contains { name.contains($0) }
     }
 
     /// Whether nothing was measured.
@@ -76,6 +76,12 @@ struct ComparisonReport {
         if let goal {
             verdicts.append(Verdict(name: name, ratio: ratio, goal: goal, isSpoilt: false))
         }
+    }
+
+    /// Adds a figure of both contenders that is itself a ratio. The second one's is judged.
+    mutating func add(_ name: String, shares: [Double], goal: RatioGoal, hasErrors: Bool) {
+        add(name, shares[0], shares[1], text: { "\(rounded($0 * 100)) %" }, goal: nil)
+        verdicts.append(Verdict(name: name, ratio: shares[1], goal: goal, isSpoilt: hasErrors))
     }
 
     /// Prints the table of ratios, then each goal with its verdict.

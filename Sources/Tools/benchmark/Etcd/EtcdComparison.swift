@@ -13,7 +13,7 @@ struct EtcdComparison: ParsableCommand {
             are judged at 100. ETCD=/path/to/etcd chooses the etcd.
             """)
 
-    @Option(help: "Run only the measurements whose name contains this.")
+    @Option(help: "Run only the measurements whose name contains this; | separates several.")
     var only = ""
 
     @Option(help: "Numbers of clients, separated by commas.")
@@ -40,7 +40,7 @@ struct EtcdComparison: ParsableCommand {
     @Option(help: "Measure this program instead of keelson: another etcd, or the same.")
     var compare: String?
 
-    @Option(help: "A folder on the disk to be measured; a temporary one in it is used and removed.")
+    @Option(help: "A directory on the disk to be measured; a temporary one in it is used and removed.")
     var directory = "."
 
     func validate() throws {
@@ -82,6 +82,12 @@ struct EtcdComparison: ParsableCommand {
                 warmUpSeconds: min(1, max(0.3, seconds / 4)), rounds: rounds)
             try store.run(&report)
         }
+        let single: ServingStore = ServingStore(
+            contenders: [first, second], folder: folder, members: 1,
+            clients: [RatioGoal.referenceClients], seconds: seconds,
+            warmUpSeconds: min(1, max(0.3, seconds / 4)), rounds: rounds)
+        try single.measureAuthentication(&report)
+        try single.measureRangeStall(&report)
         let loaded = LoadedStore(
             contenders: [first, second], folder: folder, keys: keys, rounds: rounds)
         try loaded.run(&report)

@@ -36,7 +36,7 @@ final class LoadDriver {
     private(set) var firstMessage: String?
     /// Let go of in `close`.
     var pattern: (any LoadPattern)?
-    private let headers = LoadHeaders()
+    private let headers: LoadHeaders
     private let poller: Poller
     private var dirty: [LoadConnection] = []
     private let scratch = UnsafeMutableRawBufferPointer.allocate(
@@ -45,9 +45,10 @@ final class LoadDriver {
     /// Connects `clients` clients, the connections spread over the members at `ports`, with TLS
     /// if there is `security`.
     init(
-        clients: Int, ports: [Int], security: LoadSecurity? = nil,
+        clients: Int, ports: [Int], security: LoadSecurity? = nil, token: String? = nil,
         clientsPerConnection: Int = LoadDriver.clientsPerConnection
     ) throws {
+        headers = LoadHeaders(token: token)
         poller = try Poller()
         let count = (clients + clientsPerConnection - 1) / clientsPerConnection
         for index in 0..<count {

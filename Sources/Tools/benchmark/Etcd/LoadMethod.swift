@@ -11,6 +11,12 @@ enum LoadMethod: Int, CaseIterable {
     case leaseGrant
     case leaseRevoke
     case watch
+    case userAdd
+    case userGrantRole
+    case roleAdd
+    case roleGrantPermission
+    case authEnable
+    case authenticate
 
     /// The path of the call.
     var path: String {
@@ -21,6 +27,12 @@ enum LoadMethod: Int, CaseIterable {
         case .leaseGrant: return "/etcdserverpb.Lease/LeaseGrant"
         case .leaseRevoke: return "/etcdserverpb.Lease/LeaseRevoke"
         case .watch: return "/etcdserverpb.Watch/Watch"
+        case .userAdd: return "/etcdserverpb.Auth/UserAdd"
+        case .userGrantRole: return "/etcdserverpb.Auth/UserGrantRole"
+        case .roleAdd: return "/etcdserverpb.Auth/RoleAdd"
+        case .roleGrantPermission: return "/etcdserverpb.Auth/RoleGrantPermission"
+        case .authEnable: return "/etcdserverpb.Auth/AuthEnable"
+        case .authenticate: return "/etcdserverpb.Auth/Authenticate"
         }
     }
 }
@@ -31,15 +43,16 @@ final class LoadHeaders {
     private var blocks = unsafe [UnsafeMutableBufferPointer<nghttp2_nv>]()
     private var texts = unsafe [UnsafeMutableBufferPointer<UInt8>]()
 
-    init() {
+    init(token: String? = nil) {
         let flags = UInt8(
             NGHTTP2_NV_FLAG_NO_COPY_NAME.rawValue | NGHTTP2_NV_FLAG_NO_COPY_VALUE.rawValue)
         for method in LoadMethod.allCases {
-            let pairs = [
+            var pairs: [(String, String)] = [
                 (":method", "POST"), (":scheme", "http"), (":path", method.path),
                 (":authority", "localhost"), ("content-type", "application/grpc"),
                 ("user-agent", "keelson-benchmark"), ("te", "trailers"),
             ]
+            if let token { pairs.append(("token", token)) }
             let block = UnsafeMutableBufferPointer<nghttp2_nv>.allocate(capacity: pairs.count)
             for (index, pair) in pairs.enumerated() {
                 let name = unsafe keep(pair.0)

@@ -36,7 +36,7 @@ struct LoadedStore {
             // Restarts come later; until then it must not be in the other's way.
             cluster.stop()
         }
-        report.add(name, [facts[0].load], [facts[1].load], goals: [])
+        report.add(name, [facts[0].load], [facts[1].load], goals: [.latency])
         addSizes(facts, &report)
         try restart(clusters, &report)
     }

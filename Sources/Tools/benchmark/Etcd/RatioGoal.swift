@@ -41,24 +41,20 @@ struct RatioGoal {
         isFloor ? "≥ \(rounded(bound)) ×" : "≤ \(rounded(bound)) ×"
     }
 
+    /// The goal of every row.
+    static let latency: RatioGoal = .atMost(.p99, 0.5)
+
     /// The goals of a closed loop.
     static func goals(_ kind: WorkloadKind, members: Int, clients: Int) -> [RatioGoal] {
-        guard members == 1 else {
-            let isJudged = kind == .put && members == 3 && clients == referenceClients
-            return isJudged ? [.atLeast(.rate, 2)] : []
+        if kind == .put, members == 1, clients == 1 { return [.atLeast(.rate, 2), latency] }
+        guard clients == referenceClients else { return [latency] }
+        switch (kind, members) {
+        case (.put, 1): return [.atLeast(.rate, 3), latency, .atMost(.cpu, 0.15)]
+        case (.get, 1): return [.atLeast(.rate, 2.5), latency, .atMost(.cpu, 0.15)]
+        case (.largePut, 1): return [latency, .atMost(.cpu, 0.25)]
+        case (_, 1): return [latency, .atMost(.cpu, 1.0 / 3)]
+        case (.put, _): return [.atLeast(.rate, 2), latency]
+        default: return [latency]
         }
-        if kind == .put, clients == 1 { return [.atLeast(.rate, 2)] }
-        guard clients == referenceClients else { return [] }
-        let all: [RatioGoal] = [.atMost(.p99, 1.0 / 2), .atMost(.cpu, 1.0 / 3)]
-        switch kind {
-        case .put: return [.atLeast(.rate, 3)] + all
-        case .get: return [.atLeast(.rate, 2.5)] + all
-        default: return all
-        }
-    }
-
-    /// The goals of watchers.
-    static func watchGoals(members: Int) -> [RatioGoal] {
-        members == 1 ? [.atMost(.p99, 1.0 / 2)] : []
     }
 }

@@ -8,6 +8,7 @@ import Wire
 struct RequestTemplate {
     /// Bytes of a value.
     static let valueBytes = 256
+    static let largeValueBytes: Int = 8_000
     /// Digits of a key.
     private static let keyDigits = 10
     /// Leases have numbers of this many bits, so that each has the same length on the wire.
@@ -107,9 +108,11 @@ extension RequestTemplate {
     }
 
     /// Letters that compress no better than those of other keys.
-    private static var value: Bytes {
+    private static var value: Bytes { letters(valueBytes) }
+
+    private static func letters(_ count: Int) -> Bytes {
         var random = SplitMix64(seed: 11)
-        return (0..<valueBytes).map { _ in UInt8(97 + random.below(26)) }
+        return (0..<count).map { _ in UInt8(97 + random.below(26)) }
     }
 
     /// Reads one key, which must exist.
@@ -134,6 +137,23 @@ extension RequestTemplate {
     static func put() -> RequestTemplate {
         RequestTemplate(.put, answerBytes: 5...overheadBytes) { writer in
             PutRequest(key: key(keyHole), value: value).encode(into: &writer)
+        }
+    }
+
+    /// Writes a large value; these keys are apart from the others.
+    static func largePut() -> RequestTemplate {
+        RequestTemplate(.put, answerBytes: 5...overheadBytes) { writer in
+            PutRequest(key: key(keyHole, in: "large"), value: letters(largeValueBytes))
+                .encode(into: &writer)
+        }
+    }
+
+    /// Reads the large values, of which there must be `count`.
+    static func largeRange(count: Int) -> RequestTemplate {
+        let size: Int = largeValueBytes * count
+        return RequestTemplate(.range, answerBytes: size...size + overheadBytes * count) { writer in
+            RangeRequest(KeyRange(key: key(0, in: "large"), end: key(count, in: "large")))
+                .encode(isSerializable: false, into: &writer)
         }
     }
 

@@ -13,6 +13,8 @@ final class ServerCluster {
     }
 
     let contender: Contender
+    /// What clients send once authentication is enabled.
+    var token: String?
     private let folder: FolderTree
     private var members: [Member] = []
 

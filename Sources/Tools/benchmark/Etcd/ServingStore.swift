@@ -16,7 +16,7 @@ struct ServingStore {
     func run(_ report: inout ComparisonReport) throws {
         let title = members == 1 ? "1 member" : "\(members) members"
         let loops = WorkloadKind.measured.flatMap { kind in
-            clients.map { count in
+            clients.filter { kind != .largePut || $0 == RatioGoal.referenceClients }.map { count in
                 let people = count == 1 ? "1 client" : "\(grouped(count)) clients"
                 return (kind: kind, count: count, name: "\(title), \(kind.name), \(people)")
             }
@@ -48,12 +48,12 @@ struct ServingStore {
                 return try load.run(seconds: seconds, warmUpSeconds: warmUpSeconds)
             }
             report.add(
-                shape.name, figures[0], figures[1], goals: RatioGoal.watchGoals(members: members))
+                shape.name, figures[0], figures[1], goals: [.latency])
         }
     }
 
     /// Starts the cluster and puts all keys that are chosen from.
-    private func prepare(_ cluster: ServerCluster) throws {
+    func prepare(_ cluster: ServerCluster) throws {
         try cluster.start()
         let fill = try ClosedLoop(
             cluster, .fill(keys: Workload.keys), clients: Self.fillClients, seed: 1)
@@ -67,7 +67,7 @@ struct ServingStore {
 
     /// The rounds of both: A B, B A, A B and so on, so that what one leaves behind (dirty pages,
     /// a disk that is still busy) does not always meet the same other.
-    private func inTurns(
+    func inTurns(
         _ clusters: [ServerCluster],
         _ measure: (ServerCluster, UInt64) throws -> LoadFigures
     ) throws -> [[LoadFigures]] {

@@ -8,11 +8,16 @@ enum WorkloadKind: Equatable {
     case transaction
     case mixed
     case leaseChurn
+    case largePut
+    /// Each of so many keys once with a large value, and then the end.
+    case largeFill(keys: Int)
     /// Each of so many keys once, in a scattered order, and then the end.
     case fill(keys: Int)
 
     /// Those that are measured, in the order of the report.
-    static let measured: [WorkloadKind] = [.put, .get, .range, .transaction, .mixed, .leaseChurn]
+    static let measured: [WorkloadKind] = [
+        .put, .get, .range, .transaction, .mixed, .leaseChurn, .largePut,
+    ]
 
     /// How it is called in the report.
     var name: String {
@@ -23,7 +28,8 @@ enum WorkloadKind: Equatable {
         case .transaction: return "txn"
         case .mixed: return "mixed 80/20"
         case .leaseChurn: return "lease churn"
-        case .fill: return "load"
+        case .largePut: return "put of 8 kB"
+        case .fill, .largeFill: return "load"
         }
     }
 }
@@ -40,6 +46,7 @@ struct Workload {
     private let get = RequestTemplate.get()
     private let range = RequestTemplate.range(count: Workload.rangeKeys)
     private let put = RequestTemplate.put()
+    private let largePut: RequestTemplate = RequestTemplate.largePut()
     private let transaction = RequestTemplate.transaction()
     private let leaseSteps = [
         RequestTemplate.leaseGrant(), RequestTemplate.leasedPut(), RequestTemplate.leaseRevoke(),
@@ -77,6 +84,12 @@ struct Workload {
             range.write(into: &stream, key: key, end: key + Self.rangeKeys)
             return range.method
         case .leaseChurn: return churn(client, &stream)
+        case .largePut: return write(largePut, &stream)
+        case .largeFill(let keys):
+            guard filled < keys else { return nil }
+            largePut.write(into: &stream, key: filled)
+            filled += 1
+            return largePut.method
         case .fill(let keys):
             guard filled < keys else { return nil }
             put.write(into: &stream, key: filled * stride % keys)

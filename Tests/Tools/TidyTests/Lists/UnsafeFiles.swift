@@ -160,6 +160,7 @@ let unsafeFiles: [String] = [
     "Sources/Tools/benchmark/Etcd/Poller.swift",
     "Sources/Tools/benchmark/Etcd/ProcessUsage.swift",
     "Sources/Tools/benchmark/Etcd/ServerProcess.swift",
+    "Sources/Tools/benchmark/Etcd/SingleCall.swift",
     "Sources/Tools/benchmark/Etcd/WatchFanOut.swift",
     "Sources/Tools/benchmark/Etcd/WatchMessage.swift",
     "Sources/Tools/benchmark/Machine.swift",
