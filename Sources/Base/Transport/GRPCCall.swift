@@ -11,6 +11,7 @@ package final class GRPCCall: StreamReceiver {
     private static let answerHeaders: [(name: String, value: String)] = [
         ("content-type", "application/grpc")
     ]
+    private static let successTrailers: [(name: String, value: String)] = [("grpc-status", "0")]
     private static let expired = GRPCStatus(.deadlineExceeded, "context deadline exceeded")
     /// Requests on one stream that may come while its answers have no room.
     private static let requestsWhileFullMax = 10_000
@@ -241,7 +242,7 @@ package final class GRPCCall: StreamReceiver {
     /// A writer for a message to `send`, with the room for its prefix.
     package static func messageWriter(capacity: Int = 64) -> ProtobufWriter {
         var writer = ProtobufWriter(capacity: capacity + prefixBytes)
-        for _ in 0..<prefixBytes { writer.bytes.append(0) }
+        writer.bytes.append(contentsOf: repeatElement(0, count: prefixBytes))
         return writer
     }
 
@@ -268,7 +269,8 @@ package final class GRPCCall: StreamReceiver {
         receiver = nil
         onCancel = nil
         route.ended(status.code, began: began)
-        var trailers: [(name: String, value: String)] = [("grpc-status", "\(status.code.rawValue)")]
+        var trailers: [(name: String, value: String)] =
+            status.code == .ok ? Self.successTrailers : [("grpc-status", "\(status.code.rawValue)")]
         if !status.message.isEmpty { trailers.append(("grpc-message", status.encodedMessage)) }
         if stream.isStarted {
             stream.finish(trailers: trailers)

@@ -38,6 +38,8 @@ extension HTTPResponder {
 /// Finds the method for each gRPC call and hands other requests on. Belongs to one event loop.
 package final class GRPCRouter: StreamRouter {
     private var methods: [String: GRPCRoute] = [:]
+    /// The route of the previous call, which spares most calls the hashing of their path.
+    private var recent: (path: String, route: GRPCRoute)?
     private var services: Set<String> = []
     private let http: any HTTPResponder
     /// Bytes of one request message (etcd: its request limit and 512 KiB).
@@ -64,6 +66,7 @@ package final class GRPCRouter: StreamRouter {
     /// Adds a method, `service` with its package.
     package func register(_ service: String, _ name: String, _ method: GRPCMethod) {
         services.insert(service)
+        recent = nil
         methods["/\(service)/\(name)"] = GRPCRoute(service: service, name: name, method: method)
     }
 
@@ -83,7 +86,7 @@ package final class GRPCRouter: StreamRouter {
             refuse(stream, status, refusal)
             return
         }
-        guard let route = methods[head.target] else {
+        guard let route = route(for: head.target) else {
             refuse(stream, 200, unknown(head.target))
             return
         }
@@ -93,6 +96,13 @@ package final class GRPCRouter: StreamRouter {
             return
         }
         call.begin(route.method)
+    }
+
+    private func route(for path: String) -> GRPCRoute? {
+        if let recent, recent.path == path { return recent.route }
+        guard let route = methods[path] else { return nil }
+        recent = (path, route)
+        return route
     }
 
     /// What is wrong with a head whatever its method, with the HTTP status: grpc-go's.

@@ -103,8 +103,7 @@ enum HTTP2Callbacks {
         _ session: OpaquePointer, _ id: Int32, status: Int,
         headers: [(name: String, value: String)], hasBody: Bool
     ) {
-        let all = [(name: ":status", value: String(status))] + headers
-        unsafe withPairs(all) { pairs in
+        unsafe withPairs(headers, status: status == 200 ? "200" : String(status)) { pairs in
             guard hasBody else {
                 unsafe nghttp2_submit_response(session, id, pairs.baseAddress, pairs.count, nil)
                 return
@@ -138,18 +137,10 @@ enum HTTP2Callbacks {
         _ frame: UnsafePointer<nghttp2_frame>?, _ name: UnsafePointer<UInt8>?, _ nameLength: Int,
         _ value: UnsafePointer<UInt8>?, _ valueLength: Int, _ user: UnsafeMutableRawPointer?
     ) -> Int32 {
-        guard let frame = unsafe frame, let connection = unsafe connection(user),
-            connection.opening != nil,
-            unsafe connection.opening?.id == frame.pointee.hd.stream_id
-        else { return 0 }
-        // What is beyond the limit is counted and not kept: a compressed block can stand for
-        // thousands of times its size.
-        guard connection.admitsHeader(nameLength + valueLength) else { return 0 }
-        let nameBytes = unsafe UnsafeBufferPointer(start: name, count: nameLength)
-        let valueBytes = unsafe UnsafeBufferPointer(start: value, count: valueLength)
-        let nameText = unsafe connection.texts.text(nameBytes)
-        let valueText = unsafe connection.texts.text(valueBytes)
-        connection.opening?.take(name: nameText, value: valueText)
+        guard let frame = unsafe frame, let connection = unsafe connection(user) else { return 0 }
+        unsafe connection.received(
+            frame.pointee.hd.stream_id, name: UnsafeBufferPointer(start: name, count: nameLength),
+            value: UnsafeBufferPointer(start: value, count: valueLength))
         return 0
     }
 
@@ -201,29 +192,51 @@ enum HTTP2Callbacks {
 
     /// Calls `body` with nghttp2's form of the headers; they are valid only during the call.
     static func withPairs(
-        _ headers: [(name: String, value: String)],
+        _ headers: [(name: String, value: String)], status: String? = nil,
         _ body: (UnsafeBufferPointer<nghttp2_nv>) -> Void
     ) {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(headers.count * 48)
-        for header in headers {
-            bytes.append(contentsOf: header.name.utf8)
-            bytes.append(contentsOf: header.value.utf8)
-        }
-        unsafe bytes.withUnsafeMutableBufferPointer { buffer in
-            guard let start = buffer.baseAddress else { return }
-            var offset = 0
-            var pairs = unsafe [nghttp2_nv]()
-            unsafe pairs.reserveCapacity(headers.count)
-            for header in headers {
-                let (name, value) = (header.name.utf8.count, header.value.utf8.count)
-                unsafe pairs.append(
-                    nghttp2_nv(
-                        name: start + offset, value: start + offset + name, namelen: name,
-                        valuelen: value, flags: UInt8(NGHTTP2_NV_FLAG_NONE.rawValue)))
-                offset += name + value
+        let size: Int = headers.reduce(32) { $0 + $1.name.utf8.count + $1.value.utf8.count }
+        // On the stack, unless they are many.
+        unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: size) { texts in
+            unsafe withUnsafeTemporaryAllocation(
+                of: nghttp2_nv.self, capacity: headers.count + 1
+            ) { pairs in
+                guard var place = texts.baseAddress else { return }
+                var count: Int = 0
+                if let status {
+                    unsafe pairs.initializeElement(at: 0, to: pair(":status", status, at: &place))
+                    count = 1
+                }
+                for header in headers {
+                    unsafe pairs.initializeElement(
+                        at: count, to: pair(header.name, header.value, at: &place))
+                    count += 1
+                }
+                unsafe body(UnsafeBufferPointer(start: pairs.baseAddress, count: count))
             }
-            unsafe pairs.withUnsafeBufferPointer(body)
+        }
+    }
+
+    /// Copies a header to `place`, which has room for it, and moves `place` behind it.
+    private static func pair(
+        _ name: String, _ value: String, at place: inout UnsafeMutablePointer<UInt8>
+    ) -> nghttp2_nv {
+        let start: UnsafeMutablePointer<UInt8> = unsafe place
+        let nameCount: Int = unsafe copy(name, to: start)
+        let valueCount: Int = unsafe copy(value, to: start + nameCount)
+        unsafe place += nameCount + valueCount
+        return unsafe nghttp2_nv(
+            name: start, value: start + nameCount, namelen: nameCount, valuelen: valueCount,
+            flags: UInt8(NGHTTP2_NV_FLAG_NONE.rawValue))
+    }
+
+    private static func copy(_ text: String, to place: UnsafeMutablePointer<UInt8>) -> Int {
+        var text: String = text
+        return text.withUTF8 { bytes in
+            if let start = bytes.baseAddress {
+                unsafe place.initialize(from: start, count: bytes.count)
+            }
+            return bytes.count
         }
     }
 }

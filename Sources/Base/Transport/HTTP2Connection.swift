@@ -28,7 +28,7 @@ final class HTTP2Connection: ChannelInboundHandler {
     private var recent: (id: Int32, stream: HTTPStream)?
     /// The request whose header block is being read.
     var opening: IncomingHead?
-    var texts = TextCache()
+    private var headers: HeaderCache = HeaderCache()
     let outgoing: OutgoingBytes?
     /// Streams whose owners wait for room.
     private var waiting: [Int32: HTTPStream] = [:]
@@ -227,7 +227,7 @@ extension HTTP2Connection {
             reset(id, NGHTTP2_PROTOCOL_ERROR.rawValue)
             return
         }
-        let stream = HTTPStream(id: id, head: head, carrier: self)
+        let stream = HTTPStream(id: id, head: head, connection: self)
         stream.announcedBytes = opening.announcedBytes
         streams[id] = stream
         recent = (id, stream)
@@ -238,10 +238,23 @@ extension HTTP2Connection {
         }
     }
 
-    /// Counts a header of so many bytes; whether it is to be kept.
-    func admitsHeader(_ bytes: Int) -> Bool {
-        opening?.bytes += bytes + IncomingHead.headerOverheadBytes
-        return (opening?.bytes ?? 0) <= limits.headerListBytesMax
+    /// One header of the block that is being read.
+    // SAFETY: the buffers are valid during the call, and the cache copies what it keeps.
+    func received(_ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>) {
+        let bytesMax: Int = limits.headerListBytesMax
+        unsafe Self.add(name, value, of: id, to: &opening, &headers, bytesMax: bytesMax)
+    }
+
+    private static func add(
+        _ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>, of id: Int32,
+        to head: inout IncomingHead?, _ cache: inout HeaderCache, bytesMax: Int
+    ) {
+        guard head?.id == id, let position = head?.count else { return }
+        // What is beyond the limit is counted and not kept: a compressed block can stand for
+        // thousands of times its size.
+        head?.bytes += name.count + value.count + IncomingHead.headerOverheadBytes
+        guard (head?.bytes ?? 0) <= bytesMax else { return }
+        head?.take(unsafe cache.header(at: position, name: name, value: value))
     }
 
     /// The client has said its settings.
@@ -297,7 +310,7 @@ extension HTTP2Connection {
     /// The stream is over.
     func closed(_ id: Int32) {
         recent = nil
-        waiting[id] = nil
+        if !waiting.isEmpty { waiting[id] = nil }
         guard let stream = streams.removeValue(forKey: id) else { return }
         stream.vanish()
         turn.schedule()

@@ -47,7 +47,14 @@ package final class HTTPStream {
     let id: Int32
     /// Bytes of the body still to come by the client's own word (content-length), over HTTP/2.
     var announcedBytes: Int?
-    weak var carrier: (any StreamCarrier)?
+    /// Held strongly, since one weak reference slows every retain of the connection. It lets go
+    /// of its streams when they or it close.
+    private let multiplexed: HTTP2Connection?
+    private weak var otherCarrier: (any StreamCarrier)?
+    var carrier: (any StreamCarrier)? {
+        if let multiplexed { return multiplexed }
+        return otherCarrier
+    }
     /// What is to be sent, the first from `sent` on.
     private var queue: [Bytes] = []
     private var first = 0
@@ -70,7 +77,14 @@ package final class HTTPStream {
     init(id: Int32, head: RequestHead, carrier: any StreamCarrier) {
         self.id = id
         self.head = head
-        self.carrier = carrier
+        multiplexed = nil
+        otherCarrier = carrier
+    }
+
+    init(id: Int32, head: RequestHead, connection: HTTP2Connection) {
+        self.id = id
+        self.head = head
+        multiplexed = connection
     }
 
     /// Whether more should be sent now. Who is told no is told by `becameWritable` when there is

@@ -5,6 +5,8 @@ struct IncomingHead {
     let id: Int32
     /// Bytes of its header list so far, as HPACK counts them.
     var bytes = 0
+    /// How many headers were taken in.
+    private(set) var count: Int = 0
     /// What was kept of it.
     private(set) var head = RequestHead(method: "", target: "", version: 2)
     /// What `content-length` says.
@@ -12,11 +14,6 @@ struct IncomingHead {
     private var seen: PseudoHeaders = []
     private var hasPlainHeader = false
     private var isMalformed = false
-
-    /// Headers that belong to a connection of HTTP/1.1.
-    private static let forbidden: Set = [
-        "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade",
-    ]
 
     /// What HPACK counts for a header beside its name and value (RFC 7541 §4.1).
     static let headerOverheadBytes = 32
@@ -44,53 +41,32 @@ struct IncomingHead {
     }
 
     /// Takes one header in.
-    mutating func take(name: String, value: String) {
-        if name.utf8.first == UInt8(ascii: ":") {
-            takePseudoHeader(name, value)
-            return
-        }
-        hasPlainHeader = true
-        let isWrong =
-            name.utf8.contains { $0 >= UInt8(ascii: "A") && $0 <= UInt8(ascii: "Z") }
-            || Self.forbidden.contains(name) || (name == "te" && value != "trailers")
-        if isWrong || !Self.isPlain(value) { isMalformed = true }
-        if name == "content-length" {
-            let isDigits = value.utf8.allSatisfy { (0x30...0x39).contains($0) }
-            let bytes = isDigits ? Int(value) : nil
-            if bytes == nil || announcedBytes != nil { isMalformed = true }
-            announcedBytes = bytes
-        }
-        // Other strange names hurt nobody if nobody sees them (nghttp2 does the same).
-        if Self.isName(name) { head.headers.append((name, value)) }
-    }
-
-    private mutating func takePseudoHeader(_ name: String, _ value: String) {
-        let kind: PseudoHeaders
-        switch name {
-        case ":method":
-            kind = .method
-            head.method = value
-        case ":path":
-            kind = .path
-            head.target = value
-        case ":authority":
-            kind = .authority
-            head.authority = value
-        case ":scheme": kind = .scheme
-        default:
-            isMalformed = true
-            return
-        }
-        if hasPlainHeader || !seen.insert(kind).inserted || !Self.isPlain(value) {
-            isMalformed = true
+    mutating func take(_ header: IncomingHeader) {
+        count += 1
+        switch header.kind {
+        case .method:
+            note(.method)
+            head.method = header.value
+        case .path:
+            note(.path)
+            head.target = header.value
+        case .authority:
+            note(.authority)
+            head.authority = header.value
+        case .scheme: note(.scheme)
+        case .contentLength:
+            if announcedBytes != nil { isMalformed = true }
+            announcedBytes = Int(header.value)
+            fallthrough
+        case .regular:
+            hasPlainHeader = true
+            head.headers.append((header.name, header.value))
+        case .dropped: hasPlainHeader = true
+        case .malformed: isMalformed = true
         }
     }
 
-    private static func isPlain(_ value: String) -> Bool {
-        value.utf8.allSatisfy { ($0 >= 0x20 && $0 != 0x7F) || $0 == 0x09 }
-    }
-
-    private static func isName(_ name: String) -> Bool {
-        !name.isEmpty && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != 0x3A }
+    private mutating func note(_ kind: PseudoHeaders) {
+        if hasPlainHeader || !seen.insert(kind).inserted { isMalformed = true }
     }
 }

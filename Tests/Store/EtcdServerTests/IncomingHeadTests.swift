@@ -11,7 +11,7 @@ import Testing
 
     private func read(_ headers: [(String, String)]) -> RequestHead? {
         var incoming = IncomingHead(id: 1)
-        for (name, value) in headers { incoming.take(name: name, value: value) }
+        for (name, value) in headers { incoming.take(IncomingHeader(name: name, value: value)) }
         return incoming.finished
     }
 
