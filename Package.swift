@@ -59,6 +59,7 @@ let base: [Module] = [
     module(.base, "CTLS", .system, pkgConfig: "libssl"),
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
+    module(.base, "CMalloc", .system),
     module(.base, "CProcess", .c),
     module(.base, "CRE2", .c),
     module(.base, "RegularExpressions", .vocabulary, "CRE2"),
@@ -117,8 +118,8 @@ let store: [Module] = [
     module(
         .store, "EtcdServer", .library,
         """
-        AccessControl CCredentials CYAML Certificates Environment EtcdAPI EtcdGateway Logging
-        NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel Transport Wire
+        AccessControl CCredentials CMalloc CYAML Certificates Environment EtcdAPI EtcdGateway
+        Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel Transport Wire
         """),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
     module(.store, "StoreModelTests", .tests, "Primitives StoreModel"),
@@ -385,7 +386,7 @@ let cli: [Module] = [
 ]
 
 let tools: [Module] = [
-    module(.tools, "simulate", .executable, "ArgumentParser Paxos Primitives Simulator"),
+    module(.tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
     module(.tools, "Paxos", .pure, "Primitives", hot: true),
     module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(
@@ -401,8 +402,8 @@ let tools: [Module] = [
     module(
         .tools, "Simulator", .library,
         """
-        Environment MVCC Paxos Primitives Raft ReplicatedStore SimulatedEnvironment StoreModel
-        Verification Watching WriteAheadLog
+        AccessControl Environment MVCC Paxos Primitives Raft ReplicatedStore SimulatedEnvironment
+        StoreModel Verification Watching WriteAheadLog
         """,
         hot: true),
     // The example controller sees only what is public.

@@ -82,7 +82,7 @@ struct ServerCommand: ParsableCommand {
         let administration = try EmbeddedAdministration(
             node, socketPath: options.store.localSocketPath, peers: options.peerIdentity)
         hooks.administration = administration
-        try await serve(options, on: node.client, hooks, until: signals, log)
+        try await serve(options, on: node.client, hooks, until: signals, log) { node.spaceProblem }
         backups?.stop()
         await administration.close()
         await node.stop()
@@ -90,7 +90,8 @@ struct ServerCommand: ParsableCommand {
 
     private static func serve(
         _ options: ServerOptions, on raw: any KeyValueClient, _ hooks: ClusterHooks,
-        until signals: TerminationSignals, _ log: Logger
+        until signals: TerminationSignals, _ log: Logger,
+        spaceProblem: @escaping @Sendable () -> String? = { nil }
     ) async throws {
         let (api, machine) = (options.api, options.machine)
         let lock: ServerLock = try ServerLock(taking: api.dataDirectory)
@@ -102,6 +103,8 @@ struct ServerCommand: ParsableCommand {
             if case .refused(let reason) = error { throw LifecycleError(reason) }
         }
         let pods = LocalPods()
+        var surroundings: Surroundings = Self.surroundings
+        surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
             settings: api, store: store, surroundings: surroundings, podStreams: pods,
             hooks: hooks, keelsonVersion: ServerVersion.keelson, log: log)

@@ -59,6 +59,7 @@ struct ServerOptions: Sendable {
         api.tokenFile = values["token-auth-file"] ?? ""
         if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
         api.dataDirectory = store.dataDirectory
+        store.recoversQuota = true
         store.localSocketPath = store.dataDirectory + "/store.sock"
         if !names.contains("listen-client-urls") { store.listenClientURLs = [] }
         if !names.contains("listen-peer-urls") { store.listenPeerURLs = [] }

@@ -8,14 +8,21 @@ package struct Rights {
 
     /// Nil where everything is allowed.
     private let user: AuthState.User?
+    private let mutation: PermissionMutation?
 
     /// - Throws: `.userEmpty`, `.invalidToken`; `.permissionDenied` for a certificate of no user.
-    package init(of caller: Caller, in state: AuthState) throws(AuthError) {
+    package init(
+        of caller: Caller, in state: AuthState, mutation: PermissionMutation? = nil
+    ) throws(AuthError) {
+        self.mutation = mutation
         switch state.isEnabled ? caller : .system {
         case .system: user = nil
+        case .anonymous where mutation.isActive(.admitsAnonymous): user = nil
         case .anonymous: throw .userEmpty
         case .user(let name, let revision):
-            guard let found = state.users[name], revision >= found.tokensSince else {
+            guard let found = state.users[name],
+                revision >= found.tokensSince || mutation.isActive(.keepsOldTokens)
+            else {
                 throw revision == .max ? .permissionDenied : .invalidToken
             }
             user = found.isRoot ? nil : found
@@ -34,12 +41,14 @@ package struct Rights {
     }
 
     package func checkWrite(_ range: KeyRange) throws(AuthError) {
+        let range: KeyRange =
+            mutation.isActive(.checksFirstKeyOnly) ? KeyRange(key: range.key) : range
         guard user?.writable.covers(range) != false else { throw .permissionDenied }
     }
 
     /// To attach to, renew or revoke a lease decides when its keys end: all must be writable.
     package func checkWrite(_ lease: LeaseID, _ keys: LeaseKeys) throws(AuthError) {
-        guard !isRoot, lease != .zero else { return }
+        guard !isRoot, lease != .zero, !mutation.isActive(.ignoresKeysOfLease) else { return }
         for key in keys(lease) { try checkWrite(KeyRange(key: key)) }
     }
 
@@ -64,12 +73,17 @@ package struct Rights {
     /// Both branches count at every depth, whichever would run.
     package func check(_ transaction: TransactionRequest, _ keys: LeaseKeys) throws(AuthError) {
         guard !isRoot else { return }
-        for compare in transaction.compares { try checkRead(compare.range) }
-        for operation in [transaction.success, transaction.failure].joined() {
+        for compare in transaction.compares where !mutation.isActive(.skipsComparisons) {
+            try checkRead(compare.range)
+        }
+        let failure: [TransactionOperation] =
+            mutation.isActive(.skipsFailureBranch) ? [] : transaction.failure
+        for operation in [transaction.success, failure].joined() {
             switch operation {
             case .range(let read): try checkRead(read.range)
             case .put(let put): try check(put, keys)
             case .deleteRange(let deletion): try check(deletion)
+            case .transaction where mutation.isActive(.skipsNestedTransactions): continue
             case .transaction(let nested): try check(nested, keys)
             }
         }
@@ -78,7 +92,9 @@ package struct Rights {
     private func check(_ put: PutRequest, _ keys: LeaseKeys) throws(AuthError) {
         try checkWrite(KeyRange(key: put.key))
         try checkWrite(put.lease, keys)
-        if put.wantsPrevious { try checkRead(KeyRange(key: put.key)) }
+        if put.wantsPrevious, !mutation.isActive(.returnsPreviousWithoutRead) {
+            try checkRead(KeyRange(key: put.key))
+        }
     }
 
     private func check(_ deletion: DeleteRangeRequest) throws(AuthError) {

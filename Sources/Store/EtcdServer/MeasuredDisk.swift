@@ -13,7 +13,8 @@ final class SyncTimes: Sendable {
     }
 }
 
-/// A disk that measures the syncs of the files in one folder and passes all else on.
+/// A disk that measures the syncs of the log's files, finds them room in the reserve, and passes all
+/// else on.
 ///
 /// SAFETY: `@unchecked Sendable` because it has no state of its own but constants, so it may be
 /// used from wherever the disk below may.
@@ -21,8 +22,10 @@ final class MeasuredDisk: Disk, @unchecked Sendable {
     private let disk: any Disk
     private let folder: String
     private let times: SyncTimes
+    private let reserve: DiskReserve?
 
-    init(_ disk: any Disk, measuring folder: String, _ times: SyncTimes) {
+    init(_ disk: any Disk, measuring folder: String, _ times: SyncTimes, reserve: DiskReserve?) {
+        self.reserve = reserve
         self.disk = disk
         self.folder = folder + "/"
         self.times = times
@@ -36,7 +39,9 @@ final class MeasuredDisk: Disk, @unchecked Sendable {
 
     func open(_ path: String, _ mode: OpenMode) throws(DiskError) -> any DiskFile {
         let file = try disk.open(path, mode)
-        return path.hasPrefix(folder) ? MeasuredFile(file, times) : file
+        guard path.hasPrefix(folder) else { return file }
+        // Only for the segment that writes wait for; one that is made ahead can be done without.
+        return MeasuredFile(file, times, path == folder + "spare" ? reserve : nil)
     }
 
     func rename(_ path: String, to newPath: String) throws(DiskError) {
@@ -54,8 +59,10 @@ final class MeasuredDisk: Disk, @unchecked Sendable {
 private final class MeasuredFile: DiskFile {
     private let file: any DiskFile
     private let times: SyncTimes
+    private let reserve: DiskReserve?
 
-    init(_ file: any DiskFile, _ times: SyncTimes) {
+    init(_ file: any DiskFile, _ times: SyncTimes, _ reserve: DiskReserve?) {
+        self.reserve = reserve
         self.file = file
         self.times = times
     }
@@ -72,7 +79,15 @@ private final class MeasuredFile: DiskFile {
         try file.write(bytes, at: offset)
     }
 
-    func preallocate(size: Int) throws(DiskError) { try file.preallocate(size: size) }
+    func preallocate(size: Int) throws(DiskError) {
+        do {
+            try file.preallocate(size: size)
+        } catch {
+            guard case .noSpace = error, reserve?.release(size + (64 << 10), to: .log) == true
+            else { throw error }
+            try file.preallocate(size: size)
+        }
+    }
 
     func truncate(to size: Int) throws(DiskError) { try file.truncate(to: size) }
 

@@ -74,15 +74,13 @@ extension StoreNode: MemberServiceDelegate {
         let completion = LoopBound(completion)
         let began = Clock.now()
         jobs.async { [self] in
-            let result = work()
+            let result = withReserve(work)
             loop.execute {
                 guard !self.hasEnded else { return }
                 switch result {
                 case .success(.committed):
                     let nanoseconds = Clock.now().nanoseconds(since: began)
                     self.metrics.backendCommits.observe(nanoseconds: nanoseconds)
-                case .success(.commitRefused):
-                    self.log.warning("no space left for the backend; retrying")
                 default: break
                 }
                 completion.value(result)

@@ -17,6 +17,7 @@ extension StoreNode {
     package func start() throws {
         do {
             try settings.check()
+            reserve.releaseForStart()
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
             record = try folder.readRecord()
@@ -151,7 +152,7 @@ extension StoreNode {
     private func open() throws {
         let configuration = memberConfiguration()
         let backends = LMDBBackendProvider(
-            directory: folder.backendPath, disk: disk,
+            directory: folder.backendPath, disk: disk, sizeMax: settings.mapBytes,
             onFault: { [log] error in
                 let reason = MemberFailure.backend(error).text
                 log.critical("the member failed", metadata: ["reason": "\(reason)"])
@@ -207,6 +208,7 @@ extension StoreNode {
         // The services bound what clients send; in the log many small operations take more.
         configuration.requestBytesMax = 4 * settings.requestBytesMax
         configuration.quotaBytes = settings.effectiveQuotaBytes
+        configuration.defersRanges = true
         configuration.segmentBytes = settings.segmentBytes
         let timeout = 5_000 + 2 * settings.electionMilliseconds
         configuration.requestTimeoutTicks = timeout / settings.heartbeatMilliseconds

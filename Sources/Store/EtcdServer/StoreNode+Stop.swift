@@ -58,7 +58,7 @@ extension StoreNode {
     private func close() {
         links?.close()
         conditions = []
-        slicedRanges = []
+        abortRanges()
         member?.close()
         member = nil
     }

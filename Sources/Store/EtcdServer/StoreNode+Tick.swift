@@ -45,13 +45,14 @@ extension StoreNode {
         countLeaderless()
         publish()
         compactByItself(now)
+        manageSpace(now)
         finishTurn()
         turn.schedule()
     }
 
     /// Ends the streams of clients that asked to be told when there is no leader.
     private func countLeaderless() {
-        guard member.leader == .zero else {
+        guard member.leader == .zero || member.isAside else {
             noLeaderTicks = 0
             return
         }

@@ -34,6 +34,8 @@ package final class StoreNode: @unchecked Sendable {
     let disk: any Disk
     let folder: DataDirectory
     let syncTimes = SyncTimes()
+    let reserve: DiskReserve
+    let spaceReport: SpaceReport = SpaceReport()
     let onEnd: @Sendable (Ending) -> Void
     let group: MultiThreadedEventLoopGroup
     let loop: any EventLoop
@@ -69,10 +71,11 @@ package final class StoreNode: @unchecked Sendable {
     /// Clients that wait for hashes of history; the first one's is under way.
     var hashCalls: [HashCall] = []
     /// Large ranges under way, the next to be served first.
-    var slicedRanges: [SlicedRange] = []
+    var slicedRanges: [any SlicedRead] = []
     var isSliceScheduled: Bool = false
     /// Tokens and certificates of clients.
     var credentials: Credentials!
+    var upkeep: SpaceUpkeep = SpaceUpkeep()
     var noLeaderTicks = 0
     /// When the present leader was first seen.
     var leaderSince: MonotonicInstant?
@@ -110,8 +113,10 @@ package final class StoreNode: @unchecked Sendable {
         self.onEnd = onEnd
         let folder = DataDirectory(disk: disk, root: settings.effectiveDataDirectory)
         self.folder = folder
+        reserve = DiskReserve(directory: folder.memberPath, segmentBytes: settings.segmentBytes)
         self.disk = MeasuredDisk(
-            disk, measuring: folder.logDirectory(walDirectory: settings.walDirectory), syncTimes)
+            disk, measuring: folder.logDirectory(walDirectory: settings.walDirectory), syncTimes,
+            reserve: settings.walDirectory.isEmpty ? reserve : nil)
         group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         loop = group.next()
         turn = LoopTurn(loop: loop)

@@ -22,7 +22,8 @@ extension StateMachine {
         default: break
         }
         do throws(AuthError) {
-            try Rights(of: caller, in: meta.auth).check(command.bare, attachedKeys)
+            try Rights(of: caller, in: meta.auth, mutation: permissionMutation)
+                .check(command.bare, attachedKeys)
         } catch {
             throw .auth(error)
         }

@@ -161,3 +161,16 @@ extension StateMachine {
         return sum
     }
 }
+
+extension StateMachine {
+    /// Has every block that still holds compacted records written again without them.
+    /// - Returns: whether none is left, once the batches taken so far are committed.
+    package mutating func purgeCompacted() -> Bool {
+        for block in records.blocks.indices
+        where !records.blocks[block].dead.isEmpty && !records.blocks[block].isQueued {
+            records.blocks[block].isQueued = true
+            records.crowded.append(records.blocks[block].base)
+        }
+        return !isCompacting
+    }
+}

@@ -62,7 +62,7 @@ extension StateMachine {
     }
 
     /// The record of a key that a read wants; nil if the key did not exist.
-    private func wanted(_ item: KeyItem, at revision: Int64?) -> WantedRecord? {
+    func wanted(_ item: KeyItem, at revision: Int64?) -> WantedRecord? {
         if let revision, item.main > revision {
             return index.olderVersion(of: item, at: revision)
                 .map { WantedRecord(id: $0.id, hash: $0.hash) }
@@ -131,9 +131,9 @@ extension RangeRequest {
     /// How many keys are to be read; nil for all, where filters or an order decide which of them
     /// are answered. Without an order etcd takes the first keys, one beyond the limit, and then
     /// sorts those by the target.
-    fileprivate var fetchLimit: Int? {
+    var fetchLimit: Int? {
         guard limit > 0, !hasRevisionBounds, sortOrder == .none || isPlain else { return nil }
-        if sortsByTarget { return Int(clamping: limit.addingReportingOverflow(1).0) }
+        if sortsByTarget { return Int(clamping: min(limit, .max - 1) + 1) }
         return Int(clamping: limit)
     }
 
@@ -153,7 +153,7 @@ extension RangeRequest {
 
 extension KeyItem {
     /// The newest version without its value.
-    fileprivate func keyValue(of key: Bytes) -> KeyValue {
+    func keyValue(of key: Bytes) -> KeyValue {
         KeyValue(
             key: key, value: [], createRevision: Revision(create), modRevision: Revision(main),
             version: version, lease: LeaseID(lease))

@@ -2,7 +2,7 @@ package import StoreModel
 internal import Primitives
 
 /// Which branches run, decided by the state before the transaction.
-private struct TransactionPath {
+struct TransactionPath {
     var succeeded: Bool
     var operations: [TransactionOperation]
     /// One for each nested transaction among the operations, in order.
@@ -16,8 +16,9 @@ extension StateMachine {
     mutating func run(
         _ request: TransactionRequest, _ draft: inout RevisionDraft
     ) throws(StoreError) -> TransactionResponse {
-        let path = choose(request)
+        var path = choose(request)
         try check(path)
+        if defersRanges { deferredRanges = path.deferRanges(before: revision) }
         return perform(path, &draft)
     }
 
@@ -31,6 +32,18 @@ extension StateMachine {
         let path = choose(request)
         try check(path)
         return answer(path)
+    }
+
+    /// As `read`, but leaves the ranges that may be large to the caller.
+    package func readDeferringRanges(
+        _ request: TransactionRequest
+    ) throws(StoreError) -> (response: TransactionResponse, deferred: [DeferredRange]) {
+        invariant(request.isReadOnly, "a transaction with changes came as a read")
+        try validate(.transaction(request))
+        var path: TransactionPath = choose(request)
+        try check(path)
+        let deferred: [DeferredRange] = path.deferRanges(before: revision)
+        return (answer(path), deferred)
     }
 
     private func choose(_ request: TransactionRequest) -> TransactionPath {

@@ -1,3 +1,4 @@
+package import AccessControl
 internal import Environment
 package import Primitives
 package import StoreModel
@@ -18,6 +19,11 @@ package struct StateMachine {
     /// Whether `ApplyOutcome.events` carry the versions before; costs a read for each change.
     package var recordsPreviousVersions = false
 
+    /// Whether transactions leave their ranges that may be large to `takeDeferredRanges`.
+    package var defersRanges: Bool = false
+    var deferredRanges: [DeferredRange] = []
+    /// A deliberate bug; only simulator builds honour it.
+    package var permissionMutation: PermissionMutation?
     /// Single values.
     var meta: Meta
     /// The values that the backend has, or will have with the batch under way.

@@ -70,6 +70,9 @@ public struct ClientResponse: Sendable {
     public var header: ResponseHeader
     /// What is answered.
     public var body: Body
+    /// Ranges of a transaction that `body` shows as empty and that are still to be read, by
+    /// their place among its ranges. Their revisions must be pinned before the next turn.
+    package var ranges: [Int: MemberRange] = [:]
 
     /// Makes an answer.
     public init(header: ResponseHeader, body: Body) {

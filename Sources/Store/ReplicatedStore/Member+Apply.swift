@@ -51,8 +51,13 @@ extension Member {
 
     private mutating func apply(_ proposal: Proposal, _ entry: Entry) {
         store.recordsPreviousVersions = hub.wantsPreviousVersions
+        store.defersRanges = configuration.defersRanges
+        #if SIMULATION
+            store.permissionMutation = configuration.permissionMutation
+        #endif
         let outcome = store.apply(proposal.command, at: entry.index, term: entry.term)
-        record(entry, proposal.command.bare, outcome)
+        let deferred: [DeferredRange] = store.takeDeferredRanges()
+        record(entry, proposal.command, outcome)
         if !outcome.events.isEmpty {
             hub.publish(outcome.events, revision: outcome.revision, into: &output.deliveries)
         }
@@ -61,6 +66,9 @@ extension Member {
         guard proposal.origin == id, proposal.requestNumber != 0,
             let request = pending.take(proposal.requestNumber)
         else { return }
+        if !deferred.isEmpty, case .success(let response) = outcome.result {
+            return respond(request.requestID, .command(response), deferred)
+        }
         answer(request, outcome)
     }
 
@@ -96,10 +104,12 @@ extension Member {
             hasher.combine(context)
         }
         if let outcome { outcome.hash(into: &hasher) }
-        output.applied.append(
+        var caller: Caller = .anonymous
+            if case .onBehalf(let given, _) = command { caller = given }
+            output.applied.append(
             AppliedEntry(
-                id: EntryID(index: entry.index, term: entry.term), command: command,
-                outcome: outcome, outcomeHash: hasher.value, revision: store.revision))
+                id: EntryID(index: entry.index, term: entry.term), command: command?.bare,
+                    caller: caller,                outcome: outcome, outcomeHash: hasher.value, revision: store.revision))
         #endif
     }
 }

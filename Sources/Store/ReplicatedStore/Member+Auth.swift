@@ -27,9 +27,9 @@ extension Member {
 
 extension MemberService {
     /// Users and roles, as of the applied state.
-    package var auth: AuthState { member.store.auth }
+    package var auth: AuthState { look { $0.store.auth } }
     /// Whether there has ever been a user or a role.
-    package var usesAuth: Bool { member.store.usesAuth }
+    package var usesAuth: Bool { look { $0.store.usesAuth } }
 
     /// The logins that were applied since the last call.
     package func takeLogins() -> [Login] {

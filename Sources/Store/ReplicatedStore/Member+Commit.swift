@@ -15,6 +15,8 @@ struct CommitProgress {
     var running: (entry: EntryID, membership: Membership)?
     /// That commit found no room, and is tried again from the tick on.
     var refused: (batch: BackendBatch, retryTick: UInt64)?
+    /// The commit under way has found no room before.
+    var isRepeated: Bool = false
     /// Tick of the last start.
     var lastTick: UInt64 = 0
     /// Somebody waits for what is applied to be in the backend.
@@ -54,7 +56,9 @@ extension Member {
         guard isFull || (isDue && (store.appliedEntry != commits.durable || isCompacting)) else {
             return
         }
-        if isCompacting, (pinnedRevision ?? store.compactRevision) >= store.compactRevision {
+        if isCompacting, !hasUnpinnedRanges,
+            (pinnedRevision ?? store.compactRevision) >= store.compactRevision
+        {
             isCompacting = store.compactSlice(recordsMax: configuration.compactionSliceMax)
         }
         commits.isWanted = false
@@ -68,10 +72,10 @@ extension Member {
     }
 
     /// The disk is full. What was applied stays in memory and in the log, which keeps all entries
-    /// from here on; the alarm sees to it that only deletions and the like add to that.
+    /// from here on; `manageDisk` bounds that.
     mutating func postponeCommit(_ batch: BackendBatch) {
         commits.refused = (batch, retryTick: tick + Self.commitRetryTicks)
-        checkSpace()
+        commits.isRepeated = false
         // An image brings a backend of its own.
         startDelayedInstall()
     }
@@ -79,6 +83,7 @@ extension Member {
     private mutating func repeatCommit() {
         guard let refused = commits.refused, tick >= refused.retryTick else { return }
         commits.refused = nil
+        commits.isRepeated = true
         output.jobs.append(.commit(refused.batch))
     }
 
@@ -86,6 +91,7 @@ extension Member {
     mutating func finishCommit() {
         guard let running = commits.running else { return }
         commits.running = nil
+        commits.isRepeated = false
         commits.durable = running.entry
         commits.durableMembership = running.membership
         store.batchCommitted()
@@ -126,13 +132,18 @@ extension Member {
         snapshots.sizesBeforeInstall ?? files.backend.sizes()
     }
 
-    /// Raises the NOSPACE alarm, unless it is raised, when the backend is above its quota or found
-    /// no room for a commit.
+    var isOverQuota: Bool {
+        configuration.quotaBytes > 0 && backendSizes.allocatedBytes > configuration.quotaBytes
+    }
+
+    /// Raises the NOSPACE alarm, unless it is raised, when the backend is above its quota, or when
+    /// the disk is full and the cluster cannot do without this member.
     mutating func checkSpace() {
         let alarm = Alarm(member: id, kind: .noSpace)
+        let isOverQuota: Bool = self.isOverQuota
+        // As in etcd, an alarm for the quota is the operator's to clear.
+        if isOverQuota || wantsDiskAlarm { diskHealth.ownsAlarm = !isOverQuota }
         guard raft.leader != .zero, !store.alarms.contains(alarm) else { return }
-        let isOverQuota =
-            configuration.quotaBytes > 0 && backendSizes.allocatedBytes > configuration.quotaBytes
-        if isOverQuota || commits.refused != nil { proposeQuietly(.activateAlarm(alarm)) }
+        if isOverQuota || wantsDiskAlarm { proposeQuietly(.activateAlarm(alarm)) }
     }
 }

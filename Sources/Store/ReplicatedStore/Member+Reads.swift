@@ -63,6 +63,7 @@ extension Member {
 
     /// Read indexes came, or were refused.
     mutating func confirm(_ permits: [ReadPermit], refused: [ReadRequestID]) {
+        for permit in permits { noteCommitted(permit.index) }
         for permit in permits where permit.id == reads.request {
             reads.confirmed.append((permit.index, reads.inFlight))
             reads.inFlight = []
@@ -134,7 +135,11 @@ extension Member {
     /// Answers a transaction without effects from the present state.
     mutating func answer(_ id: RequestID, _ transaction: TransactionRequest) {
         do {
-            respond(id, .success(.transaction(try store.read(transaction))))
+            guard configuration.defersRanges else {
+                return respond(id, .success(.transaction(try store.read(transaction))))
+            }
+            let (response, deferred) = try store.readDeferringRanges(transaction)
+            respond(id, .transaction(response), deferred)
         } catch {
             respond(id, .failure(.store(error)))
         }

@@ -7,6 +7,8 @@ internal import StoreModel
 extension Member {
     /// A client asks for something.
     mutating func receive(_ request: ClientRequest, _ id: RequestID) {
+        // Clients try another member.
+        if isAside, !request.isLocal { return respond(id, .failure(.noLeader)) }
         if waitingCount >= configuration.requestsMax { dropForgotten() }
         guard waitingCount < configuration.requestsMax else {
             respond(id, .failure(.tooManyRequests))

@@ -78,6 +78,10 @@ package struct Member {
     var logins: [Login] = []
     /// The oldest revision that a range in slices reads; compaction frees nothing that it needs.
     var pinnedRevision: Revision?
+    /// The present turn answers with ranges that its service has not been able to pin yet.
+    var hasUnpinnedRanges: Bool = false
+    /// What the member does about a full or slow disk.
+    var diskHealth: DiskHealth = DiskHealth()
     /// How often an image has replaced the store.
     var storeGeneration: Int = 0
     /// Forwarded proposals seen in the present term, so that a duplicated message adds nothing.
@@ -147,6 +151,7 @@ package struct Member {
             startCommit()
             catchUpWatchers()
         }
+        hasUnpinnedRanges = false
         output.failure = failure
         // Swapped, so that nothing is copied.
         var finished = MemberOutput()
@@ -197,6 +202,7 @@ package struct Member {
         repeatForwarded()
         manageLeases()
         manageRoster()
+        manageDisk()
         if tick % 10 == 0 { checkSpace() }
         hub.tick(revision: store.revision, into: &output.deliveries)
     }
@@ -206,6 +212,7 @@ package struct Member {
         guard message.to == id else { return }
         switch message {
         case .raft(var raftMessage):
+            guard !shuns(raftMessage) else { return }
             if case .forwardProposals(let bytes) = raftMessage.body {
                 guard let fresh = admitForwarded(bytes, raftMessage) else { return }
                 raftMessage.body = .forwardProposals(fresh)

@@ -1,3 +1,4 @@
+package import AccessControl
 public import StoreModel
 public import Primitives
 public import Raft
@@ -58,6 +59,8 @@ public struct MemberConfiguration: Sendable {
     /// Leases with a longer TTL get a checkpoint of their remaining time so often, in seconds
     /// (etcd: 5 minutes).
     public var leaseCheckpointSeconds: Int64
+    /// Whether the ranges of transactions are left to `ClientResponse.ranges`.
+    public var defersRanges: Bool = false
     /// Seeds request numbers and the like; differs at each start.
     public var seed: UInt64
     /// A deliberate bug of the whole member; only simulator builds honour it.
@@ -65,6 +68,9 @@ public struct MemberConfiguration: Sendable {
         get { limits.mutation }
         set { limits.mutation = newValue }
     }
+
+    /// The same for permission checks.
+    package var permissionMutation: PermissionMutation?
 
     /// etcd's defaults.
     public init(id: PeerID, clusterID: UInt64, directory: String, seed: UInt64) {

@@ -27,6 +27,8 @@ package struct MemberPosition: Sendable, Equatable {
     package var committingThrough: EntryID?
     /// That commit found no room on the disk.
     package var waitsForSpace = false
+    /// It takes no entries for lack of room.
+    package var isAside: Bool = false
     /// Lagging watches want another turn.
     package var hasWork = false
 
@@ -52,6 +54,7 @@ extension Member {
         position.syncingThrough = syncing?.lastEntry
         position.committingThrough = commits.running?.entry
         position.waitsForSpace = commits.refused != nil
+        position.isAside = isAside
         position.hasWork = hasWork
         return position
     }

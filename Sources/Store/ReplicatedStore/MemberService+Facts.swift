@@ -16,22 +16,22 @@ extension MemberService {
     package var leader: PeerID { member.raft.leader }
 
     /// Whether this member leads.
-    package var isLeader: Bool { member.raft.isLeader }
+    package var isLeader: Bool { look { $0.raft.isLeader } }
 
     /// The present term.
     package var term: Term { member.raft.term }
 
     /// The store's revision.
-    package var revision: Revision { member.store.revision }
+    package var revision: Revision { look { $0.store.revision } }
 
     /// Reads below it are refused.
-    package var compactRevision: Revision { member.store.compactRevision }
+    package var compactRevision: Revision { look { $0.store.compactRevision } }
 
     /// A compaction has records left to delete.
     package var isCompacting: Bool { member.isCompacting }
 
     /// The last entry applied.
-    package var appliedIndex: LogIndex { member.store.appliedIndex }
+    package var appliedIndex: LogIndex { look { $0.store.appliedIndex } }
 
     /// The last entry that the backend durably includes.
     package var durableIndex: LogIndex { member.commits.durable.index }

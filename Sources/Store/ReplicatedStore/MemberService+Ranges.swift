@@ -11,6 +11,8 @@ package struct MemberRange: Sendable {
     package var count: Int64 { cursor.count }
     package var hasMore: Bool { cursor.hasMore }
     package var isComplete: Bool { cursor.isComplete }
+    /// Whether pieces are still empty, since the order is being worked out. Do not copy it then.
+    package var isSelecting: Bool { cursor.isSelecting }
 
     /// Whether a request can be answered in pieces.
     package static func canServe(_ request: RangeRequest) -> Bool { RangeCursor.canServe(request) }
@@ -37,6 +39,24 @@ extension MemberService {
     package func nextPiece(_ range: inout MemberRange) throws(StoreError) -> KeyValueList {
         guard range.generation == member.storeGeneration || range.revision >= compactRevision
         else { throw .compacted(floor: compactRevision) }
-        return member.store.nextPiece(&range.cursor)
+        return look { $0.store.nextPiece(&range.cursor) }
+    }
+}
+
+extension Member {
+    /// Answers with a transaction's response, whose deferred ranges begin at the present state.
+    mutating func respond(_ id: RequestID, _ body: ClientResponse.Body, _ deferred: [DeferredRange])
+    {
+        var response: ClientResponse = ClientResponse(header: header, body: body)
+        for range in deferred {
+            do {
+                response.ranges[range.ordinal] = MemberRange(
+                    cursor: try store.beginRange(range.request), generation: storeGeneration)
+            } catch {
+                invariantBroken("a transaction's range was checked, but is refused: \(error)")
+            }
+            hasUnpinnedRanges = true
+        }
+        output.responses.append((id, .success(response)))
     }
 }

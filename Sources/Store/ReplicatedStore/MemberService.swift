@@ -43,8 +43,13 @@ package final class MemberService {
     /// The member, for inspection.
     package var inspection: Member { member }
 
+    /// Reads the member in place. Through `member` itself the compiler copies the whole state
+    /// machine for each computed property.
+    @inline(__always)
+    func look<Value>(_ body: (inout Member) -> Value) -> Value { body(&member) }
+
     /// Whether another turn would do something without any new input (lagging watches).
-    package var hasWork: Bool { !hasFailed && member.hasWork }
+    package var hasWork: Bool { !hasFailed && look { $0.hasWork } }
 
     /// Takes a client's request into the present turn; `completion` is called exactly once, in
     /// this or a later turn. The member answers overload with `.tooManyRequests`.
@@ -84,7 +89,10 @@ package final class MemberService {
             let needsSync = handOut(output)
             guard needsSync else { return }
             do {
-                output = member.step(.jobDone(try member.perform(.syncLog)))
+                let began: MonotonicInstant = MemberThread.now()
+                let result: MemberJobResult = try member.perform(.syncLog)
+                member.noteSync(nanoseconds: MemberThread.now().nanoseconds(since: began))
+                output = member.step(.jobDone(result))
             } catch {
                 fail(error)
                 return

@@ -137,6 +137,8 @@ public struct AppliedEntry: Sendable {
     public var id: EntryID
     /// The command that it carried; nil for an entry without one.
     public var command: Command?
+    /// On whose behalf the command was proposed.
+    public var caller: Caller
     /// What came of the command.
     public var outcome: ApplyOutcome?
     /// A hash of the entry's payload and of everything that came of it (answer, events, revision).

@@ -247,3 +247,10 @@ extension SegmentedLog {
         return .disk(error)
     }
 }
+
+extension SegmentedLog {
+    /// Whether the last segment is more than half full and the next one has no file yet.
+    package var isRunningShort: Bool {
+        !hasSpare && cursor.nextSector * 2 > cursor.closingSector
+    }
+}

@@ -65,7 +65,10 @@ extension Simulation {
         guard calls.operationCount < knobs.operationsMax else { return }
         guard let slot = machine(for: number, using: &random) else { return }
         let isLost = random.below(1_000) < knobs.lostAnswersPermille
-        let wish = wish(of: number, ordinal, using: &random)
+        let drawn = wish(of: number, ordinal, using: &random)
+        let wish: Wish = try authenticate(drawn, client: number, ordinal, at: slot)
+        // The operator's request may have been the member's last.
+        guard machines[slot].isRunning else { return }
         clients[number].waitingSince = now
         // The answer may come at once, and then nothing is waited for.
         let id = RequestID(UInt64(calls.nextNumber))

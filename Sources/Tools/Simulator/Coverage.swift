@@ -74,6 +74,10 @@ package enum Landmark: Int, CaseIterable, Sendable {
     case proposerPreempted
     case learnerCaughtUp
     case duplicateSkipped
+    case permittedWrite
+    case permissionDenied
+    case oldTokenRefused
+    case memberSteppedAside
 
     /// The name in the table.
     package var name: String { "\(self)" }

@@ -21,6 +21,7 @@ struct Dice: Sendable {
         case disk = 11
         case liveness = 12
         case turn = 13
+        case authentication = 14
     }
 
     /// The seed of the run.

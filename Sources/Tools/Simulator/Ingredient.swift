@@ -44,6 +44,7 @@ package enum Ingredient: Int, CaseIterable, Sendable, Comparable {
     // Added later; the order is part of what a seed means.
     case quota
     case fallingLeaders
+    case authentication
 
     /// Orders by number.
     package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }

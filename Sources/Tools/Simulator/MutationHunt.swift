@@ -1,9 +1,13 @@
+package import AccessControl
 package import Primitives
 
 /// How a deliberate bug is looked for: in which profiles, and in how many seeds it must be found.
 package struct MutationHunt: Sendable {
-    /// The bug.
-    package let mutation: Mutation
+    /// The bug's name and number.
+    package let name: String
+    package let number: Int
+    private var mutation: Mutation?
+    private var permissionMutation: PermissionMutation?
     /// The profiles in which it shows; seeds take them in turn.
     package let profiles: [Profile]
     /// Seeds within which a checker must notice (RELIABILITY C1).
@@ -12,17 +16,29 @@ package struct MutationHunt: Sendable {
     /// How to look for a bug.
     package init(_ mutation: Mutation) {
         self.mutation = mutation
+        (name, number) = ("\(mutation)", mutation.rawValue)
         (profiles, seedsMax) = Self.terrain(of: mutation)
     }
 
+    /// How to look for a bug in permission checks.
+    package init(_ mutation: PermissionMutation) {
+        permissionMutation = mutation
+        (name, number) = ("\(mutation)", mutation.rawValue)
+        (profiles, seedsMax) = (mutation == .ignoresKeysOfLease ? [.leases] : [.single], 200)
+    }
+
     /// All bugs that must be found, without the canary.
-    package static let all = Mutation.allCases.filter { $0 != .canary }.map(MutationHunt.init)
+    package static let all: [MutationHunt] =
+        Mutation.allCases.filter { $0 != .canary }.map { MutationHunt($0) }
+        + PermissionMutation.allCases.map { MutationHunt($0) }
 
     /// The run of the `number`-th try, from 0 on.
     package func request(_ number: Int) -> RunRequest {
-        RunRequest(
+        var request: RunRequest = RunRequest(
             seed: UInt64(number) + 1, profile: profiles[number % profiles.count],
             mutation: mutation)
+        request.permissionMutation = permissionMutation
+        return request
     }
 
     private static func terrain(of mutation: Mutation) -> ([Profile], Int) {

@@ -1,3 +1,4 @@
+package import AccessControl
 package import Paxos
 package import Primitives
 
@@ -9,6 +10,8 @@ package struct RunRequest: Sendable, Equatable {
     package var profile: Profile?
     /// A deliberate bug that all members have.
     package var mutation: Mutation?
+    /// The same in permission checks.
+    package var permissionMutation: PermissionMutation?
     /// Left out of the run.
     package var without: [Ingredient]
     /// Faults of the schedule to be left out, by number.

@@ -119,6 +119,8 @@ extension Simulation {
     ) {
         var isCertain = true
         switch error {
+        // Judged where it is applied (A1). Had it an effect, no operation would explain that.
+        case .store(.auth): break
         case .store(let error):
             noteRefusal(error)
             if case .operation(let request) = call.purpose {

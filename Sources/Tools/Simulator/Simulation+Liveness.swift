@@ -154,7 +154,11 @@ extension Simulation {
                 ? .deleteRange(DeleteRangeRequest(KeyRange(key: key)))
                 : .put(PutRequest(key: key, value: Bytes("probe \(now)".utf8))))
         liveness?.probeSent(RequestID(UInt64(calls.nextNumber)), at: now)
-        try ask(random.pick(running), wish.request, wish.purpose, by: .probe)
+        var request: ClientRequest = wish.request
+        if plan.ingredients.contains(.authentication), case .command(let command) = request {
+            request = .command(.onBehalf(.system, command))
+        }
+        try ask(random.pick(running), request, wish.purpose, by: .probe)
     }
 
     /// Whether the machine's member is not, or no longer, part of the cluster.

@@ -125,6 +125,7 @@ extension Simulation {
         configuration.leaseCheckpointSeconds = knobs.leaseCheckpointSeconds
         configuration.quotaBytes = knobs.quotaBytes
         configuration.mutation = plan.request.mutation
+        configuration.permissionMutation = plan.request.permissionMutation
         return configuration
     }
 

@@ -16,7 +16,10 @@ extension Simulation {
         let isFirst = try truth.record(
             applied.id, prefixHash: hash, outcomeHash: applied.outcomeHash,
             revision: applied.revision, applied.outcome?.events ?? [], by: machines[slot].peer)
-        if isFirst { try observeFirst(applied) }
+        if isFirst {
+            try checkPermissions(applied)
+            try observeFirst(applied)
+        }
         if let command = applied.command { noteCommand(command, applied, slot) }
     }
 
@@ -48,6 +51,7 @@ extension Simulation {
                 "member \(slot + 1) is at revision \(new.revision) after "
                     + "\(new.appliedEntry.index), others at \(known)")
         }
+        if new.isAside && !old.isAside { coverage.reach(.memberSteppedAside) }
         if new.isLeader && !old.isLeader { noteOtherLeaders(slot) }
         hashes.add(new.term.rawValue << 32 ^ new.commitIndex.rawValue)
         hashes.add(new.appliedEntry.index.rawValue)

@@ -3,6 +3,7 @@ internal import Primitives
 internal import Raft
 internal import ReplicatedStore
 internal import StoreModel
+internal import Verification
 
 // Simulator: whole clusters of the real `Member`, on simulated disks, clocks and networks, in one
 // thread and one loop over a heap of events. One seed decides everything that happens. While it
@@ -30,6 +31,9 @@ package struct Simulation {
     var admin = Admin()
     var ledger: PaxosLedger = PaxosLedger()
     var meter: Meter?
+    var permissions: PermissionModel = PermissionModel()
+    /// The last token of each user.
+    var tokens: [Bytes: Caller] = [:]
     /// Nil while there is trouble.
     var liveness: Liveness?
     var coverage = Coverage()

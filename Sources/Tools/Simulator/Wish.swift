@@ -174,6 +174,21 @@ struct WishMaker {
         return Wish(command: .transaction(transaction))
     }
 
+    /// A transaction whose comparison, branches and nested part each concern a key of their own.
+    func scatteredTransaction(using random: inout SplitMix64) -> Wish {
+        func put(_ part: Int, _ random: inout SplitMix64) -> TransactionOperation {
+            .put(PutRequest(key: key(using: &random), value: value(part, using: &random)))
+        }
+        var transaction: TransactionRequest = TransactionRequest(success: [put(0, &random)])
+        switch random.below(3) {
+        case 0:
+            transaction.compares = [Compare(KeyRange(key: key(using: &random)), .less, .version(3))]
+        case 1: transaction.failure = [put(1, &random)]
+        default: transaction = TransactionRequest(success: [.transaction(transaction)])
+        }
+        return Wish(command: .transaction(transaction))
+    }
+
     /// Many changes as one revision.
     func bigTransaction(using random: inout SplitMix64) -> Wish {
         var operations: [TransactionOperation] = []

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import ArgumentParser
 internal import Primitives
 internal import Simulator
@@ -9,7 +10,12 @@ struct MutantsCommand: ParsableCommand {
         commandName: "mutants", abstract: "Looks for each deliberate bug until a checker notices.")
 
     @Option(help: "Only the bug of this name.")
-    var only: Mutation?
+    var only: String?
+
+    func validate() throws {
+        guard let only, !MutationHunt.all.contains(where: { $0.name == only }) else { return }
+        throw ValidationError("no deliberate bug is named '\(only)'")
+    }
 
     private struct Found: Sendable {
         var report: RunReport?
@@ -19,18 +25,18 @@ struct MutantsCommand: ParsableCommand {
     }
 
     func run() throws {
-        let hunts = MutationHunt.all.filter { only == nil || $0.mutation == only }
+        let hunts = MutationHunt.all.filter { only == nil || $0.name == only }
         var survivors = 0
         for hunt in hunts {
             let found = hunted(hunt)
             if let report = found.report, let failure = report.failure {
-                let number = hunt.mutation.rawValue
+                let number = hunt.number
                 say(
-                    "M\(number) \(hunt.mutation): killed by \(failure.checker) at seed "
+                    "M\(number) \(hunt.name): killed by \(failure.checker) at seed "
                         + "\(report.seed), after \(found.tries) seeds: \(failure.text)")
             } else {
                 survivors += 1
-                say("M\(hunt.mutation.rawValue) \(hunt.mutation): SURVIVED \(found.tries) seeds")
+                say("M\(hunt.number) \(hunt.name): SURVIVED \(found.tries) seeds")
             }
             if found.failingAnyway > 0 {
                 say("    \(found.failingAnyway) seeds fail without the bug as well")
@@ -61,6 +67,7 @@ struct MutantsCommand: ParsableCommand {
     private static func passesWithout(_ hunt: MutationHunt, _ seed: UInt64) -> Bool {
         var request = hunt.request(Int(seed) - 1)
         request.mutation = nil
+        request.permissionMutation = nil
         do {
             let job = (["\(request.seed)"] + request.options).joined(separator: " ")
             let worker = try Worker(["worker", "--job", job])

@@ -1,3 +1,4 @@
+internal import AccessControl
 public import ArgumentParser
 internal import Paxos
 public import Primitives
@@ -10,6 +11,9 @@ struct RequestOptions: ParsableArguments {
 
     @Option(help: "A deliberate bug that all members have.")
     var mutation: Mutation?
+
+    @Option(help: "A deliberate bug in the permission checks of all members.")
+    var permissionMutation: PermissionMutationName?
 
     @Option(help: "Left out of the runs: names separated by commas.")
     var without: IngredientList?
@@ -39,6 +43,7 @@ struct RequestOptions: ParsableArguments {
     /// The run of a seed.
     func request(seed: UInt64) -> RunRequest {
         var request = RunRequest(seed: seed, profile: profile, mutation: mutation)
+        request.permissionMutation = permissionMutation?.mutation
         request.without = without?.ingredients ?? []
         request.withoutFaults = withoutFaults?.numbers ?? []
         request.operationsMax = operationsMax
@@ -57,6 +62,7 @@ extension RunRequest {
         if let mutation { options += ["--mutation", "\(mutation)"] }
         if consensus != .raft { options += ["--consensus", consensus.rawValue] }
         if let paxosMutation { options += ["--paxos-mutation", paxosMutation.rawValue] }
+        if let permissionMutation { options += ["--permission-mutation", "\(permissionMutation)"] }
         if !without.isEmpty {
             options += ["--without", without.map(\.name).joined(separator: ",")]
         }
@@ -83,6 +89,17 @@ struct IngredientList: ExpressibleByArgument {
             }
             ingredients.append(ingredient)
         }
+    }
+}
+
+struct PermissionMutationName: ExpressibleByArgument {
+    var mutation: PermissionMutation
+
+    init?(argument: String) {
+        guard let found = PermissionMutation.allCases.first(where: { "\($0)" == argument }) else {
+            return nil
+        }
+        mutation = found
     }
 }
 

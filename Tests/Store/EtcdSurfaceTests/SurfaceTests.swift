@@ -26,9 +26,15 @@ func runScript(_ name: String) throws {
 @Suite(.ownThreads) struct `What an etcd operator meets` {
     @Test(arguments: [
         "configuration", "authentication", "gateway", "differential", "ranges", "migration",
+        "space",
     ])
     func `works as in etcd`(script: String) throws {
         try runScript(script)
+    }
+
+    @Test(.enabled(if: TestHost.isRoot, "mounts file systems"))
+    func `a full disk stops neither the majority nor deletions`() throws {
+        try runScript("full_disks")
     }
 }
 

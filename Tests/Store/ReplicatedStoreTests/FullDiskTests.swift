@@ -29,8 +29,8 @@ import Testing
         .put(PutRequest(key: Bytes(key.utf8), value: Bytes(value.utf8)))
     }
 
-    @Test(arguments: [1, 3])
-    func `a member whose backend finds no room raises the alarm and goes on`(
+    @Test(arguments: [1, 2])
+    func `a member that is needed and finds no room raises the alarm and goes on`(
         voters: Int
     ) throws {
         let cluster = try TestCluster(voters: voters) { configuration in
@@ -68,16 +68,13 @@ import Testing
         cluster.tick(25)
         #expect(!cluster.member(leader)!.position.waitsForSpace)
         #expect(cluster.member(leader)!.position.firstIndex > durable.appliedEntry.index)
-        // The alarm stays until somebody drops it (as in etcd).
-        #expect(refusal(cluster, leader, put("d", "1")) == .store(.noSpace))
-        #expect(refusal(cluster, leader, .deactivateAlarm(alarm)) == nil)
-        cluster.tick(15)
+        #expect(cluster.member(leader)!.store.alarms.isEmpty)
         #expect(cluster.put(leader, "d", "1"))
         #expect(cluster.get(leader, "d") == "1")
     }
 
     @Test func `a dropped alarm is raised again while there is no room`() throws {
-        let cluster = try TestCluster(voters: 3) { $0.commitTicks = 1 }
+        let cluster = try TestCluster(voters: 2) { $0.commitTicks = 1 }
         let leader = cluster.elect()
         let full = cluster.ids.first { $0 != leader }!
         makeFull(cluster, full)
@@ -88,6 +85,86 @@ import Testing
         #expect(refusal(cluster, leader, .deactivateAlarm(alarm)) == nil)
         cluster.tick(15)
         #expect(cluster.member(leader)!.store.alarms == [alarm])
+    }
+
+    /// Three members, of which some have no room and then more to commit than they may keep.
+    private func exhausted(
+        _ choose: (_ leader: PeerID, _ followers: [PeerID]) -> [PeerID]
+    ) throws -> (cluster: TestCluster, full: [PeerID], healthy: [PeerID]) {
+        let cluster = try TestCluster(voters: 3) { configuration in
+            configuration.commitTicks = 1
+            configuration.commitBytesMax = 100
+        }
+        let leader = cluster.elect()
+        let full = choose(leader, cluster.ids.filter { $0 != leader })
+        for id in full { makeFull(cluster, id) }
+        #expect(cluster.put(leader, "a", "1"))
+        cluster.tick(3)
+        // Up to here all follow from memory.
+        for id in cluster.ids { #expect(cluster.get(id, "a") == "1") }
+        #expect(cluster.put(leader, "large", String(repeating: "v", count: 500)))
+        cluster.tick(60)
+        return (cluster, full, cluster.ids.filter { !full.contains($0) })
+    }
+
+    @Test(arguments: [false, true])
+    func `a minority without room steps aside and comes back`(isLeader: Bool) throws {
+        let (cluster, full, healthy) = try exhausted { isLeader ? [$0] : [$1[0]] }
+        let last = cluster.member(full[0])!.position.lastEntry
+        for round in 0..<20 {
+            #expect(cluster.put(healthy[round % 2], "b", "\(round)"))
+            cluster.tick(10)
+        }
+        #expect(cluster.member(full[0])!.isAside)
+        #expect(cluster.member(full[0])!.position.lastEntry == last)
+        #expect(refusal(cluster, full[0], put("c", "1")) == .noLeader)
+        #expect(cluster.get(full[0], "a", isSerializable: true) == "1")
+        makeRoom(cluster, full[0])
+        cluster.tick(30)
+        #expect(cluster.get(full[0], "b") == "19")
+        #expect(cluster.put(full[0], "c", "1"))
+    }
+
+    @Test(arguments: [2, 3])
+    func `a majority without room takes deletions under the alarm`(count: Int) throws {
+        let (cluster, full, _) = try exhausted { Array(($1 + [$0]).prefix(count)) }
+        cluster.tick(60)
+        let leader = cluster.elect()
+        #expect(refusal(cluster, leader, put("b", "1")) == .store(.noSpace))
+        let deletion = DeleteRangeRequest(KeyRange(key: Bytes("large".utf8)))
+        #expect(refusal(cluster, leader, .deleteRange(deletion)) == nil)
+        for id in full { makeRoom(cluster, id) }
+        cluster.tick(40)
+        #expect(cluster.put(leader, "b", "1"))
+    }
+
+    @Test func `a member that stepped aside stands in for one that is down`() throws {
+        let (cluster, full, healthy) = try exhausted { [$1[0]] }
+        cluster.isolated = [healthy[0]]
+        cluster.tick(150)
+        #expect(!cluster.member(full[0])!.isAside)
+        #expect(refusal(cluster, healthy[1], put("b", "1")) == .store(.noSpace))
+        cluster.isolated = []
+        cluster.tick(650)
+        #expect(cluster.member(full[0])!.isAside)
+        #expect(cluster.put(healthy[1], "b", "1"))
+    }
+
+    @Test func `a leader whose syncs stay slow hands over`() throws {
+        let cluster = try TestCluster(voters: 3)
+        let leader = cluster.elect()
+        func sync(milliseconds: Int64, times: Int) {
+            cluster.change(leader) { member in
+                for _ in 0..<times { member.noteSync(nanoseconds: milliseconds * 1_000_000) }
+            }
+            cluster.tick(3)
+        }
+        sync(milliseconds: 400, times: 4)
+        sync(milliseconds: 1, times: 1)
+        sync(milliseconds: 400, times: 4)
+        #expect(cluster.leader == leader)
+        sync(milliseconds: 400, times: 1)
+        #expect(cluster.elect() != leader)
     }
 
     @Test func `what no room was found for is there after a crash`() throws {
@@ -112,9 +189,6 @@ import Testing
         cluster.tick(5)
         #expect(cluster.member(lagging)!.position.waitsForSpace)
         cluster.isolated = [lagging]
-        #expect(
-            refusal(
-                cluster, leader, .deactivateAlarm(Alarm(member: lagging, kind: .noSpace))) == nil)
         for number in 0..<50 { cluster.put(leader, "k\(number)", "v\(number)") }
         cluster.tick(5)
         // The operator made room, but the commit is not tried again before the image comes.

@@ -81,6 +81,8 @@ final class TestCluster {
 
     func member(_ id: PeerID) -> Member? { machines[id]?.member }
 
+    func change(_ id: PeerID, _ body: (inout Member) -> Void) { body(&machines[id]!.member!) }
+
     var leader: PeerID? {
         ids.filter { member($0)?.raft.isLeader == true && !isolated.contains($0) }
             .max { (member($0)?.raft.term ?? .zero) < (member($1)?.raft.term ?? .zero) }

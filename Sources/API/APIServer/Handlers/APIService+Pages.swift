@@ -48,7 +48,10 @@ extension APIService {
         var lines = ""
         var isHealthy = true
         for name in wanted {
-            let problem = name == "store" ? await storeProblem() : nil
+            var problem = name == "store" ? await storeProblem() : nil
+            if name == "store", page == "readyz" {
+                problem = surroundings.storeSpaceProblem() ?? problem
+            }
             isHealthy = isHealthy && problem == nil
             lines += problem.map { "[-]\(name) failed: \($0)\n" } ?? "[+]\(name) ok\n"
         }

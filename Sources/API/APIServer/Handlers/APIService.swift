@@ -225,6 +225,8 @@ package struct Surroundings: Sendable {
     package var clock: any Clock<Duration>
     /// Watchers that wish it are told so often how far things are known.
     package var bookmarkMilliseconds: Int64 = 5_000
+    /// Why the store of this process lacks space, if it does; /readyz fails meanwhile.
+    package var storeSpaceProblem: @Sendable () -> String? = { nil }
 
     /// Names them.
     package init(

@@ -16,6 +16,9 @@ package struct EmbeddedClient: KeyValueClient {
     ) async throws(KeyValueFailure) -> Revised<RangeResponse> {
         guard !request.range.key.isEmpty else { throw .store(.emptyKey) }
         let answer = try await ask(.range(request, isSerializable: isSerializable))
+        if case .range(let response) = answer.transaction?.parts.first {
+            return Revised(response, at: answer.header.revision)
+        }
         guard case .range(let response) = answer.body else { Self.mismatch() }
         return Revised(response, at: answer.header.revision)
     }
@@ -73,14 +76,15 @@ package struct EmbeddedClient: KeyValueClient {
     }
 
     private func ask(_ request: ClientRequest) async throws(KeyValueFailure) -> ClientResponse {
-        let result: Result<ClientResponse, KeyValueFailure> = await withCheckedContinuation {
+        let result: Result<CollectedResponse, KeyValueFailure> = await withCheckedContinuation {
             continuation in
             let isIn = node.gate.enter {
                 node.serve(request) { continuation.resume(returning: $0) }
             }
             if !isIn { continuation.resume(returning: .failure(.stopped)) }
         }
-        return try result.get()
+        var collected: CollectedResponse = try (consume result).get()
+        return collected.joined()
     }
 }
 

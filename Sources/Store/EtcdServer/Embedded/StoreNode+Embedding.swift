@@ -59,7 +59,7 @@ extension StoreNode {
     /// Serves one call; `done` is called once.
     func serve(
         _ request: ClientRequest,
-        _ done: @escaping (Result<ClientResponse, KeyValueFailure>) -> Void
+        _ done: @escaping (Result<CollectedResponse, KeyValueFailure>) -> Void
     ) {
         if let objection = objection(to: request) {
             done(.failure(objection))
@@ -70,8 +70,15 @@ extension StoreNode {
         case .readTransaction, .command(.transaction): metrics.transactions += 1
         default: break
         }
-        ask(request) { result in
-            done(result.mapError { KeyValueFailure($0, mayHaveChanged: request.isChange) })
+        var asked: ClientRequest = request
+        if case .range(let range, let isSerializable) = request, MemberRange.canServe(range) {
+            // The ranges of a transaction are read in slices.
+            asked = .readTransaction(
+                TransactionRequest(success: [.range(range)]), isSerializable: isSerializable)
+        }
+        let isChange: Bool = request.isChange
+        ask(asked) { [unowned self] result in
+            collect(result) { done($0.mapError { KeyValueFailure($0, mayHaveChanged: isChange) }) }
         }
     }
 

@@ -1,112 +1,171 @@
 internal import Environment
 internal import EtcdAPI
-internal import NIOCore
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport
 internal import Wire
 
-/// One Range or RangeStream call that reads many keys, a slice at a time, between which the loop
-/// serves others.
+/// The response to a Range, RangeStream or Txn call that reads many keys.
 ///
 /// A gRPC message begins with its length. So a unary response is read twice: once to measure it,
 /// keeping the first slices, and the rest again as the client takes it.
-final class SlicedRange: GRPCMessageReceiver {
-    private static let sliceBytes: Int = 1 << 20
-    /// Keys of a slice, for those that filters leave nothing of.
-    private static let slicePieces: Int = 64
+final class SlicedRange: SlicedRead, GRPCMessageReceiver {
+    /// What the ranges are sent in.
+    enum Frame {
+        case range
+        case stream
+        case transaction(TransactionResponse)
+    }
+
+    private struct Source {
+        /// Its place among the ranges of a transaction.
+        let ordinal: Int
+        var range: MemberRange
+        var measuredBytes: Int = 0
+        var kept: [Bytes] = []
+        /// Where the slices begin that were measured but not kept.
+        var firstDropped: MemberRange?
+    }
+
     private static let keptBytesMax: Int = 16 << 20
-    /// A client that reads nothing for so long no longer holds a compaction back.
-    private static let stallSeconds: Int64 = 60
 
     private unowned let node: StoreNode
     private let call: GRPCCall
-    private let isStream: Bool
+    private let frame: Frame
     private let header: WireHeader
-    private(set) var range: MemberRange
-    /// While measuring: the slices so far, their size, and where those that were not kept begin.
-    private var kept: [Bytes] = []
+    private var sources: [Source]
+    private var measuredCount: Int = 0
     private var totalBytes: Int = 0
-    private var firstDropped: MemberRange?
-    private var isMeasuring: Bool
+    /// What is left to send once all is measured, the next last.
+    private var unsent: [ResponseSegment]?
     private(set) var blockedSince: MonotonicInstant?
+    let revision: Revision
 
-    init(_ node: StoreNode, _ call: GRPCCall, _ range: MemberRange, isStream: Bool) {
+    /// - Parameter ranges: by their place among the ranges of the response.
+    init(
+        _ node: StoreNode, _ call: GRPCCall, _ ranges: [Int: MemberRange], in frame: Frame,
+        header: WireHeader
+    ) {
         self.node = node
         self.call = call
-        self.range = range
-        self.isStream = isStream
-        header = node.header
-        isMeasuring = !isStream
+        self.frame = frame
+        self.header = header
+        sources = ranges.sorted { $0.key < $1.key }.map { Source(ordinal: $0.key, range: $0.value) }
+        revision = ranges.values.map(\.revision).min() ?? .zero
+        call.attach(self)
     }
 
     var isOver: Bool { call.isOver }
 
-    /// Reads one slice and does with it what is due.
     func advance() {
-        let start: MemberRange = range
-        var writer: ProtobufWriter = ProtobufWriter(capacity: 4_096)
+        var budget: SliceBudget = SliceBudget()
         do throws(StoreError) {
-            var pieces: Int = 0
-            while !range.isComplete, writer.bytes.count < Self.sliceBytes, pieces < Self.slicePieces
-            {
-                RangeResponse(keyValues: try node.member.nextPiece(&range)).encode(into: &writer)
-                pieces += 1
-            }
+            if case .stream = frame { return try stream(&budget) }
+            repeat {
+                if unsent == nil { try measure(&budget) } else { try send(&budget) }
+            } while !isOver && !budget.isSpent
+            if unsent != nil { noteRoom() }
         } catch {
-            return call.finish(error.status)
+            call.finish(error.status)
         }
-        if range.isComplete {
-            // Fields may come in any order, and RangeStream wants these in its last message.
-            header.encode(into: &writer)
-            RangeResponse(hasMore: range.hasMore, count: range.count).encode(into: &writer)
-        }
-        let slice: Bytes = writer.takeBytes()
-        if isMeasuring { return measure(slice, from: start) }
-        if isStream {
-            var message: ProtobufWriter = GRPCCall.messageWriter(capacity: slice.count + 8)
-            message.writeEvenIfEmpty(1, slice)
-            call.send(message)
-        } else {
-            call.sendPart(slice)
-        }
-        if range.isComplete { call.finish(.ok) } else { noteRoom() }
     }
 
-    private func measure(_ slice: Bytes, from start: MemberRange) {
+    /// The next fields of a RangeResponse. They may come in any order, so `more` and `count` are
+    /// the last.
+    private func read(_ source: Int, _ budget: inout SliceBudget) throws(StoreError) -> Bytes {
+        var writer: ProtobufWriter = ProtobufWriter(capacity: 4_096)
+        let wasSelecting: Bool = sources[source].range.isSelecting
+        while !sources[source].range.isComplete {
+            let piece: KeyValueList = try node.member.nextPiece(&sources[source].range)
+            RangeResponse(keyValues: piece).encode(into: &writer)
+            budget.bytes += piece.byteCount
+            if budget.isSpent || wasSelecting != sources[source].range.isSelecting { break }
+        }
+        if sources[source].range.isComplete {
+            RangeResponse(
+                hasMore: sources[source].range.hasMore, count: sources[source].range.count
+            )
+            .encode(into: &writer)
+        }
+        return writer.takeBytes()
+    }
+
+    private func stream(_ budget: inout SliceBudget) throws(StoreError) {
+        let slice: Bytes = try read(0, &budget)
+        let isLast: Bool = sources[0].range.isComplete
+        guard isLast || !slice.isEmpty else { return }
+        var message: ProtobufWriter = GRPCCall.messageWriter(capacity: slice.count + 64)
+        message.message(1, estimate: slice.count) { writer in
+            writer.bytes += slice
+            if isLast { header.encode(into: &writer) }
+        }
+        call.send(message)
+        if isLast { call.finish(.ok) } else { noteRoom() }
+    }
+
+    private func measure(_ budget: inout SliceBudget) throws(StoreError) {
+        let source: Int = measuredCount
+        if totalBytes >= Self.keptBytesMax, sources[source].firstDropped == nil,
+            !sources[source].range.isSelecting
+        {
+            sources[source].firstDropped = sources[source].range
+        }
+        let slice: Bytes = try read(source, &budget)
         totalBytes += slice.count
-        guard totalBytes <= Int32.max else {
-            return call.finish(
-                GRPCStatus(
-                    .resourceExhausted,
-                    "grpc: trying to send message larger than max (\(Int32.max)): "
-                        + "use a limit or RangeStream"))
+        sources[source].measuredBytes += slice.count
+        if sources[source].firstDropped == nil, !slice.isEmpty {
+            sources[source].kept.append(slice)
         }
-        if totalBytes <= Self.keptBytesMax {
-            kept.append(slice)
-        } else if firstDropped == nil {
-            firstDropped = start
+        guard fits(totalBytes), sources[source].range.isComplete else { return }
+        if let rest = sources[source].firstDropped { sources[source].range = rest }
+        measuredCount += 1
+        guard measuredCount == sources.count else { return }
+        var layout: ResponseLayout = ResponseLayout(
+            header: header, ranges: sources.map { ($0.ordinal, $0.measuredBytes) })
+        var transaction: TransactionResponse?
+        if case .transaction(let response) = frame { transaction = response }
+        let segments: [ResponseSegment] = layout.segments(of: transaction)
+        let count: Int = segments.reduce(0) { $0 + $1.count }
+        guard fits(count) else { return }
+        call.beginMessage(count: count)
+        unsent = segments.reversed()
+    }
+
+    private func fits(_ count: Int) -> Bool {
+        guard count > Int32.max else { return true }
+        call.finish(
+            GRPCStatus(
+                .resourceExhausted,
+                "grpc: trying to send message larger than max (\(Int32.max)): "
+                    + "use a limit or RangeStream"))
+        return false
+    }
+
+    private func send(_ budget: inout SliceBudget) throws(StoreError) {
+        switch unsent?.last {
+        case .bytes(let bytes): call.sendPart(bytes)
+        case .range(let source, _):
+            for slice in sources[source].kept {
+                call.sendPart(slice)
+                budget.bytes += slice.count
+            }
+            sources[source].kept = []
+            if sources[source].firstDropped != nil {
+                call.sendPart(try read(source, &budget))
+                guard sources[source].range.isComplete else { return }
+            }
+        case nil: break
         }
-        guard range.isComplete else { return }
-        isMeasuring = false
-        call.beginMessage(count: totalBytes)
-        for part in kept { call.sendPart(part) }
-        kept = []
-        guard let firstDropped else { return call.finish(.ok) }
-        range = firstDropped
-        noteRoom()
+        _ = unsent?.popLast()
+        if unsent?.isEmpty == true { call.finish(.ok) }
     }
 
     private func noteRoom() {
-        if !call.isWritable { blockedSince = Clock.now() }
+        if !isOver, !call.isWritable { blockedSince = Clock.now() }
     }
 
-    /// Ends the call if its client keeps a compaction waiting.
-    func expire(_ now: MonotonicInstant) {
-        guard let blockedSince, blockedSince.adding(seconds: Self.stallSeconds) <= now,
-            range.revision < node.member.compactRevision
-        else { return }
+    func abort() {
         call.stream.reset()
         call.cancelled()
     }
@@ -119,53 +178,4 @@ final class SlicedRange: GRPCMessageReceiver {
     func cancelled() {}
     func received(_ message: ProtobufReader) {}
     func requestsEnded() {}
-}
-
-extension StoreNode {
-    /// Answers a range from the applied state, in slices if it turns out to be large.
-    func beginSlices(_ call: GRPCCall, _ request: RangeRequest, isStream: Bool) throws {
-        let reader: SlicedRange = SlicedRange(
-            self, call, try member.beginRange(request), isStream: isStream)
-        reader.advance()
-        guard !reader.isOver else { return }
-        call.attach(reader)
-        slicedRanges.append(reader)
-        pinRanges()
-        scheduleSlice()
-    }
-
-    /// Lets go of the ranges that are over; to be called at every tick.
-    func expireRanges(_ now: MonotonicInstant) {
-        guard !slicedRanges.isEmpty else { return }
-        for reader in slicedRanges { reader.expire(now) }
-        pinRanges()
-    }
-
-    private func pinRanges() {
-        slicedRanges.removeAll { $0.isOver }
-        member.pin(slicedRanges.map(\.range.revision).min())
-    }
-
-    fileprivate func scheduleSlice() {
-        guard !isSliceScheduled else { return }
-        isSliceScheduled = true
-        // The loop looks at its sockets only when no task is due. So the timer is set behind the
-        // flush of the last slice, and there is one timer for all ranges.
-        loop.assumeIsolated().execute { [self] in
-            loop.assumeIsolated().scheduleTask(in: .microseconds(100)) { [weak self] in
-                self?.serveSlice()
-            }
-        }
-    }
-
-    private func serveSlice() {
-        isSliceScheduled = false
-        guard !hasEnded else { return }
-        pinRanges()
-        guard let next = slicedRanges.firstIndex(where: { $0.blockedSince == nil }) else { return }
-        let reader: SlicedRange = slicedRanges.remove(at: next)
-        slicedRanges.append(reader)
-        if !member.isInstalling { reader.advance() }
-        scheduleSlice()
-    }
 }

@@ -66,7 +66,7 @@ extension StoreNode {
     private func objection(to call: GRPCCall, servesLearner: Bool) -> GRPCStatus? {
         if isStopping || hasEnded { return EtcdError.stopped }
         if !servesLearner, isLearner { return EtcdError.notSupportedForLearner }
-        if member.leader == .zero, call.metadata("hasleader") == "true" {
+        if member.leader == .zero || member.isAside, call.metadata("hasleader") == "true" {
             return EtcdError.noLeader
         }
         return nil
@@ -109,6 +109,12 @@ extension StoreNode {
     /// Answers with the response's header and what `encode` writes.
     func answer(_ call: GRPCCall, _ response: ClientResponse, _ encode: Encoder) {
         guard !call.isOver else { return }
+        if !response.ranges.isEmpty, let transaction = response.transaction {
+            return begin(
+                SlicedRange(
+                    self, call, response.ranges, in: .transaction(transaction),
+                    header: WireHeader(response.header)))
+        }
         var capacity = 64
         if case .range(let range) = response.body { capacity = range.estimatedBytes }
         var writer = GRPCCall.messageWriter(capacity: capacity)
@@ -138,4 +144,14 @@ private final class NoMessages: GRPCMessageReceiver {
     func requestsEnded() {}
     func cancelled() {}
     func becameWritable() {}
+}
+
+extension ClientResponse {
+    /// The response to a transaction, whether it went through the log or not.
+    var transaction: TransactionResponse? {
+        switch body {
+        case .transaction(let response), .command(.transaction(let response)): response
+        default: nil
+        }
+    }
 }

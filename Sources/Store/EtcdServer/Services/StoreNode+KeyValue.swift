@@ -35,7 +35,10 @@ extension StoreNode {
             guard !node.member.isInstalling, node.refusal(whole, for: .client(call)) == nil else {
                 return node.rangeAtOnce(call, whole, isStream)
             }
-            try node.beginSlices(call, request, isStream: isStream)
+            node.begin(
+                SlicedRange(
+                    node, call, [0: try node.member.beginRange(request)],
+                    in: isStream ? .stream : .range, header: node.header))
         }
         if isSerializable { try begin(self) } else { behindBarrier(call, begin) }
     }

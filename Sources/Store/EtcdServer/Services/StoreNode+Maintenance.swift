@@ -1,7 +1,4 @@
-internal import Dispatch
 internal import EtcdAPI
-internal import Logging
-internal import NIOCore
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -21,7 +18,10 @@ extension StoreNode {
             node.require(isQuestion ? .user : .root, of: call) { try $0.alarm(call, message) }
         }
         register(service, "Defragment", servesLearner: true) { node, call, _ in
-            node.defragment(call)
+            node.defragment { [unowned node] failure in
+                guard let failure else { return node.answerNow(call) }
+                call.finish(GRPCStatus(.internal, "keelson: defragmentation failed: \(failure)"))
+            }
         }
         register(service, "Hash", servesLearner: true) { node, call, _ in
             try node.hash(call, through: .zero) { $1.write(2, UInt64($0.hash)) }
@@ -107,34 +107,6 @@ extension StoreNode {
             case .success:
                 self.deactivate(Array(alarms.dropFirst()), done + [alarm], call)
             }
-        }
-    }
-
-    /// Rewrites the backend's file on the thread of the member's jobs: commits wait meanwhile,
-    /// reads and writes of clients go on.
-    private func defragment(_ call: GRPCCall) {
-        let caretaker = member.caretaker
-        let call = LoopBound(call)
-        let began = Clock.now()
-        jobs.async { [self] in
-            let result = Result { try caretaker.defragment() }
-            loop.execute { self.defragmented(result, call.value, began: began.nanoseconds) }
-        }
-    }
-
-    private func defragmented(
-        _ result: Result<Void, any Error>, _ call: GRPCCall, began: Int64
-    ) {
-        guard !hasEnded else { return }
-        do {
-            try result.get()
-            try member.refreshBackend()
-            let milliseconds = (Clock.now().nanoseconds - began) / 1_000_000
-            log.info("defragmented", metadata: ["milliseconds": "\(milliseconds)"])
-            answerNow(call)
-        } catch {
-            log.error("defragmentation failed", metadata: ["error": "\(error)"])
-            call.finish(GRPCStatus(.internal, "keelson: defragmentation failed: \(error)"))
         }
     }
 }

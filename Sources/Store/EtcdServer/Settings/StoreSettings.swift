@@ -91,6 +91,8 @@ package struct StoreSettings: Sendable, Equatable {
     package var selfSignedYears: Int = 1
     /// Seconds for which a peer must have been connected to count in a membership check.
     package var settleSeconds: Int64 = 0
+    /// Whether the member compacts, defragments and clears its NOSPACE alarm by itself.
+    package var recoversQuota: Bool = false
     /// The flag that asks for discovery, which only a member's first start would use.
     package var discoveryFlag: String?
     /// Names given by argument, environment or configuration file.
@@ -100,6 +102,12 @@ package struct StoreSettings: Sendable, Equatable {
 
     /// The defaults.
     package init() {}
+
+    /// Bytes to which the backend's file can grow. Deletions need room beyond the quota, and a
+    /// lowered quota must not shut an existing file; address space costs nothing.
+    var mapBytes: Int {
+        effectiveQuotaBytes == 0 ? 1 << 40 : max(64 << 30, 2 * min(effectiveQuotaBytes, 8 << 40))
+    }
 
     /// Bytes of the backend above which the NOSPACE alarm is raised; 0 for no bound.
     package var effectiveQuotaBytes: Int {

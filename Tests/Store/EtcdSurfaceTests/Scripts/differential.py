@@ -1,15 +1,18 @@
 """Sends the same seeded random requests to Keelson and to etcd, and compares the responses.
 
-The gateway of either passes each request to its gRPC service. SEEDS=FIRST..LAST tries other seeds.
+Each seed runs over gRPC and over JSON, with and without authentication.
+SEEDS=FIRST..LAST tries other seeds.
 The etcd here is 3.5.1, which lacks permission checks that 3.6 has. What meets those is left out for
 users other than root: nested transactions, puts in transactions with a lease or prev_kv, and calls
 on leases. authentication.py has them.
 """
 
+import itertools
 import os
 import random
 import unittest
 
+from protobuf import Channel
 from stores import ETCD, Case, Store, b64
 
 KEYS = ["a", "a\0", "ab", "b", "ba", "c", "d", "\xff"]
@@ -36,6 +39,7 @@ class Requests:
                 **self.maybe(0.2, revision=self.some_revision()), **self.maybe(0.2, keys_only=True),
                 **self.maybe(0.1, count_only=True), **self.maybe(0.2, serializable=True),
                 **self.maybe(0.2, sort_order=pick(["ASCEND", "DESCEND"])),
+                **self.maybe(0.2, sort_target=pick(["CREATE", "MOD"])),
                 **self.maybe(0.1, min_mod_revision=self.some_revision()),
                 **self.maybe(0.1, max_create_revision=self.some_revision())}
 
@@ -47,7 +51,7 @@ class Requests:
     def delete(self):
         return {**self.keys(), **self.maybe(0.4, prev_kv=True)}
 
-    def txn(self, is_root):
+    def txn(self, is_root, is_nested=False):
         def compare():
             target, operand = self.dice.choice([
                 ("VERSION", {"version": self.dice.randrange(3)}), ("VALUE", {"value": b64("1")}),
@@ -63,7 +67,12 @@ class Requests:
         def branch():
             makers = [("request_range", self.keys), ("request_put", lambda: self.put(not is_root)),
                       ("request_delete_range", bounded_delete)]
-            return [{name: make()} for name, make in self.dice.choices(makers, k=self.dice.randrange(3))]
+            if is_nested:
+                # etcd overlooks some keys that are both put and deleted at different depths.
+                makers = makers[:1]
+            elif is_root:
+                makers += [("request_range", self.range), ("request_txn", lambda: self.txn(True, True))]
+            return [{name: make()} for name, make in self.dice.choices(makers, k=self.dice.randrange(4))]
 
         return {"compare": [compare() for _ in range(self.dice.randrange(3))],
                 "success": branch(), "failure": branch()}
@@ -98,7 +107,7 @@ def comparable(value):
         return value
     for response in value.get("responses", []):
         # A listed difference: the revision in the header of an operation before the first write.
-        next(iter(response.values())).pop("header")
+        next(iter(response.values())).pop("header", None)
     if "perm" in value:
         value["perm"].sort(key=lambda entry: (entry.get("key"), entry.get("range_end", "")))
     return {name: comparable(item) for name, item in value.items()
@@ -106,19 +115,21 @@ def comparable(value):
 
 
 class Differential(Case):
-    def compare(self, seed, uses_auth):
-        stores = [Store(self, f"k{seed}{uses_auth}").launch("--bcrypt-cost=4"),
-                  Store(self, f"e{seed}{uses_auth}", program=ETCD).launch("--bcrypt-cost=4", "--unsafe-no-fsync")]
+    def compare(self, seed, uses_auth, uses_grpc):
+        stores = [Store(self, f"k{seed}{uses_auth}{uses_grpc}").launch("--bcrypt-cost=4"),
+                  Store(self, f"e{seed}{uses_auth}{uses_grpc}", program=ETCD).launch(
+                      "--bcrypt-cost=4", "--unsafe-no-fsync")]
         tokens = [{}, {}]
 
         def both(path, body, user=None):
-            ours, theirs = (comparable(store.call(path, body, known.get(user)))
-                            for store, known in zip(stores, tokens))
+            ours, theirs = (comparable(client.call(path, body, known.get(user)))
+                            for client, known in zip(clients, tokens))
             self.assertEqual(ours, theirs, f"seed {seed}, {user}: {path} {body}")
             return ours
 
         for store in stores:
             store.ready()
+        clients = [Channel(store) for store in stores] if uses_grpc else stores
         for name in ["root"] + USERS:
             both("auth/user/add", {"name": name, "password": name})
         for user, role in zip(["root"] + USERS, ["root"] + ROLES):
@@ -126,9 +137,9 @@ class Differential(Case):
             both("auth/user/grant", {"user": user, "role": role})
         if uses_auth:
             both("auth/enable", {})
-            for store, known in zip(stores, tokens):
+            for client, known in zip(clients, tokens):
                 for name in ["root"] + USERS:
-                    known[name] = store.call("auth/authenticate", {"name": name, "password": name})["token"]
+                    known[name] = client.call("auth/authenticate", {"name": name, "password": name})["token"]
         requests, refused = Requests(seed), 0
         for _ in range(400):
             user = requests.dice.choice(["root"] + USERS) if uses_auth else "root"
@@ -148,9 +159,9 @@ class Differential(Case):
         self.maxDiff = None
         first, last = map(int, os.environ.get("SEEDS", "1..1").split(".."))
         for seed in range(first, last + 1):
-            for uses_auth in False, True:
-                with self.subTest(seed=seed, uses_auth=uses_auth):
-                    self.compare(seed, uses_auth)
+            for uses_auth, uses_grpc in itertools.product([False, True], repeat=2):
+                with self.subTest(seed=seed, uses_auth=uses_auth, uses_grpc=uses_grpc):
+                    self.compare(seed, uses_auth, uses_grpc)
 
 
 unittest.main()

@@ -5,28 +5,10 @@ import struct
 import subprocess
 import unittest
 
+from protobuf import Channel, fields
 from stores import KEELSON, Case, Store, b64, run, until
 
 COUNT, VALUE = 60, b"v" * 600_000
-
-
-def varint(data, at):
-    number = shift = 0
-    while data[at] > 127:
-        number, shift, at = number | (data[at] & 127) << shift, shift + 7, at + 1
-    return number | data[at] << shift, at + 1
-
-
-def fields(data):
-    """The fields of a protobuf message, as lists by number."""
-    found, at = {}, 0
-    while at < len(data):
-        tag, at = varint(data, at)
-        value, at = varint(data, at)
-        if tag & 7 == 2:
-            value, at = data[at:at + value], at + value
-        found.setdefault(tag >> 3, []).append(value)
-    return found
 
 
 class Ranges(Case):
@@ -81,10 +63,30 @@ class Ranges(Case):
         self.assertEqual([fields(kv)[1][0] for part in parts for kv in part[2]], self.keys[:50])
         self.assertEqual([set(part) for part in parts], [{2}] * (len(parts) - 1) + [{1, 2, 3, 4}])
         self.assertEqual(parts[-1][4], [COUNT])
-        [sorted_part] = self.messages(self.begin("RangeStream", b"\x28\x02\x40\x01"))
-        self.assertEqual([fields(kv)[1][0] for kv in fields(sorted_part[1][0])[2]], self.keys[::-1])
+        parts = [fields(message[1][0]) for message in self.messages(self.begin("RangeStream", b"\x28\x02"))]
+        self.assertGreater(len(parts), 2)
+        self.assertEqual([fields(kv)[1][0] for part in parts for kv in part.get(2, [])], self.keys[::-1])
         found = json.loads(self.store.must("get", "k", "l", "--limit=9", "-w", "json"))
         self.assertEqual([kv["key"] for kv in found["kvs"]], [b64(key) for key in self.keys[:9]])
+
+    def test_the_ranges_of_a_transaction_see_its_earlier_changes_only(self):
+        every = {"key": b64("k"), "range_end": b64("l")}
+        newest_first = {**every, "sort_order": "DESCEND", "sort_target": "MOD", "limit": 40}
+        response = Channel(self.store).call("kv/txn", {"success": [
+            {"request_range": every}, {"request_range": {"key": b64("k001")}},
+            {"request_put": {"key": b64("k030"), "value": b64("new")}},
+            {"request_txn": {"success": [{"request_range": newest_first}]}}]})
+        before, single, _, nested = (next(iter(part.values())) for part in response["responses"])
+        after = nested["responses"][0]["response_range"]
+        old = b64(VALUE)
+
+        def listed(found):
+            return [(kv["key"], kv["value"] == old) for kv in found["kvs"]]
+        self.assertEqual(listed(before), [(b64(key), True) for key in self.keys])
+        self.assertEqual(listed(single), [(b64("k001"), True)])
+        others = [(b64(key), True) for key in self.keys[::-1] if key != b"k030"]
+        self.assertEqual(listed(after), [(b64("k030"), False)] + others[:39])
+        self.assertEqual((after["more"], after["count"]), (True, str(COUNT)))
 
 
 unittest.main()
