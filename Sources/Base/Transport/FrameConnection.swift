@@ -30,7 +30,7 @@ package final class FrameConnection: ChannelInboundHandler {
 
     private var context: ChannelHandlerContext?
     private var buffer: ByteBuffer?
-    private var reason = "closed by the other end"
+    private var reason = "closed by peer"
     private var isOver = false
     /// The other end's address.
     package private(set) var remoteAddress = ""

@@ -206,7 +206,7 @@ package final class GRPCClientConnection: ChannelInboundHandler {
         let isOver =
             unsafe nghttp2_session_want_read(session) == 0
             && nghttp2_session_want_write(session) == 0
-        if isOver { close(isDraining ? problem : "the server has broken a rule of HTTP/2") }
+        if isOver { close(isDraining ? problem : "HTTP/2 protocol error") }
     }
 
     private func vanish() {

@@ -116,7 +116,7 @@ package enum GRPCConnector {
     /// The usual reasons in plain words.
     static func text(_ error: any Error) -> String {
         switch error {
-        case ChannelError.connectTimeout: "no connection in time"
+        case ChannelError.connectTimeout: "connection timed out"
         case let error as IOError where error.errnoCode == ECONNREFUSED: "connection refused"
         case let error as IOError where error.errnoCode == ENOENT: "no such socket"
         case let error as IOError where error.errnoCode == EHOSTUNREACH: "no route to host"

@@ -10,7 +10,7 @@ internal import Wire
 package struct CheckCommand: ParsableCommand {
     /// How the command is called.
     package static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Try a load on a store.",
+        commandName: "check", abstract: "Run a load test against a store.",
         subcommands: [CheckPerformanceCommand.self, CheckDataScaleCommand.self])
 
     /// Nothing given.
@@ -111,9 +111,9 @@ extension KeyValueFailure {
 struct CheckPerformanceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "perf",
-        abstract: "Write at a fixed rate and see whether the store keeps up.")
-    @Option(help: "All keys of the check begin with it.") var prefix = "/etcdctl-check-perf/"
-    @Option(help: "Seconds that the check takes.") var seconds = 60
+        abstract: "Check that the store sustains a fixed write rate.")
+    @Option(help: "Prefix of the keys that the check writes.") var prefix = "/etcdctl-check-perf/"
+    @Option(help: "Duration of the check in seconds.") var seconds = 60
     @OptionGroup var options: CheckOptions
 
     /// Writes a second, and clients that make them.

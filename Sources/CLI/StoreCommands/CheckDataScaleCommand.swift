@@ -4,8 +4,8 @@ internal import EtcdClient
 struct CheckDataScaleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "datascale",
-        abstract: "Fill the store and see how much memory its first endpoint takes for it.")
-    @Option(help: "All keys of the check begin with it.")
+        abstract: "Measure the first endpoint's memory use for a data set.")
+    @Option(help: "Prefix of the keys that the check writes.")
     var prefix = "/etcdctl-check-datascale/"
     @OptionGroup var options: CheckOptions
 

@@ -7,27 +7,27 @@ internal import Transport
 /// The flags with which etcdctl finds a store. What is not given comes from `ETCDCTL_*`
 /// environment variables.
 struct ConnectionOptions: ParsableArguments, Sendable {
-    @Option(help: "Members of the store, with commas between them.")
+    @Option(help: "Comma-separated store endpoints.")
     var endpoints: [String] = []
-    @Option(help: "File with the authorities that sign for servers.")
+    @Option(help: "CA bundle that verifies server certificates.")
     var cacert: String?
-    @Option(help: "File with the client's certificate.")
+    @Option(help: "Client certificate file.")
     var cert: String?
-    @Option(help: "File with the key of the client's certificate.")
+    @Option(help: "Client key file.")
     var key: String?
-    @Flag(help: "Take any certificate of a server.")
+    @Flag(help: "Skip verification of server certificates.")
     var insecureSkipTlsVerify = false
     @Option(help: "User to authenticate as: NAME or NAME:PASSWORD.")
     var user: String?
     @Option(help: "Password of the user; ETCDCTL_PASSWORD keeps it out of the process list.")
     var password: String?
-    @Option(help: "How long a member may take to answer a connection (2s).")
+    @Option(help: "Timeout for connecting (default 2s).")
     var dialTimeout: String?
-    @Option(help: "How long the command may take (5s).")
+    @Option(help: "Timeout for the command (default 5s).")
     var commandTimeout: String?
-    @Option(name: [.customShort("w"), .long], help: "simple, table, json or fields.")
+    @Option(name: [.customShort("w"), .long], help: "Output format: simple, table, json or fields.")
     var writeOut: String?
-    @Flag(help: "Print numbers of members as hexadecimal.")
+    @Flag(help: "Print member IDs in hexadecimal.")
     var hex = false
 
     /// Where the members are.
@@ -113,7 +113,7 @@ struct ConnectionOptions: ParsableArguments, Sendable {
         guard let duration = GoDuration.parse(text) else {
             throw CommandFailure(
                 message: "invalid argument \"\(text)\" for \"--\(flag)\" flag: "
-                    + "it is no positive duration such as 500ms, 5s or 1m30s")
+                    + "expected a positive duration such as 500ms, 5s or 1m30s")
         }
         return duration
     }

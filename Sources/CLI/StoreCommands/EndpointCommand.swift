@@ -10,7 +10,7 @@ internal import Wire
 package struct EndpointCommand: ParsableCommand {
     /// How the command is called.
     package static let configuration = CommandConfiguration(
-        commandName: "endpoint", abstract: "Ask members of a store how they are.",
+        commandName: "endpoint", abstract: "Show the status and health of store endpoints.",
         subcommands: [
             EndpointStatusCommand.self, EndpointHealthCommand.self, EndpointHashCommand.self,
         ])
@@ -21,7 +21,7 @@ package struct EndpointCommand: ParsableCommand {
 
 /// The flags that all endpoint commands have.
 struct EndpointOptions: ParsableArguments, Sendable {
-    @Flag(help: "Ask all members that the store knows, not only those of --endpoints.")
+    @Flag(help: "Use all endpoints of the member list.")
     var cluster = false
     @OptionGroup var connection: ConnectionOptions
 
@@ -87,7 +87,7 @@ struct EndpointStatusCommand: ParsableCommand {
 
 struct EndpointHashCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "hashkv", abstract: "Show the hash of members' histories.")
+        commandName: "hashkv", abstract: "Show the hash of each endpoint's key-value history.")
     @Option(help: "Hash up to this revision; all of it if 0.") var rev: Int64 = 0
     @OptionGroup var options: EndpointOptions
 
@@ -106,7 +106,7 @@ struct EndpointHashCommand: ParsableCommand {
 
 struct EndpointHealthCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "health", abstract: "Ask members whether they serve, with a read through all.")
+        commandName: "health", abstract: "Check each endpoint with a linearizable read.")
     @OptionGroup var options: EndpointOptions
 
     func run() throws {

@@ -39,13 +39,13 @@ struct MemberListCommand: ParsableCommand {
 
 struct MemberAddCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add", abstract: "Add a member that is to be started then.")
+        commandName: "add", abstract: "Add a member to the cluster.")
     @Argument(help: "The new member's name.") var names: [String] = []
     @Option(
         name: .customLong("peer-urls"),
-        help: "Where other members reach it, with commas between addresses.")
+        help: "Comma-separated peer URLs of the member.")
     var peerURLs: [String] = []
-    @Flag(help: "Give it no vote yet.") var learner = false
+    @Flag(help: "Add it as a non-voting learner.") var learner = false
     @OptionGroup var connection: ConnectionOptions
 
     func run() throws {
@@ -88,8 +88,8 @@ struct MemberAddCommand: ParsableCommand {
 
 struct MemberRemoveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Remove a member, for good.")
-    @Argument(help: "The member's identifier, hexadecimal.") var ids: [String] = []
+        commandName: "remove", abstract: "Remove a member from the cluster.")
+    @Argument(help: "Member ID in hexadecimal.") var ids: [String] = []
     @OptionGroup var connection: ConnectionOptions
 
     func run() throws {
@@ -105,11 +105,11 @@ struct MemberRemoveCommand: ParsableCommand {
 
 struct MemberUpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "update", abstract: "Give a member other peer addresses.")
-    @Argument(help: "The member's identifier, hexadecimal.") var ids: [String] = []
+        commandName: "update", abstract: "Update a member's peer URLs.")
+    @Argument(help: "Member ID in hexadecimal.") var ids: [String] = []
     @Option(
         name: .customLong("peer-urls"),
-        help: "Where other members reach it, with commas between addresses.")
+        help: "Comma-separated peer URLs of the member.")
     var peerURLs: [String] = []
     @OptionGroup var connection: ConnectionOptions
 
@@ -127,8 +127,8 @@ struct MemberUpdateCommand: ParsableCommand {
 
 struct MemberPromoteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "promote", abstract: "Give a learner a vote.")
-    @Argument(help: "The member's identifier, hexadecimal.") var ids: [String] = []
+        commandName: "promote", abstract: "Promote a learner to a voter.")
+    @Argument(help: "Member ID in hexadecimal.") var ids: [String] = []
     @OptionGroup var connection: ConnectionOptions
 
     func run() throws {

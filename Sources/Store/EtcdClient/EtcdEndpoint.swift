@@ -41,7 +41,7 @@ package struct EtcdEndpoint: Sendable, Hashable, CustomStringConvertible {
             throw EtcdEndpointError(text, "it does not have the form host:port")
         }
         guard let port = UInt16(rest[rest.index(after: colon)...]), port > 0 else {
-            throw EtcdEndpointError(text, "its port is no number from 1 to 65535")
+            throw EtcdEndpointError(text, "its port is not a number from 1 to 65535")
         }
         self.port = Int(port)
         let name = rest[..<colon]

@@ -103,7 +103,7 @@ private final class RenewalStream: GRPCAnswerReceiver {
             self?.call?.cancel()
             self?.ended(
                 GRPCEnding(
-                    GRPCStatus(.unavailable, "another renewal was not answered in time"),
+                    GRPCStatus(.unavailable, "another keep-alive timed out"),
                     mayHaveRun: true))
         }
         waiting[lease, default: []].append(

@@ -130,7 +130,7 @@ extension RemoteClient {
             return Answered(
                 header: try WireHeader.ofAnswer(message), body: try decode(message))
         } catch {
-            throw GRPCStatus(.internal, "an answer that cannot be read: \(error)")
+            throw GRPCStatus(.internal, "malformed response: \(error)")
         }
     }
 }

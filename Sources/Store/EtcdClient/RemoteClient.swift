@@ -115,7 +115,7 @@ package final class RemoteClient: KeyValueClient {
             let header = try WireHeader.ofAnswer(message)
             return Revised(try decode(message), at: Revision(header.revision))
         } catch {
-            let problem = "an answer that cannot be read: \(error)"
+            let problem = "malformed response: \(error)"
             throw effect == .change ? .unknownOutcome(problem) : .unavailable(problem)
         }
     }

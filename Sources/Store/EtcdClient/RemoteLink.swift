@@ -252,7 +252,7 @@ private final class OneAnswer: GRPCAnswerReceiver {
         } else if let message {
             done(.success(message))
         } else {
-            done(.failure(GRPCEnding(GRPCStatus(.internal, "no answer"), mayHaveRun: true)))
+            done(.failure(GRPCEnding(GRPCStatus(.internal, "no response"), mayHaveRun: true)))
         }
     }
 }

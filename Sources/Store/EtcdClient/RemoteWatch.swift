@@ -111,7 +111,7 @@ final class WatchSession: @unchecked Sendable {
             } catch let ending as GRPCEnding {
                 retry(after: ending) { $0.begin() }
             } catch {
-                end(.refused("an answer that cannot be read: \(error)"))
+                end(.refused("malformed response: \(error)"))
             }
         }
     }
@@ -220,7 +220,7 @@ extension WatchSession {
                         ? .refused(reason) : .watchCompacted(floor: compactRevision))
             }
         } catch {
-            end(.refused("an answer that cannot be read: \(error)"))
+            end(.refused("malformed response: \(error)"))
         }
     }
 

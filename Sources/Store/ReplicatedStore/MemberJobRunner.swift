@@ -74,7 +74,7 @@ package struct MemberJobRunner: @unchecked Sendable {
                 } catch let error as BackendError {
                     throw error
                 } catch {
-                    throw BackendError.failed(operation: "read image", reason: "\(error)")
+                    throw BackendError.failed(operation: "read snapshot", reason: "\(error)")
                 }
             }
             return .success(description)

@@ -38,7 +38,7 @@ package final class LMDBBackendProvider: BackendProvider {
 
     /// Ends the process with a message: what happens to faults unless `onFault` says otherwise.
     package static let trap: @Sendable (BackendError) -> Never = { error in
-        fatalError("the backend cannot go on: \(error)")
+        fatalError("backend failure: \(error)")
     }
 
     /// Opens the present backend, or makes an empty one.

@@ -17,7 +17,7 @@ final class PosixFolder {
     init(_ path: String, followsLink: Bool = true) throws(DiskError) {
         self.path = path
         let flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC | (followsLink ? 0 : O_NOFOLLOW)
-        descriptor = try PosixCalls.check("open folder", path) {
+        descriptor = try PosixCalls.check("open directory", path) {
             unsafe Glibc.open(path, flags)
         }
     }
@@ -34,7 +34,7 @@ final class PosixFolder {
     /// The names of its entries but for `.` and `..`, in no order.
     func names() throws(DiskError) -> [String] {
         // The stream has a descriptor of its own, since closing it closes that.
-        let copy = try PosixCalls.check("open folder", path) {
+        let copy = try PosixCalls.check("open directory", path) {
             unsafe openat(descriptor, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         }
         guard let stream = unsafe fdopendir(copy) else {
@@ -61,7 +61,7 @@ final class PosixFolder {
 
     /// Makes the names durable.
     func sync() throws(DiskError) {
-        try PosixCalls.check("sync folder", path) { fsync(descriptor) }
+        try PosixCalls.check("sync directory", path) { fsync(descriptor) }
     }
 
     /// Removes all entries, those of folders in it first.
@@ -74,7 +74,7 @@ final class PosixFolder {
                 try PosixFolder(path: entryPath, descriptor: child).removeContents()
             } else if errno != ENOTDIR && errno != ELOOP && errno != ENOENT {
                 // Not a file or a link, but a folder that cannot be opened, or worse.
-                throw PosixCalls.error("open folder", entryPath, errno)
+                throw PosixCalls.error("open directory", entryPath, errno)
             }
             let kind = child >= 0 ? Int32(AT_REMOVEDIR) : 0
             do {

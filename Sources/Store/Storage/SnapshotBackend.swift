@@ -127,7 +127,7 @@ package final class SnapshotBackend: Backend {
             }
             return bytes
         } catch {
-            onFault(.failed(operation: "read image", reason: "\(error)"))
+            onFault(.failed(operation: "read snapshot", reason: "\(error)"))
         }
     }
 

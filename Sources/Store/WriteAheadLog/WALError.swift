@@ -55,7 +55,7 @@ extension WALError: CustomStringConvertible {
             return "log segment \(path) at offset \(offset): format version \(version) "
                 + "is not supported"
         case .missingSegment(let directory, let sequence):
-            return "log folder \(directory): segment \(sequence) is missing"
+            return "log directory \(directory): segment \(sequence) is missing"
         case .duplicateSegment(let path, let sequence):
             return "log segment \(path): another file is segment \(sequence) as well"
         case .entryTooLarge(let index, let sizeBytes):
@@ -68,12 +68,12 @@ extension WALError.Damage: CustomStringConvertible {
     /// What is wrong, in words.
     package var description: String {
         switch self {
-        case .checksum: "the bytes do not fit their checksum"
-        case .magic: "this is no log segment"
-        case .truncated: "the file ends here, too early"
-        case .header: "the header is impossible or does not fit the file's name"
-        case .lostSector: "a synced sector is not there any more"
-        case .order: "the batches do not follow one another"
+        case .checksum: "checksum mismatch"
+        case .magic: "not a WAL segment"
+        case .truncated: "the file is truncated"
+        case .header: "the header is invalid or does not match the file name"
+        case .lostSector: "a synced sector is missing"
+        case .order: "batches are out of order"
         case .record: "a record is of an unknown type or malformed"
         case .contradiction: "it contradicts what comes before it"
         }

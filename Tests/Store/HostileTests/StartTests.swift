@@ -28,13 +28,13 @@ import Testing
     private static let damages: [Damage] = [
         Damage(
             name: "a log that is none", harm: { try overwrite(segment($0), at: 0) },
-            expected: ".wal is damaged at offset 4: this is no log segment"),
+            expected: ".wal is damaged at offset 4: not a WAL segment"),
         Damage(
             name: "the header of the log", harm: { try overwrite(segment($0), at: 24) },
-            expected: ".wal is damaged at offset 0: the bytes do not fit their checksum"),
+            expected: ".wal is damaged at offset 0: checksum mismatch"),
         Damage(
             name: "a record of the log", harm: { try overwrite(segment($0), at: 520) },
-            expected: ".wal is damaged at offset 512: the bytes do not fit their checksum"),
+            expected: ".wal is damaged at offset 512: checksum mismatch"),
         Damage(
             name: "a log that is gone",
             harm: { try FileManager.default.removeItem(atPath: $0 + "/member/log") },

@@ -146,7 +146,7 @@ package final class TLSContext: @unchecked Sendable {
             unsafe SSL_CTX_check_private_key(pointer) == 1
         else {
             throw TLSFileError(
-                path: identity.key, problem: "does not fit the certificate \(identity.certificate)")
+                path: identity.key, problem: "does not match the certificate \(identity.certificate)")
         }
     }
 
@@ -180,7 +180,7 @@ package final class TLSContext: @unchecked Sendable {
         }
         if let key = unsafe key { return unsafe key }
         throw isEncrypted
-            ? TLSFileError(path: path, problem: "is encrypted, and nobody can be asked")
+            ? TLSFileError(path: path, problem: "is encrypted; passphrases are not supported")
             : TLSFileError.Unreadable()
     }
 

@@ -28,17 +28,17 @@ package enum TLSError: Error, Equatable, CustomStringConvertible {
     /// For logs and for people.
     package var description: String {
         switch self {
-        case .certificateExpired: "the other end's certificate has expired"
-        case .unknownAuthority: "the other end's certificate is signed by an unknown authority"
-        case .wrongHost(let host): "the other end's certificate is not for \(host)"
-        case .badCertificate(let reason): "the other end's certificate is refused: \(reason)"
-        case .noCertificate: "the other end shows no certificate"
-        case .refused(let reason): "the other end refuses the TLS connection: \(reason)"
-        case .notTLS: "the other end does not speak TLS"
-        case .noHandshake: "the other end hung up during the TLS handshake"
+        case .certificateExpired: "the peer's certificate has expired"
+        case .unknownAuthority: "the peer's certificate is signed by an unknown authority"
+        case .wrongHost(let host): "the peer's certificate is not valid for \(host)"
+        case .badCertificate(let reason): "the peer's certificate is rejected: \(reason)"
+        case .noCertificate: "the peer sent no certificate"
+        case .refused(let reason): "the peer rejected the TLS connection: \(reason)"
+        case .notTLS: "the peer does not speak TLS"
+        case .noHandshake: "the peer closed the connection during the TLS handshake"
         case .cutOff: "the TLS connection was cut off"
-        case .stalled: "the other end stalls the TLS connection"
-        case .badHost(let host): "\"\(host)\" is no name of a server"
+        case .stalled: "the TLS connection stalled"
+        case .badHost(let host): "\"\(host)\" is not a valid server name"
         case .failed(let reason): "TLS failed: \(reason)"
         }
     }

@@ -134,7 +134,7 @@ final class TLSSession {
         let wantsHandshake =
             unsafe SSL_version(ssl) < TLS1_3_VERSION
             && (SSL_in_init(ssl) != 0 || leavingBytes > 0)
-        guard !wantsHandshake else { throw .failed("the other end wants a new handshake") }
+        guard !wantsHandshake else { throw .failed("TLS renegotiation is not supported") }
         guard unsafe keelson_tls_key_changes(ssl) <= Self.keyChangesMax else { throw .stalled }
     }
 

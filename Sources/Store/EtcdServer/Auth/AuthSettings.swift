@@ -17,7 +17,7 @@ extension StoreFlag {
         text("auth-token", "simple, or jwt,priv-key=FILE,sign-method=RS256") {
             $0.auth.tokenOption = $1.isEmpty ? "simple" : $1
         },
-        number("auth-token-ttl", "seconds for which an unused simple token lasts", atLeast: 0) {
+        number("auth-token-ttl", "TTL of simple tokens in seconds (300)", atLeast: 0) {
             if $1 > 0 { $0.auth.tokenSeconds = Int64(min($1, 1 << 30)) }
         },
         number("bcrypt-cost", "cost of password hashes, 4 to 31 (10)", atLeast: 0) {

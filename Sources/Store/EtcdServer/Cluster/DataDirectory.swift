@@ -86,7 +86,7 @@ struct DataDirectory {
         defer { file.close() }
         let bytes = try file.read(at: 0, count: try file.size())
         guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw FolderError.damaged("\(identityPath) is no text")
+            throw FolderError.damaged("\(identityPath) is not valid UTF-8")
         }
         do throws(FolderError) {
             return try MemberRecord(decoding: text)

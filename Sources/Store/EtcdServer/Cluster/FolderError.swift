@@ -25,7 +25,7 @@ package enum FolderError: Error, Equatable, Sendable, CustomStringConvertible {
             "\(path) was made by etcd, which keeps its data in another format: convert it with "
                 + "`keelson snapshot restore \(path) --data-dir NEW`, and start with --data-dir NEW"
         case .incomplete(let path):
-            "\(path) holds store files but no identity file; it is not clear whose they are"
+            "\(path) has store files but no identity file, so their member is unknown"
         }
     }
 }

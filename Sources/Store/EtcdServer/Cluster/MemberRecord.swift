@@ -62,7 +62,7 @@ package struct MemberRecord: Sendable, Equatable {
     /// - Throws: what is wrong with it.
     package init(decoding text: String) throws(FolderError) {
         var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-        guard lines.first == Self.magic else { throw .damaged("does not begin as it must") }
+        guard lines.first == Self.magic else { throw .damaged("has an invalid first line") }
         // The layout comes before the checksum: a later one may be computed differently.
         guard lines.count > 1, lines[1].hasPrefix("layout "),
             let layout = Int(lines[1].dropFirst(7))
@@ -102,7 +102,7 @@ package struct MemberRecord: Sendable, Equatable {
 
     private static func number(_ text: String) throws(FolderError) -> UInt64 {
         guard let number = UInt64(text, radix: 16) else {
-            throw .damaged("has no identifier where one must be: \(text)")
+            throw .damaged("has an invalid ID: \(text)")
         }
         return number
     }

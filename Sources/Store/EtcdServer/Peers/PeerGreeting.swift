@@ -159,9 +159,9 @@ struct PeerRefusal: Error, Equatable, CustomStringConvertible {
     /// Bytes that are no greeting.
     init(_ error: DecodingError) {
         if case .invalid(field: "version", _) = error {
-            self.init(.otherVersion, "the other end speaks another version of the protocol")
+            self.init(.otherVersion, "incompatible peer protocol version")
         } else {
-            self.init(.malformed, "no greeting of a store member: \(error)")
+            self.init(.malformed, "invalid peer handshake: \(error)")
         }
     }
 

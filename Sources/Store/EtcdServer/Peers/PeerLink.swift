@@ -89,7 +89,7 @@ final class PeerLink {
         switch state {
         case .waiting(let until) where until <= now: connect()
         case .greeting(let connection, let until) where until <= now:
-            connection.close("no answer to the greeting")
+            connection.close("handshake timed out")
         case .open(let connection, _) where nextSample <= now:
             nextSample = now.adding(seconds: 5)
             connection.measureRoundTrip { [weak self] in self?.roundTrips.observe(nanoseconds: $0) }
@@ -133,7 +133,7 @@ final class PeerLink {
 
     private func greet(_ connection: FrameConnection) {
         guard case .connecting = state else {
-            connection.close("not wanted any more")
+            connection.close("connection no longer needed")
             return
         }
         state = .greeting(connection, until: owner.now.adding(seconds: Self.connectSeconds))
@@ -143,7 +143,7 @@ final class PeerLink {
 
     private func answered(_ body: Bytes, _ connection: FrameConnection, _ url: ServerURL) {
         guard case .greeting = state else {
-            connection.close("an answer where none was asked for")
+            connection.close("unexpected frame after the handshake")
             return
         }
         do throws(PeerRefusal) {
@@ -156,7 +156,7 @@ final class PeerLink {
                     "established connection to peer",
                     metadata: ["peer": "\(owner.hex(peer))", "url": "\(url)"])
             case .refused(let refusal): throw refusal
-            case .members: throw PeerRefusal(.malformed, "members where a welcome was due")
+            case .members: throw PeerRefusal(.malformed, "unexpected member list in the handshake")
             }
         } catch {
             connection.close(error.text)

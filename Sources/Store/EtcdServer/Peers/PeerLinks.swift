@@ -179,7 +179,7 @@ extension PeerLinks {
         incoming[key] = connection
         let patience = loop.assumeIsolated().scheduleTask(in: .seconds(Self.greetingSeconds)) {
             [weak connection] in
-            connection?.close("no greeting came")
+            connection?.close("handshake timed out")
         }
         connection.closed = { [weak self] _ in
             patience.cancel()
@@ -228,7 +228,7 @@ extension PeerLinks {
             case .members:
                 connection.send(
                     PeerAnswer.members(clusterID: facts.clusterID, facts.members).encoded)
-                connection.close("the question is answered")
+                connection.close("member list sent")
             case .messages:
                 try Self.check(greeting, facts)
                 learn(greeting)
@@ -253,13 +253,13 @@ extension PeerLinks {
         guard greeting.clusterID == facts.clusterID else {
             throw PeerRefusal(
                 .otherCluster,
-                "cluster ID mismatch: the greeter is of cluster \(hex(greeting.clusterID)), the "
-                    + "one greeted of \(hex(facts.clusterID))")
+                "cluster ID mismatch: the sender has \(hex(greeting.clusterID)), the "
+                    + "receiver \(hex(facts.clusterID))")
         }
         guard greeting.to == facts.id else {
             throw PeerRefusal(
                 .otherMember,
-                "the greeter looks for member \(hex(greeting.to.rawValue)), here is "
+                "expected member \(hex(greeting.to.rawValue)), but this is "
                     + "\(hex(facts.id.rawValue))")
         }
         // Identifiers are never used twice: who applied an entry as a member and is none at this
@@ -287,7 +287,7 @@ extension PeerLinks {
         // a partition or a power cut: nothing is ever sent on it, so that nobody would notice.
         let last = speaking[peer]
         speaking[peer] = connection
-        last?.close("the member has connected anew")
+        last?.close("the member reconnected")
         connection.acceptsBytesMax = FrameConnection.bodyBytesMax
         connection.received = { [weak self, weak connection] body in
             guard let self else { return }
@@ -302,7 +302,7 @@ extension PeerLinks {
                 self.log.error(
                     "peer sent a malformed message",
                     metadata: ["peer": "\(self.hex(peer))", "reason": "\(error)"])
-                connection?.close("no message")
+                connection?.close("malformed message")
             }
         }
     }

@@ -50,7 +50,7 @@ enum PeerQuestion {
                 connection.send(greeting.encoded)
                 connection.flush()
                 loop.assumeIsolated().scheduleTask(in: .seconds(patienceSeconds)) {
-                    connection.close("no answer to the question")
+                    connection.close("member list request timed out")
                 }
             }
         }

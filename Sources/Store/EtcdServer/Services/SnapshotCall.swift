@@ -153,8 +153,8 @@ final class PartRoom: Sendable {
 
         var description: String {
             switch self {
-            case .abandoned: "nobody waits for it"
-            case .stalled(let seconds): "the client has taken nothing for \(seconds) seconds"
+            case .abandoned: "the client canceled it"
+            case .stalled(let seconds): "the client has read nothing for \(seconds) seconds"
             }
         }
     }

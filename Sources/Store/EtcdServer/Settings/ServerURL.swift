@@ -55,7 +55,7 @@ package struct ServerURL: Sendable, Hashable, CustomStringConvertible {
             throw .url(text, "does not have the form host:port")
         }
         guard let port = UInt16(rest[rest.index(after: colon)...]) else {
-            throw .url(text, "has a port that is no number from 0 to 65535")
+            throw .url(text, "has a port that is not a number from 0 to 65535")
         }
         self.port = Int(port)
         let name = rest[..<colon]

@@ -14,7 +14,7 @@ extension StoreFlag {
         switches("peer-auto-tls", "generate a self-signed certificate for peers") {
             $0.peerTLS.isAutomatic = $1
         },
-        number("self-signed-cert-validity", "years for which those are valid (1)", atLeast: 0) {
+        number("self-signed-cert-validity", "validity of those in years (1)", atLeast: 0) {
             $0.selfSignedYears = min(max($1, 1), 1_000)
         },
         text("client-crl-file", "revocation list for client certificates") {
@@ -23,13 +23,13 @@ extension StoreFlag {
         text("peer-crl-file", "revocation list for peer certificates") {
             $0.peerTLS.policy.revocationList = $1.isEmpty ? nil : $1
         },
-        list("client-cert-allowed-hostname", "hosts of which a client certificate must name one") {
+        list("client-cert-allowed-hostname", "allowed host names of client certificates") {
             $0.clientTLS.policy.allowedHostnames = $1
         },
-        list("peer-cert-allowed-hostname", "hosts of which a peer certificate must name one") {
+        list("peer-cert-allowed-hostname", "allowed host names of peer certificates") {
             $0.peerTLS.policy.allowedHostnames = $1
         },
-        list("peer-cert-allowed-cn", "common names that peer certificates may have") {
+        list("peer-cert-allowed-cn", "allowed common names of peer certificates") {
             $0.peerTLS.policy.allowedCommonNames = $1
         },
         text("peer-client-cert-file", "certificate for outgoing peer connections") {

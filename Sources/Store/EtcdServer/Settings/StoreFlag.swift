@@ -79,10 +79,10 @@ package struct StoreFlag: Sendable {
         _ change: @escaping @Sendable (inout StoreSettings, (inout TLSSettings) -> Void) -> Void
     ) -> [StoreFlag] {
         [
-            text("\(prefix)cert-file", "PEM file with the certificate for \(kind)") { all, value in
+            text("\(prefix)cert-file", "TLS certificate file for \(kind)") { all, value in
                 change(&all) { $0.certificate = value }
             },
-            text("\(prefix)key-file", "PEM file with the key of that certificate") { all, value in
+            text("\(prefix)key-file", "TLS key file of that certificate") { all, value in
                 change(&all) { $0.key = value }
             },
             text("\(prefix)trusted-ca-file", "PEM file with the trusted CAs") {
@@ -101,14 +101,14 @@ package struct StoreFlag: Sendable {
         + security + authentication + operation
 
     private static let places: [StoreFlag] = [
-        text("name", "this member's name") { $0.name = $1 },
+        text("name", "name of this member") { $0.name = $1 },
         text("data-dir", "data directory (default NAME.etcd)") { $0.dataDirectory = $1 },
-        urls("listen-client-urls", "where clients are served") { $0.listenClientURLs = $1 },
-        urls("advertise-client-urls", "client addresses to tell the cluster") {
+        urls("listen-client-urls", "URLs to listen on for client traffic") { $0.listenClientURLs = $1 },
+        urls("advertise-client-urls", "client URLs to advertise") {
             $0.advertiseClientURLs = $1
         },
-        urls("listen-peer-urls", "where other members are accepted") { $0.listenPeerURLs = $1 },
-        urls("initial-advertise-peer-urls", "peer addresses to tell the cluster") {
+        urls("listen-peer-urls", "URLs to listen on for peer traffic") { $0.listenPeerURLs = $1 },
+        urls("initial-advertise-peer-urls", "peer URLs to advertise") {
             if !$1.isEmpty { $0.advertisePeerURLs = $1 }
         },
         urls("listen-metrics-urls", "extra URLs for /metrics and /health") {
@@ -120,13 +120,13 @@ package struct StoreFlag: Sendable {
     private static let cluster: [StoreFlag] = [
         initialCluster, initialState,
         text("initial-cluster-token", "token that distinguishes clusters") { $0.clusterToken = $1 },
-        number("heartbeat-interval", "milliseconds between heartbeats") {
+        number("heartbeat-interval", "heartbeat interval in milliseconds") {
             $0.heartbeatMilliseconds = $1
         },
-        number("election-timeout", "milliseconds without a leader before an election") {
+        number("election-timeout", "election timeout in milliseconds") {
             $0.electionMilliseconds = $1
         },
-        switches("force-new-cluster", "make a cluster of this member alone") {
+        switches("force-new-cluster", "force a new cluster with this member only") {
             $0.forcesNewCluster = $1
         },
         switches("strict-reconfig-check", "refuse changes that would lose the quorum") {
@@ -138,46 +138,46 @@ package struct StoreFlag: Sendable {
 
     private static let limits: [StoreFlag] = [
         number(
-            "quota-backend-bytes", "bytes above which writes are refused (0: 2 GiB)",
+            "quota-backend-bytes", "backend size that raises NOSPACE (0: 2 GiB)",
             atLeast: Int.min
         ) { $0.quotaBytes = $1 },
         number(
             "wal-segment-bytes", "size of a WAL segment; the first is smaller",
             atLeast: 64 << 10
         ) { $0.segmentBytes = $1 },
-        number("max-txn-ops", "operations in one transaction") {
+        number("max-txn-ops", "maximum operations in a transaction") {
             $0.transactionOperationsMax = $1
         },
-        number("max-request-bytes", "bytes of one request") { $0.requestBytesMax = $1 },
-        number("max-concurrent-streams", "streams of one connection (1024)", atLeast: 0) {
+        number("max-request-bytes", "maximum request size in bytes") { $0.requestBytesMax = $1 },
+        number("max-concurrent-streams", "streams per connection (1024)", atLeast: 0) {
             if $1 > 0 { $0.concurrentStreamsMax = min($1, Int(Int32.max)) }
         },
         duration(
-            "watch-progress-notify-interval", "silence before a progress notification", atLeast: 0
+            "watch-progress-notify-interval", "interval of progress notifications", atLeast: 0
         ) { if $1 > 0 { $0.watchProgressNanoseconds = $1 } },
     ]
 
     private static let keepAlive: [StoreFlag] = [
         duration(
-            "grpc-keepalive-min-time", "time that must lie between a client's pings", atLeast: 0
+            "grpc-keepalive-min-time", "minimum interval of client pings", atLeast: 0
         ) { $0.keepAlive.pingNanosecondsMin = $1 },
         duration(
-            "grpc-keepalive-interval", "silence after which a client is pinged", atLeast: 0
+            "grpc-keepalive-interval", "idle time before a client is pinged", atLeast: 0
         ) { $0.keepAlive.intervalNanoseconds = $1 },
         duration(
-            "grpc-keepalive-timeout", "time that a client has to answer a ping", atLeast: 0
+            "grpc-keepalive-timeout", "timeout for a client's ping response", atLeast: 0
         ) { $0.keepAlive.timeoutNanoseconds = $1 },
     ]
 
     private static let clientTLS = tls("", "clients") { settings, change in
         change(&settings.clientTLS)
     }
-    private static let peerTLS = tls("peer-", "other members") { settings, change in
+    private static let peerTLS = tls("peer-", "peers") { settings, change in
         change(&settings.peerTLS)
     }
 
     private static let initialCluster = StoreFlag(
-        name: "initial-cluster", isBoolean: false, help: "first members as NAME=URL,NAME=URL"
+        name: "initial-cluster", isBoolean: false, help: "initial members as NAME=URL,NAME=URL"
     ) { (value, settings) throws(SettingsError) in
         settings.initialCluster = try InitialMember.list(value)
     }
@@ -196,7 +196,7 @@ package struct StoreFlag: Sendable {
 
     private static let catchUpEntries = StoreFlag(
         name: "snapshot-catchup-entries", isBoolean: false,
-        help: "entries kept in the log for members that lag"
+        help: "log entries kept for slow followers"
     ) { (value, settings) throws(SettingsError) in
         guard let count = UInt64(value) else {
             throw .badValue(

@@ -28,10 +28,10 @@ import Testing
             (text, server.key, nil, "\(text) holds no certificate in PEM form"),
             (server.key, server.key, nil, "\(server.key) holds no certificate in PEM form"),
             (server.certificate, text, nil, "\(text) holds no key in PEM form"),
-            (server.certificate, secret, nil, "\(secret) is encrypted, and nobody can be asked"),
+            (server.certificate, secret, nil, "\(secret) is encrypted; passphrases are not supported"),
             (
                 server.certificate, client.key, nil,
-                "\(client.key) does not fit the certificate \(server.certificate)"
+                "\(client.key) does not match the certificate \(server.certificate)"
             ),
             (server.certificate, server.key, text, "\(text) holds no certificate in PEM form"),
         ] as [(String, String, String?, String)] {

@@ -51,7 +51,7 @@ import Testing
         SSL_do_handshake(client.ssl)
         Self.carry(client, server, recordsMax: recordsMax)
         var heard = ByteBuffer()
-        #expect(throws: TLSError.failed("the other end wants a new handshake")) {
+        #expect(throws: TLSError.failed("TLS renegotiation is not supported")) {
             try server.read(into: &heard)
         }
     }
