@@ -14,6 +14,8 @@ final class DiskReserve: Sendable {
     }
 
     private static let bytesMax: Int = 32 << 20
+    /// With less free room a disk counts as full.
+    private static let freeBytesMin: Int = 8 << 20
     /// What a start needs for its small files.
     private static let startBytes: Int = 512 << 10
 
@@ -25,7 +27,8 @@ final class DiskReserve: Sendable {
 
     init(directory: String, segmentBytes: Int) {
         self.directory = directory
-        wantedBytes = 2 * min(Self.bytesMax / 2, segmentBytes)
+        // Half of it is the log's: two segments, and what a start needs.
+        wantedBytes = min(Self.bytesMax, 4 * (min(segmentBytes, Self.bytesMax) + Self.startBytes))
     }
 
     /// Whether the log has taken room that has not come back.
@@ -36,10 +39,10 @@ final class DiskReserve: Sendable {
         lock.withLock { _ in
             guard let free = freeBytes else { return }
             let held: Int = heldBytes
-            if free + held >= 2 * wantedBytes { hasFedLog.store(false, ordering: .relaxed) }
-            let size: Int = min(wantedBytes, (free + held) / 2)
+            if free >= Self.freeBytesMin { hasFedLog.store(false, ordering: .relaxed) }
+            let size: Int = min(wantedBytes, (free + held) / 2, free + held - Self.freeBytesMin)
             // Room that was given up on a full disk stays free for those who needed it.
-            guard size > held, size == wantedBytes || (held == 0 && free > 8 << 20) else { return }
+            guard size > held else { return }
             let file: Int32 = unsafe open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
             guard file >= 0 else { return }
             defer { close(file) }

@@ -52,7 +52,7 @@ class Space(Case):
         for name in names:
             keelson("create", "configmap", name, "--from-file", value)
         until("/readyz to fail", lambda: "NOSPACE" in keelson("get", "--raw", "/readyz")[1])
-        self.assertIn("space exceeded", keelson("create", "configmap", "small")[1])
+        self.assertIn("the store is full", keelson("create", "configmap", "small")[1])
         server.terminate()
         server.wait(PATIENCE)
         start()
