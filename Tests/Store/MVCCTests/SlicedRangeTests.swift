@@ -9,7 +9,7 @@ import Testing
     private func finish(
         _ start: RangeCursor, _ store: inout TestStore,
         between: (inout TestStore) throws -> Void = { _ in }
-    ) rethrows -> (response: RangeResponse, pieces: Int) {
+    ) throws -> (response: RangeResponse, pieces: Int) {
         var (cursor, found, pieces) = (start, [KeyValue](), 0)
         while !cursor.isComplete {
             try between(&store)
@@ -49,7 +49,7 @@ import Testing
             var ranges: [Int: RangeResponse] = [:]
             for range in store.machine.takeDeferredRanges() {
                 let cursor = try store.machine.beginRange(range.request)
-                ranges[range.ordinal] = finish(cursor, &store).response
+                ranges[range.ordinal] = try finish(cursor, &store).response
             }
             deferredCount += ranges.count
             if case .success(.transaction(let response)) = result {
@@ -62,7 +62,8 @@ import Testing
             guard RangeCursor.canServe(request), let whole = try? store.machine.range(request)
             else { continue }
             let cursor = try store.machine.beginRange(request)
-            try #require(finish(cursor, &store).response == whole, "step \(step): \(request)")
+            let sliced = try finish(cursor, &store).response
+            try #require(sliced == whole, "step \(step): \(request)")
         }
         #expect(deferredCount > 0)
     }
