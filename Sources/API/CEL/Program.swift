@@ -30,6 +30,11 @@ package struct Program: Sendable {
         guard checker.issues.isEmpty else { throw CompileError(checker.issues, in: scalars) }
     }
 
+    /// The most that an evaluation can cost, by Kubernetes' static estimate.
+    package func estimatedCost(_ variables: [String: ValueBounds]) -> Double {
+        CostEstimate.cost(of: root, variables)
+    }
+
     /// - Parameter variable: gives the value of a variable, each time that it is read.
     package func evaluate(
         meter: CostMeter = CostMeter(), host: HostFunctions = HostFunctions(),

@@ -31,6 +31,7 @@ struct SchemaChecks {
         }
         structure(root, at: path, role: "at the root")
         if errors.isEmpty { defaultsAndRules(root, at: path, uncorrelatedIn: nil) }
+        if errors.isEmpty { errors = RuleCosts.errors(of: root, at: path) }
     }
 
     private static func children(

@@ -89,3 +89,25 @@
 - schema: {type: integer, default: 0, x-kubernetes-validations: [{rule: self > 0}]}
 - schema: {type: object, default: {a: 1}}
 - schema: {type: object, $ref: a}
+# The cost estimate. The factor in the message shows that it is Kubernetes' own number.
+- schema: {type: array, items: {type: string}, x-kubernetes-validations: [{rule: "self.all(x, x.contains('a string'))"}]}
+- schema: {type: array, maxItems: 25, items: {type: string, maxLength: 10}, x-kubernetes-validations: [{rule: "self.all(x, x.contains('a string'))"}]}
+- schema: {type: array, maxItems: 40, items: {type: string}, x-kubernetes-validations: [{rule: "self.all(x, x.contains('a string'))"}]}
+- schema: {type: array, items: {type: integer}, x-kubernetes-validations: [{rule: "self.all(x, x == 5)"}]}
+- schema: {type: array, items: {type: integer}, x-kubernetes-validations: [{rule: "self.exists(x, x == 5 || x > 7)"}]}
+- schema: {type: array, maxItems: 1300, items: {type: integer}, x-kubernetes-validations: [{rule: "self.all(a, self.exists_one(b, a == b) && a > 0) && self.all(a, a in self)"}]}
+- schema: {type: array, maxItems: 700000, items: {type: integer}, x-kubernetes-validations: [{rule: "self.filter(a, a > 0).size() > 1"}]}
+- schema: {type: array, maxItems: 800000, items: {type: integer}, x-kubernetes-validations: [{rule: "self.map(a, a + 1).size() > 1"}]}
+- schema: {type: array, maxItems: 12, items: {type: string, x-kubernetes-validations: [{rule: "self.matches('^[a-z]+$') && self.lowerAscii() == self"}]}}
+- schema: {type: array, items: {type: string, maxLength: 5, x-kubernetes-validations: [{rule: "self.startsWith('a') || self.endsWith('b') || self + 'a' < 'b'"}]}}
+- schema:
+    type: object
+    additionalProperties:
+      type: object
+      required: [name]
+      properties: {name: {type: string, maxLength: 100}, size: {type: integer}}
+      x-kubernetes-validations: [{rule: "has(self.size) ? self.name.split('/').size() > self.size : self.name in ['a', 'b']"}]
+- schema: {type: object, additionalProperties: {type: string}, x-kubernetes-validations: [{rule: "self.all(k, k.matches('^a+$') && k.size() < 9)"}]}
+- schema: {type: object, maxProperties: 20, additionalProperties: {type: string}, x-kubernetes-validations: [{rule: "self.all(k, self[k].matches('^[a-z]+$'))"}]}
+- schema: {type: array, items: {type: object, properties: {a: {type: string}}}, x-kubernetes-validations: [{rule: self == oldSelf}]}
+- schema: {type: array, maxItems: 35, items: {type: string}, x-kubernetes-validations: [{rule: "true", messageExpression: "self.join(',')"}]}
