@@ -328,7 +328,7 @@ let backup: [Module] = [
         """),
     module(
         .backup, "Backups", .library,
-        "BackupArchive Environment MVCC Primitives ResourceModel Storage StoreModel"),
+        "BackupArchive Environment Kinds MVCC Primitives ResourceModel Storage StoreModel"),
     module(
         .backup, "BackupService", .library,
         "BackupArchive Backups Environment EtcdServer Logging Primitives ResourceModel StoreModel"),

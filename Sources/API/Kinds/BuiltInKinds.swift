@@ -8,7 +8,9 @@ package enum BuiltInKinds {
         .namespace, .node, .pod, .service, .configMap, .secret, .serviceAccount, .coreEvent,
         .replicaSet, .deployment, .statefulSet, .daemonSet, .controllerRevision, .job, .cronJob,
         .endpointSlice, .event, .leaseResource, .role, .clusterRole, .roleBinding,
-        .clusterRoleBinding, .customResourceDefinition, .model, .servingRuntime, .modelDeployment,
+        .clusterRoleBinding,
+        .customResourceDefinition.with(.frames, .condition("Established")), .model.with(.parts),
+        .servingRuntime.with(.parts), .modelDeployment.with(.rest, .condition("Ready")),
         .persistentVolume, .persistentVolumeClaim, .storageClass, .endpoints, .ingress,
         .ingressClass, .networkPolicy, .ipAddress, .serviceCIDR, .limitRange, .resourceQuota,
         .priorityClass, .podDisruptionBudget, .horizontalPodAutoscaler, .runtimeClass,
@@ -19,6 +21,12 @@ package enum BuiltInKinds {
         .volumeAttributesClass, .deviceClass, .resourceClaim, .resourceClaimTemplate,
         .resourceSlice,
     ]
+
+    /// The traits of an object's kind; the defaults for a custom resource.
+    package static func traits(of object: JSON) -> KindTraits {
+        let (version, kind) = (object["apiVersion"].stringValue, object["kind"].stringValue)
+        return all.first { $0.kind == kind && $0.apiVersion == version }?.traits ?? KindTraits()
+    }
 
     /// Kinds of requests and answers that are never stored, by their place in the API.
     package static let virtual: [VirtualKind] = [
@@ -68,4 +76,15 @@ package struct VirtualKind: Sendable {
 
     /// The kind, as in `Scale`.
     package var kind: String { String(schema.name.split(separator: ".").last ?? "") }
+}
+
+extension KindDefinition {
+    /// The traits of a kind that is not from the catalog.
+    fileprivate func with(
+        _ rank: KindTraits.RestoreRank, _ readiness: KindTraits.Readiness = .exists
+    ) -> KindDefinition {
+        var kind = self
+        (kind.traits.restoreRank, kind.traits.readiness) = (rank, readiness)
+        return kind
+    }
 }

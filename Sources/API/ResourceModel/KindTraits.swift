@@ -11,11 +11,31 @@ public struct KindTraits: Sendable {
         case replicas
     }
 
+    /// When objects of a kind go back. Controllers act on each as soon as it is written: what they
+    /// or their pods need, or would make anew, has to be there by then.
+    public enum RestoreRank: Sendable, Comparable {
+        /// Namespaces and definitions of kinds: without them others make no sense.
+        case frames
+        /// What is only referred to. A pod reads settings and addresses once, when it starts.
+        case settings
+        /// A bound claim that comes before its volume is lost.
+        case volumes
+        /// A stateful set that misses a claim makes an empty one.
+        case claims
+        /// What workloads take in if it is there and nobody's, or are made from.
+        case parts
+        /// What makes pods.
+        case podMakers
+        /// What makes those, and custom kinds, whose controllers may make anything.
+        case rest
+        /// Webhooks, policies and quotas, which could refuse what their own backends need.
+        case admission
+    }
+
     /// The path of the PodSpec, as in `spec.template.spec`; nil for a kind without one.
     public var podSpecPath: String?
     public var readiness: Readiness = .exists
-    /// Objects of a lower rank are restored or applied first.
-    public var restoreRank: Int = 50
+    public var restoreRank: RestoreRank = .rest
     /// Set for a kind that is stored but not acted on: the consequence, for a warning.
     public var notActedOn: String?
     /// Whether `metadata.generation` counts changes; nil for the rule of custom resources.

@@ -1,41 +1,18 @@
+internal import Kinds
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-/// When objects of a kind go back. Controllers act on each as soon as it is written: what they or
-/// their pods need, or would make anew, has to be there by then.
-enum RestoreRank: Comparable {
-    /// Namespaces and definitions of kinds: without them others make no sense.
-    case frames
-    /// What is only referred to. A pod reads settings and addresses once, when it starts.
-    case settings
-    /// A bound claim that comes before its volume is lost.
-    case volumes
-    /// A stateful set that misses a claim makes an empty one.
-    case claims
-    /// What workloads take in if it is there and nobody's, or are made from.
-    case parts
-    /// What makes pods.
-    case podMakers
-    /// What makes those, and custom kinds, whose controllers may make anything.
-    case rest
+typealias RestoreRank = KindTraits.RestoreRank
 
-    init(_ name: ObjectName) {
-        switch name.kind {
-        case "namespaces", "customresourcedefinitions.apiextensions.k8s.io": self = .frames
-        case "configmaps", "secrets", "services", "serviceaccounts", "nodes",
-            "storageclasses.storage.k8s.io":
-            self = .settings
-        case "persistentvolumes": self = .volumes
-        case "persistentvolumeclaims": self = .claims
-        case "pods", "controllerrevisions.apps", "models.models.keelson.dev",
-            "servingruntimes.models.keelson.dev":
-            self = .parts
-        case "replicasets.apps", "statefulsets.apps", "daemonsets.apps", "jobs.batch":
-            self = .podMakers
-        default: self = name.group == "rbac.authorization.k8s.io" ? .settings : .rest
-        }
-    }
+extension KindTraits.RestoreRank {
+    private static let builtIn: [String: Self] = Dictionary(
+        uniqueKeysWithValues: BuiltInKinds.all.map { kind -> (String, KindTraits.RestoreRank) in
+            let suffix: String = kind.group.isEmpty ? "" : "." + kind.group
+            return (kind.resource + suffix, kind.traits.restoreRank)
+        })
+
+    init(_ name: ObjectName) { self = Self.builtIn[name.kind] ?? .rest }
 
     /// Whether it goes back even before its owners, which may be the ones that need it.
     var precedesOwners: Bool { self <= .claims }

@@ -12,6 +12,10 @@ extension Findings {
         where spec["hostUsers"] == false && spec[name] == true {
             forbidden(path.child(name), "when `hostUsers` is false")
         }
+        if spec["resources"]["claims"] != nil {
+            forbidden(
+                path + ".resources.claims", "claims may not be set for Resources at pod-level")
+        }
         let claims: [JSON?] = spec["resourceClaims"].list.map { $0["name"] }
         let grace: Int64 = spec["terminationGracePeriodSeconds"].integerValue ?? 30
         for list in ["containers", "initContainers"] {
@@ -322,6 +326,13 @@ func podSpecWarnings(_ spec: JSON?, at path: String) -> [String] {
                         "\(place).resources.\(kind)[\(name)]: fractional byte value \"\(amount)\" is invalid, must be an integer"
                     )
                 }
+            }
+            for (position, port) in container["ports"].list.enumerated()
+            where port["hostIP"] != nil && port["hostPort"] == nil && spec["hostNetwork"] != true {
+                warnings.append(
+                    "\(place).ports[\(position)]: hostIP set without hostPort: {Name:\(port["name"].string) "
+                        + "HostPort:0 ContainerPort:\(port["containerPort"].integerValue ?? 0) "
+                        + "Protocol:\(port["protocol"].string) HostIP:\(port["hostIP"].string)}")
             }
             repeats(container["env"], "name") {
                 "\(place).env[\($0)]: hides previous definition of \($1), which may be dropped when using apply"

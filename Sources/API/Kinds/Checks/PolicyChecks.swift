@@ -115,6 +115,14 @@ extension Findings {
     }
 
     mutating func replicaBounds(_ path: String, _ spec: JSON) {
+        let target: JSON? = spec["scaleTargetRef"]
+        if let version = target["apiVersion"].stringValue, !version.contains("/"),
+            target["kind"] != "ReplicationController"
+        {
+            invalid(
+                path + ".scaleTargetRef.apiVersion", .string(version),
+                "apiVersion must specify API group")
+        }
         if spec["maxReplicas"].integerValue ?? 0 < spec["minReplicas"].integerValue ?? 1 {
             invalid(
                 path + ".maxReplicas", spec["maxReplicas"],

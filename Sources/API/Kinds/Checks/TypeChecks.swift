@@ -16,6 +16,22 @@ let typeChecks: [String: TypeCheck] = [
     "core.v1.ResourceFieldSelector": { $0.resourceField($1, $2) },
     "core.v1.ResourceRequirements": { $0.extendedResources($1, $2) },
     "core.v1.ProjectedVolumeSource": { $0.projectedPaths($1, $2) },
+    "core.v1.ISCSIVolumeSource": { $0.iscsiNames($1, $2) },
+    "core.v1.ISCSIPersistentVolumeSource": { $0.iscsiNames($1, $2) },
+    "core.v1.QuobyteVolumeSource": { findings, path, source in
+        guard !source["registry"].string.split(separator: ",").allSatisfy({ $0.contains(":") })
+        else {
+            return
+        }
+        findings.invalid(
+            path + ".registry", source["registry"],
+            "must be a host:port pair or multiple pairs separated by commas")
+    },
+    "core.v1.CSIVolumeSource": { findings, path, source in
+        guard let secret = source["nodePublishSecretRef"] else { return }
+        findings.requiredForm(
+            path + ".nodePublishSecretRef.name", secret["name"], .dns1123Subdomain)
+    },
     "core.v1.NodeSelector": { $0.nodeSelector($1, $2) },
     "core.v1.NodeSelectorTerm": { $0.nodeSelectorTerm($1, $2) },
     "core.v1.PodAffinityTerm": { $0.labelKeys($1, $2) },
@@ -29,6 +45,7 @@ let typeChecks: [String: TypeCheck] = [
         findings.invalid(
             path + ".rollingUpdate", steps, "only allowed for updateStrategy 'RollingUpdate'")
     },
+    "autoscaling.v1.HorizontalPodAutoscalerSpec": { $0.replicaBounds($1, $2) },
     "autoscaling.v2.HorizontalPodAutoscalerSpec": { $0.replicaBounds($1, $2) },
     "autoscaling.v2.MetricSpec": { $0.metric($1, $2) },
     "batch.v1.JobSpec": { $0.jobPolicies($1, $2) },
@@ -60,6 +77,17 @@ let typeChecks: [String: TypeCheck] = [
 ]
 
 extension Findings {
+    fileprivate mutating func iscsiNames(_ path: String, _ source: JSON) {
+        for field in ["iqn", "initiatorName"] {
+            guard let name = source[field].stringValue,
+                !["iqn", "eui", "naa"].contains(where: name.hasPrefix)
+            else { continue }
+            invalid(
+                path.child(field), .string(name),
+                "must be valid format starting with iqn, eui, or naa")
+        }
+    }
+
     /// A field that is set exactly when another has a certain value.
     mutating func presence(
         _ path: String, _ value: JSON, _ name: String, when other: String, is wanted: String

@@ -12,6 +12,14 @@ let typeDefaults: [String: TypeDefault] = [
     "core.v1.NodeSpec": { spec in
         if let range = spec["podCIDR"], spec["podCIDRs"][0] != range { spec["podCIDRs"] = [range] }
         spec["podCIDR"] = spec["podCIDRs"][0]
+        spec["configSource"] = nil
+    },
+    "core.v1.ServiceAccount": { account in
+        account["secrets"]?.withItems { secrets in
+            for index in secrets.indices {
+                secrets[index].withMembers { $0.removeAll { $0.name != "name" } }
+            }
+        }
     },
     "apps.v1.StatefulSetUpdateStrategy": { strategy in
         guard strategy["type"] == nil else { return }

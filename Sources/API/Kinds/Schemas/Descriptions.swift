@@ -360,6 +360,7 @@ HorizontalPodAutoscalerSpec: The target, bounds and metrics of an autoscaler.
  scaleTargetRef: The workload to scale.
  minReplicas: The lower bound. Default 1.
  maxReplicas: The upper bound.
+ targetCPUUtilizationPercentage: Average CPU use to aim for, in percent of the pods' requests. Default 80.
  metrics: The metric that asks for the most replicas wins. Default 80% CPU utilization.
  behavior: Limits on the rate of scaling.
 PodDisruptionBudget: Limits how many of a set of pods can be evicted at once.

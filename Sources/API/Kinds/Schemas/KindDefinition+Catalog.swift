@@ -78,18 +78,28 @@ extension KindTraits {
         case "CronJob": podSpecPath = "spec.jobTemplate.spec.template.spec"
         case "PodTemplate": podSpecPath = "template.spec"
         case "Node": readiness = .condition("Ready")
-        case "APIService": (readiness, restoreRank) = (.condition("Available"), 90)
-        case "Namespace": (readiness, restoreRank) = (.phase("Active"), 0)
-        case "PriorityClass", "StorageClass", "RuntimeClass", "IngressClass": restoreRank = 10
-        case "PersistentVolume": restoreRank = 20
-        case "PersistentVolumeClaim": (readiness, restoreRank) = (.phase("Bound"), 30)
-        case "ServiceAccount", "Secret", "ConfigMap", "LimitRange": restoreRank = 40
-        // Last, so that they do not refuse the objects that their own backends need.
-        case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
-            "ValidatingAdmissionPolicyBinding", "ResourceQuota":
-            restoreRank = 90
+        case "APIService": readiness = .condition("Available")
+        case "Namespace": readiness = .phase("Active")
+        case "PersistentVolumeClaim": readiness = .phase("Bound")
         default: break
         }
+        restoreRank =
+            switch kind {
+            case "Namespace": .frames
+            case "ConfigMap", "Secret", "Service", "ServiceAccount", "Node", "StorageClass", "Role",
+                "RoleBinding", "ClusterRole", "ClusterRoleBinding", "PriorityClass", "RuntimeClass",
+                "IngressClass", "LimitRange", "NetworkPolicy":
+                .settings
+            case "PersistentVolume": .volumes
+            case "PersistentVolumeClaim": .claims
+            case "Pod", "ControllerRevision": .parts
+            case "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job":
+                .podMakers
+            case "APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+                "ValidatingAdmissionPolicyBinding", "ResourceQuota":
+                .admission
+            default: .rest
+            }
         countsGenerations = podSpecPath != nil || Self.otherKindsWithGeneration.contains(kind)
         notActedOn = Self.consequences[kind]
     }

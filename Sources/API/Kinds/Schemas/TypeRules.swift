@@ -156,6 +156,11 @@ CronJobSpec suspend default=false
 CronJobSpec successfulJobsHistoryLimit default=3
 CronJobSpec failedJobsHistoryLimit default=1
 
+autoscaling.v1
+HorizontalPodAutoscalerSpec minReplicas default=1 min=1
+HorizontalPodAutoscalerSpec maxReplicas,targetCPUUtilizationPercentage min=1
+CrossVersionObjectReference kind,name pathSegment
+
 autoscaling.v2
 HorizontalPodAutoscalerSpec minReplicas default=1 min=1
 HorizontalPodAutoscalerSpec maxReplicas min=1
@@ -310,6 +315,7 @@ DeviceRequest firstAvailable unique size=8
 ExactDeviceRequest,DeviceSubRequest deviceClassName subdomain
 ExactDeviceRequest,DeviceSubRequest allocationMode default="ExactCount" enum=All,ExactCount
 ExactDeviceRequest,DeviceSubRequest count min=1
+DeviceConstraint matchAttribute prefixedName
 DeviceConstraint . one=matchAttribute,distinctAttribute
 DeviceAttribute . one=int,bool,string,version
 ResourceSliceSpec driver driver immutable

@@ -142,88 +142,89 @@ extension Findings {
 extension ObjectSchema {
     static let customResourceDefinition = resource(
         "\(apiExtensions)CustomResourceDefinition",
-        "A kind of object that is served besides the built-in ones.",
+        "Adds a custom resource to the API.",
         [
             Field(
                 2, "spec", .object(.customResourceDefinitionSpec),
-                "What the kind is called, and what its objects may be.", isRequired: true),
+                "The names, versions and schemas of the resource.", isRequired: true),
             Field(
                 3, "status", .object(.customResourceDefinitionStatus),
-                "Its state as last observed."),
+                "The observed state."),
         ])
 
     static let customResourceDefinitionSpec = ObjectSchema(
         "\(apiExtensions)CustomResourceDefinitionSpec",
-        "What a kind is called, and what its objects may be.",
+        "The names, versions and schemas of a custom resource.",
         [
             Field(1, "group", .text, "The API group.", isRequired: true),
             Field(
                 3, "names", .object(.customResourceNames),
-                "What the kind is called.", isRequired: true),
+                "The resource and kind names.", isRequired: true),
             Field(
                 4, "scope", .oneOf("Cluster", "Namespaced"),
-                "Whether its objects live in namespaces.", isRequired: true),
+                "Namespaced or Cluster.", isRequired: true),
             Field(
                 7, "versions", .list(.object(.customResourceVersion)),
-                "The versions; exactly one is stored.", isRequired: true),
+                "The versions; exactly one is the storage version.", isRequired: true),
             Field(
                 9, "conversion", .object(.customResourceConversion),
-                "How one version becomes another."),
+                "Conversion between versions."),
             Field(10, "preserveUnknownFields", .boolean, "No longer used; must be false."),
         ])
 
     static let customResourceNames = ObjectSchema(
-        "\(apiExtensions)CustomResourceDefinitionNames", "What a kind is called.",
+        "\(apiExtensions)CustomResourceDefinitionNames", "The names of a custom resource.",
         [
-            Field(1, "plural", .text, "Its name in addresses.", isRequired: true),
+            Field(1, "plural", .text, "The resource name in URLs.", isRequired: true),
             Field(
                 2, "singular", .text,
-                "Its name on command lines; the kind in lower case if left out."),
+                "The singular name. Defaults to the lowercase kind."),
             Field(3, "shortNames", .list(.text), "Short names."),
-            Field(4, "kind", .text, "The kind itself.", isRequired: true),
-            Field(5, "listKind", .text, "The kind of its lists; the kind and `List` if left out."),
+            Field(4, "kind", .text, "The kind, in CamelCase.", isRequired: true),
+            Field(5, "listKind", .text, "The kind of lists. Defaults to KINDList."),
             Field(
                 6, "categories", .list(.text),
-                "Groups of resources that it belongs to, as in `all`."),
+                "Categories for kubectl get, such as `all`."),
         ])
 
     static let customResourceVersion = ObjectSchema(
-        "\(apiExtensions)CustomResourceDefinitionVersion", "One version of a kind.",
+        "\(apiExtensions)CustomResourceDefinitionVersion", "A version of a custom resource.",
         [
-            Field(1, "name", .text, "Its name, as in v1.", isRequired: true),
-            Field(2, "served", .boolean, "Whether it is served.", isRequired: true),
-            Field(3, "storage", .boolean, "Whether objects are stored in it.", isRequired: true),
-            Field(7, "deprecated", .boolean, "Whether clients are warned of it."),
-            Field(8, "deprecationWarning", .text, "What they are told.").keepingZero,
-            Field(4, "schema", .object(.customResourceValidation), "What its objects may be."),
+            Field(1, "name", .text, "The name, such as v1.", isRequired: true),
+            Field(2, "served", .boolean, "Enables it in the API.", isRequired: true),
+            Field(3, "storage", .boolean, "Marks the storage version.", isRequired: true),
+            Field(7, "deprecated", .boolean, "Requests get a deprecation warning."),
+            Field(8, "deprecationWarning", .text, "The warning's text.").keepingZero,
+            Field(4, "schema", .object(.customResourceValidation), "The validation schema."),
             Field(5, "subresources", .object(.customResourceSubresources), "Its subresources."),
             Field(
                 6, "additionalPrinterColumns", .list(.object(.customResourceColumn)),
-                "Columns of its tables."),
+                "Extra columns of kubectl get."),
             Field(
                 9, "selectableFields", .list(.object(.selectableField)),
                 "Fields that field selectors may use."),
         ])
 
     static let customResourceColumn = ObjectSchema(
-        "\(apiExtensions)CustomResourceColumnDefinition", "A column of a table.",
+        "\(apiExtensions)CustomResourceColumnDefinition", "A printer column.",
         [
             Field(1, "name", .text, "Its heading.", isRequired: true),
             Field(2, "type", .text, "The type of its cells.", isRequired: true),
             Field(3, "format", .text, "The format of its cells."),
             Field(4, "description", .text, "What it shows."),
             Field(5, "priority", .int32, "0 is always shown, more only in wide tables."),
-            Field(6, "jsonPath", .text, "Where in an object a cell's value is.", isRequired: true),
+            Field(6, "jsonPath", .text, "The JSONPath of the value.", isRequired: true),
         ])
 
     static let selectableField = ObjectSchema(
         "\(apiExtensions)SelectableField", "A field that field selectors may use.",
         [
-            Field(1, "jsonPath", .text, "Where in an object it is.", isRequired: true),
+            Field(1, "jsonPath", .text, "The field's JSONPath.", isRequired: true),
         ])
 
     static let customResourceConversion = ObjectSchema(
-        "\(apiExtensions)CustomResourceConversion", "How one version of a kind becomes another.",
+        "\(apiExtensions)CustomResourceConversion",
+        "Conversion between the versions of a resource.",
         [
             Field(
                 1, "strategy", .oneOf("None", "Webhook"),
@@ -258,9 +259,9 @@ extension ObjectSchema {
         ])
 
     static let customResourceValidation = ObjectSchema(
-        "\(apiExtensions)CustomResourceValidation", "What objects of a kind may be.",
+        "\(apiExtensions)CustomResourceValidation", "Validation of custom resources.",
         [
-            Field(1, "openAPIV3Schema", .jsonSchema, "Their schema."),
+            Field(1, "openAPIV3Schema", .jsonSchema, "The OpenAPI v3 schema."),
         ])
 
     static let customResourceSubresources = ObjectSchema(
@@ -268,45 +269,52 @@ extension ObjectSchema {
         [
             Field(
                 1, "status", .object(.customResourceStatusSubresource),
-                "Makes `status` a part that is written apart."),
-            Field(2, "scale", .object(.customResourceScaleSubresource), "Makes it scalable."),
+                "Enables the status subresource."),
+            Field(
+                2, "scale", .object(.customResourceScaleSubresource),
+                "Enables the scale subresource."),
         ])
 
     static let customResourceStatusSubresource = ObjectSchema(
         "\(apiExtensions)CustomResourceSubresourceStatus",
-        "Makes `status` a part that is written apart.",
+        "Enables the status subresource.",
         [])
 
     static let customResourceScaleSubresource = ObjectSchema(
-        "\(apiExtensions)CustomResourceSubresourceScale", "Makes a kind scalable.",
+        "\(apiExtensions)CustomResourceSubresourceScale", "The scale subresource.",
         [
-            Field(1, "specReplicasPath", .text, "Where the wanted number is.", isRequired: true),
-            Field(2, "statusReplicasPath", .text, "Where the actual number is.", isRequired: true),
             Field(
-                3, "labelSelectorPath", .text, "Where the selector is, as in a query.").keepingZero,
+                1, "specReplicasPath", .text,
+                "JSONPath of the desired replicas.", isRequired: true),
+            Field(
+                2, "statusReplicasPath", .text,
+                "JSONPath of the observed replicas.", isRequired: true),
+            Field(
+                3, "labelSelectorPath", .text,
+                "JSONPath of the label selector string.").keepingZero,
         ])
 
     static let customResourceDefinitionStatus = ObjectSchema(
-        "\(apiExtensions)CustomResourceDefinitionStatus", "A definition as last observed.",
+        "\(apiExtensions)CustomResourceDefinitionStatus", "The observed state of a CRD.",
         [
             Field(
                 1, "conditions", .list(.object(.customResourceCondition), keys: ["type"]),
-                "Its state in single aspects."),
+                "The latest observations of its state."),
             Field(2, "acceptedNames", .object(.customResourceNames), "The names that are in use."),
             Field(3, "storedVersions", .list(.text), "Versions in which objects were ever stored."),
         ])
 
     static let customResourceCondition = ObjectSchema(
-        "\(apiExtensions)CustomResourceDefinitionCondition", "One aspect of a definition.",
+        "\(apiExtensions)CustomResourceDefinitionCondition", "A condition of a CRD.",
         [
             Field(
                 1, "type", .text,
-                "Which aspect it is: Established, NamesAccepted and others.", isRequired: true),
+                "Established, NamesAccepted or Terminating.", isRequired: true),
             Field(2, "status", .text, "True, False or Unknown.", isRequired: true),
             Field(
                 3, "lastTransitionTime", .time(isMicro: false),
                 "When the status last changed.", isNullable: true),
-            Field(4, "reason", .text, "Why it changed, in one word."),
-            Field(5, "message", .text, "Why it changed, for people."),
+            Field(4, "reason", .text, "A machine-readable cause."),
+            Field(5, "message", .text, "A human-readable explanation."),
         ])
 }

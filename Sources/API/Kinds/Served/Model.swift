@@ -154,12 +154,12 @@ extension ObjectSchema {
         [
             Field(
                 2, "spec", .object(.modelSpec),
-                "What it is, and where its files are.", isRequired: true),
-            Field(3, "status", .object(.modelStatus), "Its state as last observed."),
+                "The model's format and source.", isRequired: true),
+            Field(3, "status", .object(.modelStatus), "The observed state."),
         ])
 
     static let modelSpec = ObjectSchema(
-        "dev.keelson.models.v1alpha1.ModelSpec", "What a model is, and where its files are.",
+        "dev.keelson.models.v1alpha1.ModelSpec", "The format and source of a model.",
         [
             Field(1, "format", .object(.modelFormat), "The format of its files.", isRequired: true),
             Field(2, "version", .text, "Its version, as in `1` or `2026-05-01`.", isRequired: true),
@@ -167,16 +167,16 @@ extension ObjectSchema {
                 3, "uri", .text,
                 "A file, directory or archive: `hf`, `s3`, `pvc`, `https`, `file` or `data` URI.",
                 isRequired: true),
-            Field(4, "sha256", .text, "The hash of its files, in hexadecimal."),
+            Field(4, "sha256", .text, "The SHA-256 of its files, in hexadecimal."),
             Field(
                 5, "modelName", .text,
-                "The name that all versions share; the object's own name if left out."),
-            Field(6, "framework", .text, "What it was trained with."),
+                "The name that all versions share. Defaults to the object's name."),
+            Field(6, "framework", .text, "The training framework."),
             Field(
                 7, "metrics", .map(of: .text),
-                "Figures of its quality by name, as decimal numbers."),
-            Field(8, "parameters", .map(of: .text), "Settings of its training by name."),
-            Field(9, "lineage", .object(.modelLineage), "Where it comes from."),
+                "Evaluation metrics, as decimal numbers."),
+            Field(8, "parameters", .map(of: .text), "Training hyperparameters."),
+            Field(9, "lineage", .object(.modelLineage), "Its lineage."),
             Field(
                 10, "aliases", .list(.text),
                 "Names such as `champion` by which deployments can select this version."),
@@ -204,7 +204,7 @@ extension ObjectSchema {
         ])
 
     static let modelLineage = ObjectSchema(
-        "dev.keelson.models.v1alpha1.ModelLineage", "Where a model comes from.",
+        "dev.keelson.models.v1alpha1.ModelLineage", "The lineage of a model.",
         [
             Field(1, "parents", .list(.text), "Names of the models from which it was made."),
             Field(2, "datasets", .list(.text), "The data on which it was trained."),
@@ -215,16 +215,16 @@ extension ObjectSchema {
         ])
 
     static let modelStatus = ObjectSchema(
-        "dev.keelson.models.v1alpha1.ModelStatus", "A model as last observed.",
+        "dev.keelson.models.v1alpha1.ModelStatus", "The observed state of a model.",
         [
-            Field(1, "observedGeneration", .int64, "The generation that was looked at."),
+            Field(1, "observedGeneration", .int64, "The generation that this status describes."),
             Field(2, "phase", .oneOf("Failed", "Pending", "Ready"), "Whether it can be used."),
             Field(3, "sizeBytes", .int64, "The size of its files."),
             Field(4, "deployments", .list(.text), "Deployments that use it."),
             Field(
                 5, "conditions", .list(.object(.condition), keys: ["type"], mergeKey: "type"),
-                "Its state in single aspects."),
-            Field(6, "sha256", .text, "The hash of its files, as a node has found it."),
+                "The latest observations of its state."),
+            Field(6, "sha256", .text, "The SHA-256 that a node computed."),
             Field(
                 7, "firstServedTime", .time(isMicro: false),
                 "When a deployment first loaded it. Its source is immutable from then on."),

@@ -11,7 +11,7 @@ extension KindDefinition {
             selector: "status.selector"),
         schema: .modelDeployment,
         columns: [
-            .text("URL", at: "status.url", "Where it is reached."),
+            .text("URL", at: "status.url", "The endpoint URL."),
             .shown("Ready", "Whether it serves.") { object in
                 let conditions = object.value(at: "status.conditions").arrayValue ?? []
                 let ready = conditions.first { $0["type"] == "Ready" }
@@ -32,7 +32,7 @@ extension KindDefinition {
             .age,
             .text(
                 "Status", at: "status.modelStatus.transitionStatus", priority: 1,
-                "How far a change is."),
+                "The rollout status."),
         ],
         strategy: Strategy(
             prepareForCreate: { $0["status"] = [:] },
@@ -103,36 +103,42 @@ extension Findings {
 
 extension ObjectSchema {
     static let modelDeployment = resource(
-        "dev.keelson.models.v1alpha1.ModelDeployment", "Serves a model under an address.",
+        "dev.keelson.models.v1alpha1.ModelDeployment", "Serves a model at an endpoint.",
         [
             Field(
                 2, "spec", .object(.modelDeploymentSpec),
-                "Which model is served, by what and by how many.", isRequired: true),
-            Field(3, "status", .object(.modelDeploymentStatus), "Its state as last observed."),
+                "The model, runtime and replicas.", isRequired: true),
+            Field(3, "status", .object(.modelDeploymentStatus), "The observed state."),
         ])
 
     static let modelDeploymentSpec = ObjectSchema(
         "dev.keelson.models.v1alpha1.ModelDeploymentSpec",
-        "Which model is served, by what and by how many.",
+        "The model, runtime and replicas.",
         [
             Field(1, "model", .object(.modelDeploymentModel), "The model.", isRequired: true),
             Field(
                 2, "runtime", .text,
-                "The serving runtime; chosen by the model's format if left out."),
+                "The ServingRuntime. By default the model's format selects it."),
             Field(
-                3, "replicas", .int32, "The number of replicas. With autoscaling, a value above 1 is a floor.", default: 1).keepingZero,
-            Field(4, "minReplicas", .int32, "The fewest replicas; 0 scales an idle model to zero.").keepingZero,
+                3, "replicas", .int32,
+                "The number of replicas. With autoscaling, a value above 1 is a floor.",
+                default: 1).keepingZero,
+            Field(
+                4, "minReplicas", .int32,
+                "The fewest replicas; 0 scales an idle model to zero.").keepingZero,
             Field(5, "maxReplicas", .int32, "Scale up to this by requests in flight.").keepingZero,
             Field(
                 6, "canaryTrafficPercent", .int64,
                 "The share of requests for a new version on trial.").keepingZero,
             Field(
                 7, "resources", .object(.resourceRequirements),
-                "What each copy needs and may use at most."),
-            Field(8, "timeoutSeconds", .int64, "A request that takes longer ends with 504. No limit by default."),
+                "Resource requests and limits of each replica."),
+            Field(
+                8, "timeoutSeconds", .int64,
+                "A request that takes longer ends with 504. No limit by default."),
             Field(
                 9, "env", .list(.object(.envVar), keys: ["name"], mergeKey: "name"),
-                "Variables of the runtime's environment."),
+                "Environment variables of the runtime."),
             Field(10, "nodeSelector", .map(of: .text), "Labels that nodes must have."),
             Field(
                 11, "tolerations", .list(.object(.toleration)),
@@ -159,7 +165,9 @@ extension ObjectSchema {
                 19, "maxQueuedRequests", .int32,
                 "Requests that may wait on each node while no replica is ready. Defaults to 1000."
             ).keepingZero,
-            Field(20, "restartedAt", .text, "Set by `rollout restart`; a change makes a new revision."),
+            Field(
+                20, "restartedAt", .text,
+                "Set by `rollout restart`; a change makes a new revision."),
         ])
 
     static let modelDeploymentModel = ObjectSchema(
@@ -167,7 +175,7 @@ extension ObjectSchema {
         "The model that is served: by name and version, or by its files.",
         [
             Field(1, "name", .text, "The name of a model."),
-            Field(2, "version", .text, "The version; the newest if left out."),
+            Field(2, "version", .text, "The version. Defaults to the newest."),
             Field(
                 3, "uri", .text, "Where the files are, for a model without an object of its own."),
             Field(4, "format", .object(.modelFormat), "The format of those files."),

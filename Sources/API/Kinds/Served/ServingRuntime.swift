@@ -7,7 +7,7 @@ extension KindDefinition {
         resource: "servingruntimes", shortNames: ["srt"], categories: ["serving"],
         schema: .servingRuntime,
         columns: [
-            Column("Disabled", type: "boolean", "Whether it is not to be used.") { object, _ in
+            Column("Disabled", type: "boolean", "Whether it is disabled.") { object, _ in
                 .bool(object.value(at: "spec.disabled") == true)
             },
             .shown("Formats", "The formats that it serves.") { object in
@@ -53,7 +53,7 @@ extension Findings {
 extension ObjectSchema {
     static let servingRuntime = resource(
         "dev.keelson.models.v1alpha1.ServingRuntime",
-        "A program that serves models of some formats.",
+        "A model server and the formats that it supports.",
         [
             Field(
                 2, "spec", .object(.servingRuntimeSpec),
@@ -70,26 +70,26 @@ extension ObjectSchema {
                 "The formats.", isRequired: true),
             Field(
                 2, "containers", .list(.object(.container), keys: ["name"], mergeKey: "name"),
-                "Its containers; in their arguments `{{.Path}}` and the like stand for the model.",
+                "Its containers. Arguments may use templates such as `{{.Path}}`.",
                 isRequired: true),
             Field(
                 3, "protocolVersions", .list(.text),
-                "The protocols that it speaks; v2 is the Open Inference Protocol."),
+                "The supported protocols; v2 is the Open Inference Protocol."),
             Field(
                 4, "multiModel", .boolean,
                 "Whether one process serves several models.", default: false),
             Field(
                 5, "disabled", .boolean,
-                "Whether it is not to be used for new deployments.", default: false),
-            Field(6, "replicas", .int32, "How many pods a deployment gets that does not say."),
+                "Excludes it from new deployments.", default: false),
+            Field(6, "replicas", .int32, "The default number of replicas."),
             Field(7, "nodeSelector", .map(of: .text), "Labels that nodes must have."),
             Field(
                 8, "tolerations", .list(.object(.toleration)),
-                "Taints of nodes that it puts up with."),
+                "Node taints that the pods tolerate."),
             Field(
                 9, "volumes", .list(.object(.volume), keys: ["name"], mergeKey: "name",
                 retainsKeys: true),
-                "Storage that its containers may mount."),
+                "Volumes that its containers can mount."),
             Field(
                 10, "unpackArchives", .boolean,
                 "Unpack models whose URI ends in .tar, .tar.gz, .tgz or .zip."),
@@ -102,7 +102,7 @@ extension ObjectSchema {
             Field(2, "version", .text, "Its version; all if empty.", default: ""),
             Field(
                 3, "autoSelect", .boolean,
-                "Whether the runtime is chosen for it by itself.", default: false),
-            Field(4, "priority", .int32, "Which runtime is chosen first; the higher one."),
+                "Allows automatic selection for this format.", default: false),
+            Field(4, "priority", .int32, "The runtime with the highest priority is selected."),
         ])
 }

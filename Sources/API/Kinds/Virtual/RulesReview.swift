@@ -3,46 +3,47 @@ import ResourceModel
 extension ObjectSchema {
     static let selfSubjectRulesReview = resource(
         "io.k8s.api.authorization.v1.SelfSubjectRulesReview",
-        "Asks for everything that one may do oneself.",
+        "Lists the caller's permissions in a namespace.",
         [
             Field(
-                2, "spec", .object(.selfSubjectRulesReviewSpec), "What is asked.",
+                2, "spec", .object(.selfSubjectRulesReviewSpec), "The request.",
                 isRequired: true),
-            Field(3, "status", .object(.subjectRulesReviewStatus), "The answer."),
+            Field(3, "status", .object(.subjectRulesReviewStatus), "The result."),
         ])
 
     static let selfSubjectRulesReviewSpec = ObjectSchema(
-        "io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec", "Where something is to be done.",
+        "io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec", "The scope of the review.",
         [
-            Field(1, "namespace", .text, "In which namespace.")
+            Field(1, "namespace", .text, "The namespace.")
         ])
 
     static let subjectRulesReviewStatus = ObjectSchema(
-        "io.k8s.api.authorization.v1.SubjectRulesReviewStatus", "What one may do.",
+        "io.k8s.api.authorization.v1.SubjectRulesReviewStatus", "The caller's permissions.",
         [
             Field(
-                1, "resourceRules", .list(.object(.resourceRule)), "With resources.",
+                1, "resourceRules", .list(.object(.resourceRule)), "Rules for resources.",
                 isRequired: true),
             Field(
-                2, "nonResourceRules", .list(.object(.nonResourceRule)), "With other addresses.",
+                2, "nonResourceRules", .list(.object(.nonResourceRule)),
+                "Rules for non-resource URLs.",
                 isRequired: true),
-            Field(3, "incomplete", .boolean, "Whether there may be more.", isRequired: true),
-            Field(4, "evaluationError", .text, "What went wrong while it was found out."),
+            Field(3, "incomplete", .boolean, "The list may be incomplete.", isRequired: true),
+            Field(4, "evaluationError", .text, "An error during evaluation."),
         ])
 
     static let resourceRule = ObjectSchema(
-        "io.k8s.api.authorization.v1.ResourceRule", "What one may do with resources.",
+        "io.k8s.api.authorization.v1.ResourceRule", "Permissions on resources.",
         [
-            Field(1, "verbs", .list(.text), "What.", isRequired: true),
-            Field(2, "apiGroups", .list(.text), "In which groups."),
-            Field(3, "resources", .list(.text), "With which resources."),
-            Field(4, "resourceNames", .list(.text), "With which objects."),
+            Field(1, "verbs", .list(.text), "The verbs.", isRequired: true),
+            Field(2, "apiGroups", .list(.text), "The API groups."),
+            Field(3, "resources", .list(.text), "The resources."),
+            Field(4, "resourceNames", .list(.text), "The object names."),
         ])
 
     static let nonResourceRule = ObjectSchema(
-        "io.k8s.api.authorization.v1.NonResourceRule", "What one may do with other addresses.",
+        "io.k8s.api.authorization.v1.NonResourceRule", "Permissions on non-resource URLs.",
         [
-            Field(1, "verbs", .list(.text), "What.", isRequired: true),
-            Field(2, "nonResourceURLs", .list(.text), "With which addresses."),
+            Field(1, "verbs", .list(.text), "The verbs.", isRequired: true),
+            Field(2, "nonResourceURLs", .list(.text), "The URL paths."),
         ])
 }

@@ -2,35 +2,35 @@ import ResourceModel
 
 extension ObjectSchema {
     static let status = ObjectSchema(
-        "io.k8s.apimachinery.pkg.apis.meta.v1.Status", "How a request ended.",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.Status", "The result of a request.",
         [
-            Field(1, "metadata", .object(.listMeta), "What every list carries.", default: [:]),
+            Field(1, "metadata", .object(.listMeta), "List metadata.", default: [:]),
             Field(2, "status", .text, "Success or Failure."),
-            Field(3, "message", .text, "What happened, for people."),
-            Field(4, "reason", .text, "What happened, in one word."),
+            Field(3, "message", .text, "A human-readable description."),
+            Field(4, "reason", .text, "A machine-readable cause."),
             Field(
                 5, "details", .object(.statusDetails),
-                "Which object it was about, and what was wrong."),
+                "The affected object and the causes."),
             Field(6, "code", .int32, "The HTTP status."),
         ])
 
     static let statusDetails = ObjectSchema(
         "io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails",
-        "Which object a status is about, and what was wrong.",
+        "The affected object and the causes.",
         [
             Field(1, "name", .text, "The object's name."),
             Field(2, "group", .text, "Its API group."),
             Field(3, "kind", .text, "Its kind."),
             Field(6, "uid", .text, "Its uid."),
-            Field(4, "causes", .list(.object(.statusCause)), "What was wrong."),
-            Field(5, "retryAfterSeconds", .int32, "When to try again."),
+            Field(4, "causes", .list(.object(.statusCause)), "The causes."),
+            Field(5, "retryAfterSeconds", .int32, "Seconds before a retry."),
         ])
 
     static let statusCause = ObjectSchema(
-        "io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause", "One thing that was wrong.",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause", "One cause of a failure.",
         [
-            Field(1, "reason", .text, "What, in one word."),
-            Field(2, "message", .text, "What, for people."),
+            Field(1, "reason", .text, "A machine-readable cause."),
+            Field(2, "message", .text, "A human-readable description."),
             Field(3, "field", .text, "The field."),
         ])
 }
@@ -38,11 +38,11 @@ extension ObjectSchema {
 extension ObjectSchema {
     static let listMeta = ObjectSchema(
         "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta",
-        "What every list carries besides its items.",
+        "Metadata of a list.",
         [
             Field(1, "selfLink", .text, "No longer used."),
             Field(2, "resourceVersion", .text, "The store's revision at which the list was read."),
-            Field(3, "continue", .text, "Where the next page begins; empty at the end."),
+            Field(3, "continue", .text, "The token of the next page; empty on the last."),
             Field(
                 4, "remainingItemCount", .int64,
                 "How many items follow this page, where that is known.").keepingZero,

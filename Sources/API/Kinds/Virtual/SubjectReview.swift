@@ -2,13 +2,13 @@ import ResourceModel
 
 extension ObjectSchema {
     static let selfSubjectReview = resource(
-        "io.k8s.api.authentication.v1.SelfSubjectReview", "Asks who one is.",
+        "io.k8s.api.authentication.v1.SelfSubjectReview", "Returns the authenticated user.",
         [
-            Field(2, "status", .object(.selfSubjectReviewStatus), "The answer."),
+            Field(2, "status", .object(.selfSubjectReviewStatus), "The result."),
         ])
 
     static let selfSubjectReviewStatus = ObjectSchema(
-        "io.k8s.api.authentication.v1.SelfSubjectReviewStatus", "Who one is.",
+        "io.k8s.api.authentication.v1.SelfSubjectReviewStatus", "The authenticated user.",
         [
             Field(1, "userInfo", .object(.userInfo), "The user."),
         ])
@@ -17,8 +17,8 @@ extension ObjectSchema {
         "io.k8s.api.authentication.v1.UserInfo", "A user.",
         [
             Field(1, "username", .text, "The name."),
-            Field(2, "uid", .text, "What tells the user apart from others."),
+            Field(2, "uid", .text, "The user's UID."),
             Field(3, "groups", .list(.text), "The user's groups."),
-            Field(0, "extra", .map(of: .list(.text)), "What else is known."),
+            Field(0, "extra", .map(of: .list(.text)), "Extra attributes."),
         ])
 }

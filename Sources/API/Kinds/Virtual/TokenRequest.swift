@@ -2,20 +2,20 @@ import ResourceModel
 
 extension ObjectSchema {
     static let tokenRequest = resource(
-        "io.k8s.api.authentication.v1.TokenRequest", "Asks for a token of a service account.",
+        "io.k8s.api.authentication.v1.TokenRequest", "Requests a ServiceAccount token.",
         [
-            Field(2, "spec", .object(.tokenRequestSpec), "What is asked for.", isRequired: true),
+            Field(2, "spec", .object(.tokenRequestSpec), "The request.", isRequired: true),
             Field(3, "status", .object(.tokenRequestStatus), "The token."),
         ])
 
     static let tokenRequestSpec = ObjectSchema(
-        "io.k8s.api.authentication.v1.TokenRequestSpec", "What a token is to be.",
+        "io.k8s.api.authentication.v1.TokenRequestSpec", "The parameters of a token.",
         [
-            Field(1, "audiences", .list(.text), "For whom it is; the API server if left out."),
-            Field(4, "expirationSeconds", .int64, "How long it is valid.").keepingZero,
+            Field(1, "audiences", .list(.text), "The audiences. Defaults to the API server."),
+            Field(4, "expirationSeconds", .int64, "The lifetime in seconds.").keepingZero,
             Field(
                 3, "boundObjectRef", .object(.boundObjectReference),
-                "An object that it lasts no longer than."),
+                "Deleting this object revokes the token."),
         ])
 
     static let boundObjectReference = ObjectSchema(
@@ -31,6 +31,6 @@ extension ObjectSchema {
         "io.k8s.api.authentication.v1.TokenRequestStatus", "A token.",
         [
             Field(1, "token", .text, "The token.", isRequired: true),
-            Field(2, "expirationTimestamp", .time(isMicro: false), "When it ends."),
+            Field(2, "expirationTimestamp", .time(isMicro: false), "When it expires."),
         ])
 }

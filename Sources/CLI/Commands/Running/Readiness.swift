@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import Kinds
 internal import ResourceModel
 
 /// Whether objects are as they are to be.
@@ -20,9 +21,12 @@ enum Readiness {
         case "DaemonSet": daemonSet(object)
         case "Pod": pod(object)
         case "Job": job(object)
-        case "Node", "ModelDeployment": condition(object, "Ready")
-        case "CustomResourceDefinition": condition(object, "Established")
-        default: .none
+        default:
+            if case .condition(let type) = BuiltInKinds.traits(of: object).readiness {
+                condition(object, type)
+            } else {
+                .none
+            }
         }
     }
 

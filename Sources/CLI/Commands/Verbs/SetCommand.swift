@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Kinds
 internal import ResourceModel
 
 /// `keelson set`.
@@ -41,7 +42,8 @@ struct SetImageCommand: ClusterCommand {
         _ images: [(name: String, image: String)], _ place: ObjectPlace, _ session: Session
     ) throws {
         let object = try session.get(place)
-        guard let path = PodTemplate.path(of: place.kind.kind), let spec = object.value(at: path)
+        guard let path = BuiltInKinds.traits(of: object).podSpecPath,
+            let spec = object.value(at: path)
         else {
             throw CommandFailure("\(place.printed) has no containers")
         }
@@ -68,18 +70,5 @@ struct SetImageCommand: ClusterCommand {
         patch.setValue(podPatch, at: path)
         let outcome = try change.patch(place, patch, type: .strategic, verb: "set", session)
         try change.say("image updated", place, outcome, session)
-    }
-}
-
-/// Where kinds keep what their pods are made of.
-enum PodTemplate {
-    /// The path of the pod's spec; nil for kinds without.
-    static func path(of kind: String) -> String? {
-        switch kind {
-        case "Pod": "spec"
-        case "CronJob": "spec.jobTemplate.spec.template.spec"
-        case "Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job": "spec.template.spec"
-        default: nil
-        }
     }
 }
