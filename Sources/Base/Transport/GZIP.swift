@@ -69,3 +69,48 @@ package enum GZIP {
         return status == Z_STREAM_END ? output : nil
     }
 }
+
+extension GZIP {
+    /// Compresses a body part by part into one gzip member.
+    ///
+    /// SAFETY: zlib keeps the address of its stream, so that is allocated, and freed in `deinit`.
+    /// It is given each buffer with its size and consumes all input within the call.
+    @safe
+    package final class Encoder {
+        private let stream: UnsafeMutablePointer<z_stream>
+
+        /// Nil if zlib has no memory.
+        package init?() {
+            unsafe stream = .allocate(capacity: 1)
+            unsafe stream.initialize(to: z_stream())
+            guard unsafe keelson_deflate_gzip(stream, Z_BEST_SPEED) == Z_OK else { return nil }
+        }
+
+        deinit {
+            unsafe deflateEnd(stream)
+            unsafe stream.deallocate()
+        }
+
+        package func encode(_ part: Bytes, isLast: Bool) -> Bytes {
+            var input: Bytes = part
+            var output: Bytes = []
+            var chunk: Bytes = Bytes(repeating: 0, count: 64 << 10)
+            let room: Int = chunk.count
+            unsafe input.withUnsafeMutableBufferPointer { input in
+                unsafe stream.pointee.next_in = input.baseAddress
+                unsafe stream.pointee.avail_in = UInt32(part.count)
+                var made: Int = room
+                while made == room {
+                    made = unsafe chunk.withUnsafeMutableBufferPointer { chunk in
+                        unsafe stream.pointee.next_out = chunk.baseAddress
+                        unsafe stream.pointee.avail_out = UInt32(room)
+                        unsafe deflate(stream, isLast ? Z_FINISH : Z_NO_FLUSH)
+                        return unsafe room - Int(stream.pointee.avail_out)
+                    }
+                    output.append(contentsOf: chunk[..<made])
+                }
+            }
+            return output
+        }
+    }
+}

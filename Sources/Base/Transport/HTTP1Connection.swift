@@ -14,6 +14,7 @@ final class HTTP1Connection: ChannelInboundHandler {
     private let router: any StreamRouter
     private let turn: LoopTurn
     let peerCertificate: Bytes?
+    var hasInvalidPeerCertificate = false
     /// Called with each request that has come in.
     private let onRequest: () -> Void
     private let onClose: () -> Void

@@ -20,6 +20,7 @@ final class HTTP2Connection: ChannelInboundHandler {
     private let turn: LoopTurn
     private let limits: HTTP2Limits
     let peerCertificate: Bytes?
+    var hasInvalidPeerCertificate = false
     private var session: OpaquePointer?
     private var context: ChannelHandlerContext?
     var remoteIP: String? { context?.channel.remoteAddress?.ipAddress }

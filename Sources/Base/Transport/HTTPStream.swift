@@ -33,6 +33,8 @@ package final class HTTPStream {
     package var isPrivileged: Bool = false
     /// The client's certificate in DER, if it showed a valid one.
     package var peerCertificate: Bytes? { carrier?.peerCertificate }
+    /// The client showed a certificate that failed verification.
+    package var hasInvalidPeerCertificate: Bool { carrier?.hasInvalidPeerCertificate ?? false }
     /// The client's IP address; nil within the process.
     package var remoteIP: String? {
         (carrier as? HTTP2Connection)?.remoteIP ?? (carrier as? HTTP1Connection)?.remoteIP
@@ -217,6 +219,7 @@ package enum ResetReason: UInt32 {
 /// The connection under a stream.
 protocol StreamCarrier: AnyObject {
     var peerCertificate: Bytes? { get }
+    var hasInvalidPeerCertificate: Bool { get }
     /// Counts what waits to be sent, where that is bounded over all streams.
     var outgoing: OutgoingBytes? { get }
     /// Whether the connection takes more for this stream.
@@ -233,6 +236,8 @@ protocol StreamCarrier: AnyObject {
 }
 
 extension StreamCarrier {
+    var hasInvalidPeerCertificate: Bool { false }
+
     /// Not upgraded, it reads on.
     func setReading(_ isReading: Bool) {}
 }

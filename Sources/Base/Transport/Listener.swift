@@ -180,19 +180,25 @@ package final class Listener: @unchecked Sendable {
     ) throws {
         let pipeline = context.pipeline.syncOperations
         let certificate = Self.peerCertificate(pipeline)
+        // Without TLS there is no handler.
+        let isPresented = (try? pipeline.handler(type: TLSHandler.self).hasPeerCertificate) ?? false
         if isHTTP2 {
             var key: ObjectIdentifier?
             let connection = HTTP2Connection(
                 router: router, turn: turn, limits: limits, peerCertificate: certificate,
                 onGreeting: hasBegun,
                 onClose: { [weak self] in key.map { _ = self?.http2.removeValue(forKey: $0) } })
+            connection.hasInvalidPeerCertificate = isPresented && certificate == nil
             key = ObjectIdentifier(connection)
             http2[ObjectIdentifier(connection)] = connection
             try pipeline.addHandler(connection)
         } else {
+            var sizes = NIOHTTPDecoderLimitConfiguration()
+            sizes.maxHeaderFieldSize = max(sizes.maxHeaderFieldSize, limits.headerListBytesMax)
+            let decoder = HTTPRequestDecoder(
+                leftOverBytesStrategy: .forwardBytes, limitConfiguration: sizes)
             try pipeline.addHandlers([
-                HTTPResponseEncoder(),
-                ByteToMessageHandler(HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes)),
+                HTTPResponseEncoder(), ByteToMessageHandler(decoder),
                 HTTPServerPipelineHandler(), NIOHTTPResponseHeadersValidator(),
             ])
             var key: ObjectIdentifier?
@@ -200,6 +206,7 @@ package final class Listener: @unchecked Sendable {
                 router: router, turn: turn, peerCertificate: certificate,
                 onRequest: hasBegun,
                 onClose: { [weak self] in key.map { _ = self?.http1.removeValue(forKey: $0) } })
+            connection.hasInvalidPeerCertificate = isPresented && certificate == nil
             key = ObjectIdentifier(connection)
             http1[ObjectIdentifier(connection)] = connection
             try pipeline.addHandler(connection)

@@ -66,7 +66,9 @@ package struct Authentication: Sendable {
                 return nil
             }
         }
-        guard let header = request.header("authorization") else { return .anonymous }
+        guard let header = request.header("authorization") else {
+            return request.hasInvalidCertificate ? nil : .anonymous
+        }
         let parts = header.split(separator: " ", maxSplits: 1)
         guard parts.count == 2, parts[0].lowercased() == "bearer" else { return nil }
         return user(showing: String(parts[1]))

@@ -12,6 +12,7 @@ enum ObjectAdmission {
         case status
         /// What holds a namespace, alone.
         case finalizers
+        case ephemeralContainers, resize, approval
     }
 
     /// The object with defaults, adapted and found valid.
@@ -40,7 +41,8 @@ enum ObjectAdmission {
         let errors =
             metadataErrors(of: object, resource) + ObjectMetadata.errors(of: object, old: old)
             + (custom?.errors ?? (usesRules ? resource.rules.validate(object) : []))
-            + kind.strategy.validate(object, old)
+            + ownErrors(of: object, old: old, kind, part)
+        warnings?.add(part.warnings)
         guard errors.isEmpty else {
             throw .invalid(kind, object["metadata"]["name"].stringValue ?? "", errors)
         }
@@ -51,6 +53,19 @@ enum ObjectAdmission {
     static func setDefaults(_ object: inout JSON, _ resource: ServedResource) {
         resource.rules.setDefaults(&object)
         resource.kind.strategy.setDefaults(&object)
+    }
+
+    private static func ownErrors(
+        of object: JSON, old: JSON?, _ kind: KindDefinition, _ part: Part
+    ) -> [FieldError] {
+        // The rules of a pod's update would refuse what these subresources are for.
+        let errors: [FieldError] = kind.strategy.validate(object, part.writesPodSpec ? nil : old)
+        if let old { return errors + part.errors(of: object, old: old) }
+        guard kind.traits.podSpecPath == "spec", object["spec"]["ephemeralContainers"] != nil else {
+            return errors
+        }
+        let detail = "cannot be set on create; use the ephemeralcontainers updates instead"
+        return errors + [FieldError.forbidden("spec.ephemeralContainers", detail)]
     }
 
     private static func metadataErrors(

@@ -107,6 +107,13 @@ enum ObjectMetadata {
         func content(_ object: JSON) -> JSON {
             var rest = object
             for name in apart { rest[name] = nil }
+            // A Deployment's annotations are copied to its ReplicaSet.
+            if kind.kind == "Deployment", kind.group == "apps" {
+                rest["annotations"] = object["metadata"]["annotations"]
+            } else if kind.group == "discovery.k8s.io" {
+                // An EndpointSlice's labels name its Service.
+                rest["labels"] = object["metadata"]["labels"]
+            }
             return rest
         }
         guard kind.countsGenerations, content(object) != content(old) else { return }

@@ -2,7 +2,7 @@ internal import ResourceModel
 
 /// What the server says in the status of a CustomResourceDefinition. Pure.
 enum DefinitionStatus {
-    /// A definition that is to be deleted keeps this finalizer until its objects are gone. They are
+    /// A definition that is to be deleted gets this finalizer until its objects are gone. They are
     /// served as long: who holds one with a finalizer must be able to let go of it.
     static let cleanupFinalizer = "customresourcecleanup.apiextensions.k8s.io"
 
@@ -30,13 +30,6 @@ enum DefinitionStatus {
                 in: set("NamesAccepted", "NoConflicts", "no conflicts found", in: conditions, time),
                 time))
         definition["status"] = status
-        var finalizers = definition["metadata"]["finalizers"].arrayValue ?? []
-        if definition["metadata"]["deletionTimestamp"] == nil,
-            !finalizers.contains(.string(cleanupFinalizer))
-        {
-            finalizers.append(.string(cleanupFinalizer))
-            definition["metadata", default: .emptyObject]["finalizers"] = .array(finalizers)
-        }
         return definition
     }
 

@@ -68,6 +68,30 @@ struct DiscoveryDocuments {
 
     private static func subresources(of kind: KindDefinition) -> [Part] {
         var parts: [Part] = []
+        func add(
+            _ name: String, _ verbs: JSON = ["get", "patch", "update"], as other: String? = nil
+        ) {
+            parts.append(
+                Part(
+                    name: name, group: kind.group, version: kind.version, kind: other ?? kind.kind,
+                    verbs: verbs))
+        }
+        switch (kind.group, kind.kind) {
+        case ("", "Pod"):
+            add("attach", ["create", "get"], as: "PodAttachOptions")
+            add("ephemeralcontainers")
+            add("exec", ["create", "get"], as: "PodExecOptions")
+            add("portforward", ["create", "get"], as: "PodPortForwardOptions")
+            add("resize")
+        case ("", "Namespace"): add("finalize", ["update"])
+        case ("", "ServiceAccount"):
+            parts.append(
+                Part(
+                    name: "token", group: "authentication.k8s.io", version: "v1",
+                    kind: "TokenRequest", verbs: ["create"]))
+        case ("certificates.k8s.io", "CertificateSigningRequest"): add("approval")
+        default: break
+        }
         if kind.scale != nil {
             parts.append(Part(name: "scale", group: "autoscaling", version: "v1", kind: "Scale"))
         }

@@ -39,7 +39,10 @@ final class APIRouter: StreamRouter {
         do throws(MalformedTarget) {
             var request = try HTTPRequest(stream.head, peerCertificate: stream.peerCertificate)
             if notesSources { request.sourceAddress = stream.remoteIP }
-            stream.receiver = RequestInlet(stream: stream, request: request, router: self)
+            request.hasInvalidCertificate = stream.hasInvalidPeerCertificate
+            let inlet = RequestInlet(stream: stream, request: request, router: self)
+            stream.receiver = inlet
+            inlet.countHead()
         } catch {
             refuse(stream, .badRequest("the address is not percent-encoded UTF-8"))
         }

@@ -12,6 +12,8 @@ struct Exchange: Sendable {
     /// Its end of the connection, for use on the loop.
     let inlet: NIOLoopBound<RequestInlet>
 
+    var acceptsGZIP: Bool { request.header("accept-encoding")?.contains("gzip") == true }
+
     /// Sends the answer; does nothing if the client has gone.
     func answer(_ answer: Answer) {
         let packed = packed(answer)
@@ -20,8 +22,7 @@ struct Exchange: Sendable {
 
     /// Packs a large body for a client that accepts it.
     private func packed(_ answer: Answer) -> Answer {
-        guard answer.body.count >= Answer.packedBytesMin,
-            request.header("accept-encoding")?.contains("gzip") == true,
+        guard answer.body.count >= Answer.packedBytesMin, acceptsGZIP,
             let body = GZIP.packed(answer.body)
         else { return answer }
         var packed = answer

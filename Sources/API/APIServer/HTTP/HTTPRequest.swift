@@ -15,6 +15,8 @@ struct HTTPRequest: Sendable {
     var body: Bytes = []
     /// The client's certificate in DER; verified.
     var peerCertificate: Bytes?
+    /// The client presented a certificate that failed verification.
+    var hasInvalidCertificate = false
 
     /// Path and query as they were sent.
     let target: String

@@ -10,6 +10,10 @@ internal import Transport
 final class RequestInlet: StreamReceiver {
     /// Bytes of a body, as sent and unpacked (as in Kubernetes).
     static let bodyBytesMax = 3 << 20
+    /// Bytes of the request line and the headers (as in Kubernetes).
+    static let headBytesMax = 1 << 20
+    /// A client that reads nothing of a streamed response for so long loses it.
+    private static let stallTimeout = TimeAmount.seconds(60)
     private static let methodsWithBody = ["POST", "PUT", "PATCH", "DELETE"]
 
     let stream: HTTPStream
@@ -21,6 +25,8 @@ final class RequestInlet: StreamReceiver {
     private var keptBytes = 0
     /// Counted as a request in flight.
     private var isCounted = false
+    /// The task that streams the response, while it waits for the client to read.
+    private var stalled: (room: EventLoopPromise<Bool>, timeout: Scheduled<Void>)?
     /// A stranger may do nothing that takes a body. Theirs are not kept: on a thousand streams
     /// that never end they would fill memory. Neither are those of mere questions, which nobody
     /// looks at: they would stay for as long as a log is followed or a command talked to.
@@ -65,9 +71,55 @@ final class RequestInlet: StreamReceiver {
     /// A request in flight stays so until its task is done with it.
     func cancelled() {
         if !isCounted { dropBody() }
+        resume()
     }
 
-    func becameWritable() {}
+    func becameWritable() {
+        resume()
+    }
+
+    /// Counts a large head like a body: a connection may have a thousand of them open.
+    func countHead() {
+        let bytes = request.headers.reduce(stream.head.target.utf8.count) {
+            $0 + $1.name.utf8.count + $1.value.utf8.count + 32
+        }
+        if bytes > 16 << 10 { _ = keep(bytes) }
+    }
+
+    /// Sends a part of a successful response. The result comes once there is room for the next; it
+    /// is false after the last part, and if the client has gone.
+    func send(
+        _ part: Bytes, headers: [(name: String, value: String)], isLast: Bool,
+        on loop: any EventLoop
+    ) -> EventLoopFuture<Bool> {
+        stream.start(status: 200, headers: headers)
+        stream.send(part)
+        if isLast || stream.isGone {
+            release()
+            stream.finish()
+            return loop.makeSucceededFuture(false)
+        }
+        if stream.isWritable { return loop.makeSucceededFuture(true) }
+        let room = loop.makePromise(of: Bool.self)
+        let timeout = loop.assumeIsolated().scheduleTask(in: Self.stallTimeout) { self.abandon() }
+        stalled = (room, timeout)
+        return room.futureResult
+    }
+
+    /// Breaks off a streamed response, so that the client does not take it for complete.
+    func abandon() {
+        guard !stream.isFinished else { return }
+        stream.reset()
+        resume()
+    }
+
+    private func resume() {
+        guard let (room, timeout) = stalled else { return }
+        stalled = nil
+        timeout.cancel()
+        if stream.isGone { release() }
+        room.succeed(!stream.isGone)
+    }
 
     /// Sends the whole answer.
     func finish(_ answer: Answer) {

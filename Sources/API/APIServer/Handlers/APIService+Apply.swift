@@ -46,8 +46,8 @@ extension APIService {
     ) -> JSON {
         var result = configuration
         switch part {
-        case .main: if kind.hasStatus { result["status"] = nil }
-        case .status:
+        case .main, .ephemeralContainers, .resize: if kind.hasStatus { result["status"] = nil }
+        case .status, .approval:
             let parts = ["apiVersion", "kind", "metadata", "status"]
             result.withMembers { $0.removeAll { !parts.contains($0.name) } }
             let named = ["name", "namespace", "uid", "resourceVersion", "managedFields"]

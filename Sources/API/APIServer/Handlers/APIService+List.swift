@@ -8,11 +8,15 @@ extension APIService {
     private static let selectionPage: Int64 = 1_000
 
     /// A page of the objects of a resource.
-    func list(_ call: ResourceCall) async throws(APIFailure) -> Answer {
+    func list(_ call: ResourceCall, _ exchange: Exchange) async throws(APIFailure) -> Outcome {
         let options = try ListOptions(call.request.query)
         let view = try view(call)
-        let filter = try filter(call, options)
-        return Answer(body: view.bytes(of: try await page(call, options, filter)))
+        let page = try await page(call, options, try filter(call, options))
+        guard page.byteCount > Exchange.streamedBytesMin, call.request.method != "HEAD" else {
+            return .answer(Answer(body: view.bytes(of: page)))
+        }
+        await exchange.stream(page, view, headers: call.warnings.headers)
+        return .stream
     }
 
     /// What the address and the selectors choose.
@@ -27,42 +31,27 @@ extension APIService {
         _ call: ResourceCall, _ options: ListOptions, _ filter: WatchFilter
     ) async throws(APIFailure) -> ListPage {
         if let token = options.continueToken {
+            if let page = try await continuedCachedPage(call, options, filter, token) {
+                return page
+            }
             return try await storedPage(call, options, filter, token.revision, after: token.after)
         }
         guard let version = options.resourceVersion else {
+            if let page = try await consistentCachedPage(call, options, filter) { return page }
             return try await storedPage(call, options, filter, .zero)
         }
         // A limit makes the rest of the list come at the same revision, and so exact.
         let isExact =
             options.match == .exact || (options.match == nil && version > 0 && options.limit > 0)
         if isExact { return try await storedPage(call, options, filter, Revision(version)) }
-        return try await cachedPage(call, filter, atLeast: version)
-    }
-
-    /// A list from the cache, in whole (Kubernetes: limits don't apply there).
-    private func cachedPage(
-        _ call: ResourceCall, _ filter: WatchFilter, atLeast version: Int64
-    ) async throws(APIFailure) -> ListPage {
-        let keys = call.resource.keys
         if version > 0 {
-            let current = try await store.revision(of: keys)
+            let current = try await store.revision(of: call.resource.keys)
             guard version <= current.rawValue else {
                 throw .tooLargeResourceVersion(version, current: current.rawValue)
             }
         }
-        try await freshCache(call, atLeast: Revision(max(1, version)))
-        let namespace = filter.namespace
-        let state = try await onLoop { caches in
-            caches.known(keys).map { ($0.entries(in: namespace), $0.revision) }
-        }
-        // It may have ended since: that must not look as if there were no objects.
-        guard let (entries, revision) = state else {
-            throw .serviceUnavailable("the resource is no longer served")
-        }
-        let chosen = entries.filter { entry in
-            filter.covers(entry.place) && filter.chooses(entry.object)
-        }
-        return ListPage(objects: chosen.map(\.object), revision: revision)
+        // As in Kubernetes, a limit does not apply here.
+        return try await cachedPage(call, filter, atLeast: Revision(version), limit: 0)
     }
 
     /// Waits until the cache of a resource has everything up to a revision, for as long as the
@@ -103,9 +92,9 @@ extension APIService {
         if let start, !start.starts(with: prefix) {
             throw .badRequest("continue key is not valid: it is of another namespace")
         }
-        let isFiltered = filter.selects != nil || filter.name != nil
+        let isFiltered = filter.selector != nil || filter.name != nil
         let view = try view(call)
-        let isParsed = filter.selects != nil || view.parsesObjects
+        let isParsed = filter.selector == nil && view.parsesObjects
         let readable = try await onLoop { caches in caches.known(keys)?.readableRevisions }
         while true {
             let wanted = isFiltered || limit == 0
@@ -119,9 +108,10 @@ extension APIService {
             var last: KeyValue?
             for keyValue in answer.answer.keyValues {
                 last = keyValue
-                let object = Self.checked(
-                    ObjectStore.object(keyValue), page.revision, readable, isParsed: isParsed)
+                var object = ObjectStore.object(keyValue)
                 if isFiltered, !chooses(filter, keyValue, object, keys) { continue }
+                object = Self.checked(object, page.revision, readable, isParsed: isParsed)
+                if filter.selector != nil, !object.isReadable { continue }
                 page.objects.append(object)
                 if limit > 0, page.objects.count == limit { break }
             }

@@ -12,7 +12,13 @@ extension APIService {
             throw .pageNotFound
         }
         switch subresource {
-        case "status" where call.kind.hasStatus: return try await status(call, verb)
+        case "status" where call.kind.hasStatus: return try await answer(.status, call, verb)
+        case "approval" where call.resource.isSigningRequests:
+            return try await answer(.approval, call, verb)
+        case "resize" where call.kind.traits.podSpecPath == "spec":
+            return try await answer(.resize, call, verb)
+        case "ephemeralcontainers" where call.kind.traits.podSpecPath == "spec":
+            return try await answer(.ephemeralContainers, call, verb)
         case "finalize" where Self.isNamespace(call.resource):
             guard verb == "update" else { throw .methodNotAllowed(call.kind, verb) }
             return try await update(call, .finalizers)
@@ -36,11 +42,16 @@ extension APIService {
         }
     }
 
-    private func status(_ call: ResourceCall, _ verb: String) async throws(APIFailure) -> Answer {
+    private func answer(
+        _ part: ObjectAdmission.Part, _ call: ResourceCall, _ verb: String
+    ) async throws(APIFailure) -> Answer {
+        if call.resource.isSigningRequests, verb != "get" {
+            try await authorizeSigner(part == .approval ? "approve" : "sign", call)
+        }
         switch verb {
         case "get": return try await get(call)
-        case "update": return try await update(call, .status)
-        case "patch": return try await patch(call, .status)
+        case "update": return try await update(call, part)
+        case "patch": return try await patch(call, part)
         default: throw .methodNotAllowed(call.kind, verb)
         }
     }

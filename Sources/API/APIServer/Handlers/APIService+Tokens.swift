@@ -123,7 +123,7 @@ extension APIService {
         if let client = authentication.user(of: request), try await isThere(client) {
             return client
         }
-        guard request.peerCertificate != nil || accounts.hasKey else {
+        guard request.header("authorization") == nil || accounts.hasKey else {
             throw .serviceUnavailable("the key for tokens is not known yet", retryAfterSeconds: 1)
         }
         throw .unauthorized

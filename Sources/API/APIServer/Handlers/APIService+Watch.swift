@@ -42,7 +42,7 @@ extension APIService {
                 begin(exchange, caches, call.resource, wish) { cache in
                     WatchSession.Start(
                         initial: startsWithState
-                            ? cache.entries(in: wish.filter.namespace) : [],
+                            ? cache.entries(for: wish.filter) : SortedEntries.Cursor(),
                         number: cache.nextNumber, after: cache.revision)
                 }
             }

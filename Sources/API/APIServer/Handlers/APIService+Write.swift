@@ -220,25 +220,12 @@ extension APIService {
         let kind = call.kind
         var object = given
         try ObjectMetadata.prepareForUpdate(&object, old: old, kind, call.name)
-        switch part {
-        case .main: if kind.hasStatus { object["status"] = old["status"] }
-        case .status, .finalizers:
-            var whole = old
-            if part == .status {
-                whole["status"] = object["status"]
-                for field in call.resource.metadataWithStatus {
-                    whole["metadata"][field] = object["metadata"][field]
-                }
-            } else {
-                whole["spec"]["finalizers"] = object["spec"]["finalizers"]
-            }
-            whole["metadata", default: .emptyObject]["managedFields"] =
-                object["metadata"]["managedFields"]
-            object = whole
-        }
+        object = part.merged(object, into: old, call.resource)
         object = try ObjectAdmission.admitted(
             object, old: old, call.resource, part, warnings: call.warnings)
-        if part == .main { ObjectMetadata.countGeneration(&object, old: old, kind) }
+        if part == .main || part.writesPodSpec {
+            ObjectMetadata.countGeneration(&object, old: old, kind)
+        }
         return object
     }
 

@@ -35,15 +35,24 @@ struct APIService: Sendable {
         let entry: AuditEntry? = facts.cluster?.hooks.audit.map {
             AuditEntry(receivedAtMicroseconds: $0.nowMicroseconds)
         }
+        func count(_ code: Int) {
+            metrics.addInFlight(request, -1)
+            metrics.count(
+                APIMetrics.Labels(request, served: registry.contents), code,
+                nanoseconds: surroundings.monotonic() - start)
+        }
+        metrics.addInFlight(request, 1)
         do throws(APIFailure) {
             switch try await outcome(of: exchange, entry) {
             case .answer(let answer):
                 audit(entry, request, status: answer.status)
+                count(answer.status)
                 exchange.answer(answer)
-                metrics.count(request, answer.status, since: start, until: surroundings.monotonic())
             case .stream:
-                audit(entry, request, status: 200, isStream: true)
-                metrics.count(request, 200, since: start, until: start)
+                // A streamed list is complete by now.
+                let isList = APIMetrics.Labels(request, served: registry.contents).verb == "LIST"
+                audit(entry, request, status: 200, isStream: !isList)
+                count(200)
             }
         } catch {
             if error.code >= 500 {
@@ -55,8 +64,8 @@ struct APIService: Sendable {
                     ])
             }
             audit(entry, request, status: error.code, failure: error)
+            count(error.code)
             exchange.answer(Answer(error))
-            metrics.count(request, error.code, since: start, until: surroundings.monotonic())
         }
     }
 
@@ -141,7 +150,7 @@ struct APIService: Sendable {
         }
         switch verb {
         case "get": return .answer(try await get(call))
-        case "list": return .answer(try await list(call))
+        case "list": return try await list(call, exchange)
         case "watch":
             try await watch(call, exchange)
             return .stream

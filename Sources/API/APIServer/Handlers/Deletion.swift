@@ -21,6 +21,12 @@ struct Deletion {
     init(of object: JSON, kind: KindDefinition, options: DeleteOptions, nowSeconds: Int64) {
         var marked = object
         Self.record(options.propagation, in: &marked)
+        if kind.group == "apiextensions.k8s.io", object["metadata"]["deletionTimestamp"] == nil {
+            let cleanup = JSON.string(DefinitionStatus.cleanupFinalizer)
+            let others = (marked["metadata"]["finalizers"].arrayValue ?? [])
+                .filter { $0 != cleanup }
+            marked["metadata"]["finalizers"] = .array(others + [cleanup])
+        }
         var grace = Self.grace(kind.strategy.deletionGraceSeconds(object), options)
         let earlier = object["metadata"]["deletionGracePeriodSeconds"].integerValue
         let isMarked = object["metadata"]["deletionTimestamp"].stringValue != nil

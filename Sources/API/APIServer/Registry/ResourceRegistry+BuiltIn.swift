@@ -6,7 +6,9 @@ extension ResourceRegistry {
     /// Serves the kinds that are built in.
     static func builtIn() -> ResourceRegistry {
         let table = SchemaTable(BuiltInKinds.schemas.mapValues { .object($0) })
-        var resources = BuiltInKinds.all.map { ServedResource($0, table: table) }
+        var resources = (BuiltInKinds.all + [AutoscalerVersions.olderKind]).map {
+            ServedResource($0, table: table)
+        }
         // What is no review is asked of an object, as a TokenRequest of a service account.
         for kind in BuiltInKinds.virtual
         where APIService.reviewGroups.contains(kind.group) && kind.kind.hasSuffix("Review") {

@@ -43,6 +43,12 @@ struct RegistryContents: Sendable {
         return positions[name].map { resources[$0] }
     }
 
+    func serves(_ address: ResourceAddress) -> Bool {
+        let name = GroupVersionResource(
+            group: address.group, version: address.version, resource: address.resource)
+        return positions[name] != nil
+    }
+
     /// The resources of a group and version.
     func resources(group: String, version: String) -> [ServedResource] {
         resources.filter { $0.kind.group == group && $0.kind.version == version }

@@ -1,57 +1,131 @@
 internal import Synchronization
 
-/// Counts requests, under Kubernetes' names.
+/// Counts requests, under Kubernetes' names and labels.
 final class APIMetrics: Sendable {
-    private struct Series: Hashable {
-        var method: String
-        var code: Int
+    /// What a request is counted under. No value is free text of a client, so the number of series
+    /// is bounded.
+    struct Labels: Hashable {
+        var verb: String
+        var group: String = ""
+        var version: String = ""
+        var resource: String = ""
+        var subresource: String = ""
+        var scope: String = ""
+        var dryRun: String = ""
+
+        var text: String {
+            "component=\"\(resource.isEmpty ? "" : "apiserver")\",dry_run=\"\(dryRun)\","
+                + "group=\"\(group)\",resource=\"\(resource)\",scope=\"\(scope)\","
+                + "subresource=\"\(subresource)\",verb=\"\(verb)\",version=\"\(version)\""
+        }
     }
 
-    private struct State {
-        var requests: [Series: Int] = [:]
+    private struct Series {
+        var codes: [Int: Int] = [:]
+        /// Not cumulative; the last is +Inf.
+        var buckets: [Int] = Array(repeating: 0, count: APIMetrics.bounds.count + 1)
         var nanoseconds: Int64 = 0
-        var answered = 0
     }
 
-    private let state = Mutex(State())
-    private static let methods: Set = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"]
+    /// kube-apiserver's buckets, in seconds: dashboards and alerts name them.
+    private static let bounds: [Double] = [
+        0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30,
+        45, 60,
+    ]
 
-    /// A request has been answered.
-    func count(_ request: HTTPRequest, _ code: Int, since start: Int64, until end: Int64) {
-        // Methods come from clients; unknown ones must not make new series.
-        let method = Self.methods.contains(request.method) ? request.method : "other"
-        state.withLock { state in
-            state.requests[Series(method: method, code: code), default: 0] += 1
-            state.nanoseconds += end - start
-            state.answered += 1
+    private let series: Mutex<[Labels: Series]> = Mutex([:])
+    private let reads: Atomic<Int> = Atomic(0)
+    private let writes: Atomic<Int> = Atomic(0)
+
+    /// A request starts (1) or ends (-1).
+    func addInFlight(_ request: HTTPRequest, _ change: Int) {
+        if request.method == "GET" || request.method == "HEAD" {
+            reads.add(change, ordering: .relaxed)
+        } else {
+            writes.add(change, ordering: .relaxed)
         }
     }
 
-    /// The page.
+    func count(_ labels: Labels, _ code: Int, nanoseconds: Int64) {
+        let seconds: Double = Double(nanoseconds) / 1e9
+        let bucket: Int = Self.bounds.firstIndex { seconds <= $0 } ?? Self.bounds.count
+        func add(to series: inout Series) {
+            series.codes[code, default: 0] += 1
+            series.buckets[bucket] += 1
+            series.nanoseconds += nanoseconds
+        }
+        series.withLock { add(to: &$0[labels, default: Series()]) }
+    }
+
     func text(watches: Int) -> String {
-        let now = state.withLock { $0 }
-        var text = """
-            # HELP apiserver_request_total Requests answered, by method and status.
-            # TYPE apiserver_request_total counter
-
-            """
-        let order = now.requests.sorted {
-            ($0.key.method, $0.key.code) < ($1.key.method, $1.key.code)
+        let all: [(labels: String, series: Series)] = series.withLock { $0 }
+            .map { ($0.key.text, $0.value) }.sorted { $0.0 < $1.0 }
+        var text: String = Self.head("request_total", "counter", "Requests, by status code.")
+        for (labels, series) in all {
+            for (code, count) in series.codes.sorted(by: { $0.key < $1.key }) {
+                text += "apiserver_request_total{code=\"\(code)\",\(labels)} \(count)\n"
+            }
         }
-        for (series, count) in order {
-            text += "apiserver_request_total{verb=\"\(series.method)\",code=\"\(series.code)\"} "
-            text += "\(count)\n"
-        }
-        text += """
-            # HELP apiserver_request_duration_seconds Time from a complete request to its answer.
-            # TYPE apiserver_request_duration_seconds summary
-            apiserver_request_duration_seconds_sum \(Double(now.nanoseconds) / 1e9)
-            apiserver_request_duration_seconds_count \(now.answered)
-            # HELP apiserver_longrunning_requests Watches that are open.
-            # TYPE apiserver_longrunning_requests gauge
-            apiserver_longrunning_requests{verb="WATCH"} \(watches)
+        text += Self.head(
+            "request_duration_seconds", "histogram",
+            "Time to the response; for a watch or a connection, to its start.")
+        for (labels, series) in all { text += Self.histogram(labels, series) }
+        text += Self.head("current_inflight_requests", "gauge", "Requests being processed.")
+        let name: String = "apiserver_current_inflight_requests"
+        text += "\(name){request_kind=\"mutating\"} \(writes.load(ordering: .relaxed))\n"
+        text += "\(name){request_kind=\"readOnly\"} \(reads.load(ordering: .relaxed))\n"
+        text += Self.head("longrunning_requests", "gauge", "Open watches.")
+        return text + "apiserver_longrunning_requests{verb=\"WATCH\"} \(watches)\n"
+    }
 
-            """
-        return text
+    private static func head(_ name: String, _ type: String, _ help: String) -> String {
+        "# HELP apiserver_\(name) \(help)\n# TYPE apiserver_\(name) \(type)\n"
+    }
+
+    private static func histogram(_ labels: String, _ series: Series) -> String {
+        let name: String = "apiserver_request_duration_seconds"
+        let limits: [String] = bounds.map { $0 == $0.rounded() ? "\(Int($0))" : "\($0)" } + ["+Inf"]
+        var text: String = ""
+        var count: Int = 0
+        for (limit, bucket) in zip(limits, series.buckets) {
+            count += bucket
+            text += "\(name)_bucket{\(labels),le=\"\(limit)\"} \(count)\n"
+        }
+        text += "\(name)_sum{\(labels)} \(Double(series.nanoseconds) / 1e9)\n"
+        return text + "\(name)_count{\(labels)} \(count)\n"
+    }
+}
+
+extension APIMetrics.Labels {
+    private static let methods: Set<String> = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"]
+    private static let pages: Set<String> = ["healthz", "livez", "readyz", "metrics", "version"]
+    private static let connections: Set<String> = ["log", "exec", "attach", "portforward", "proxy"]
+    private static let subresources: Set<String> = connections.union([
+        "status", "scale", "finalize", "token", "binding", "eviction", "approval", "resize",
+        "ephemeralcontainers",
+    ])
+
+    init(_ request: HTTPRequest, served: RegistryContents) {
+        self.init(verb: Self.methods.contains(request.method) ? request.method : "other")
+        guard case .resource(let address) = ResourcePath(request.segments) else {
+            if let page = request.segments.first, Self.pages.contains(page) {
+                subresource = "/" + page
+            }
+            return
+        }
+        guard served.serves(address) else { return }
+        (group, version, resource) = (address.group, address.version, address.resource)
+        if let name = address.subresource, Self.subresources.contains(name) { subresource = name }
+        scope =
+            address.name != nil || verb == "POST"
+            ? "resource" : address.namespace != nil ? "namespace" : "cluster"
+        if request.query["dryRun"] == "All" { dryRun = "All" }
+        if Self.connections.contains(subresource) {
+            verb = "CONNECT"
+        } else if verb == "GET", address.name == nil {
+            verb = (try? request.query.flag("watch")) == true ? "WATCH" : "LIST"
+        } else if verb == "PATCH", request.contentType == "application/apply-patch+yaml" {
+            verb = "APPLY"
+        }
     }
 }

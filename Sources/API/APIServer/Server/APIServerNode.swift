@@ -127,8 +127,13 @@ package struct APIServerNode: Sendable {
             certificate: identity.serverStem + ".crt", key: identity.serverStem + ".key",
             trustedAuthorities: await cluster.certificates.trustFile, acceptsClientCertificate: true)
         let listener = try await loop.submit {
-            try Listener(
-                loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: files)
+            var limits = HTTP2Limits()
+            limits.headerListBytesMax = RequestInlet.headBytesMax
+            // Frames have 16 KiB.
+            limits.continuationsMax = RequestInlet.headBytesMax >> 14 + 8
+            return try Listener(
+                loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: files,
+                limits: limits)
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
         let port = try await listener.bind(host: host, port: settings.port).get()

@@ -1,3 +1,4 @@
+internal import Kinds
 internal import Primitives
 internal import ResourceModel
 
@@ -8,6 +9,8 @@ struct VersionedObject: Sendable, Equatable {
     var bytes: Bytes
     /// The revision that made it.
     var revision: Revision
+    /// Set for an object of a watch cache.
+    var selectorValues: SelectorValues?
 
     /// What the store has under a key.
     init(bytes: Bytes, revision: Revision) {
@@ -17,7 +20,8 @@ struct VersionedObject: Sendable, Equatable {
 
     /// Encodes an object for the store.
     init(_ object: JSON, revision: Revision = .zero) {
-        bytes = Self.storageForm(object).encoded
+        let isOlder = object["apiVersion"].stringValue == AutoscalerVersions.olderVersion
+        bytes = Self.storageForm(isOlder ? AutoscalerVersions.newer(object) : object).encoded
         self.revision = revision
     }
 
@@ -65,6 +69,9 @@ struct VersionedObject: Sendable, Equatable {
     /// - Throws: if the store has no JSON there.
     func parsed(apiVersion: String) throws(JSONError) -> JSON {
         var object = try JSON(parsing: bytes)
+        if apiVersion == AutoscalerVersions.olderVersion {
+            object = AutoscalerVersions.older(object)
+        }
         object["apiVersion"] = .string(apiVersion)
         object["metadata", default: .emptyObject]["resourceVersion"] =
             revision == .zero ? nil : .string("\(revision)")
@@ -73,8 +80,8 @@ struct VersionedObject: Sendable, Equatable {
 
     /// Appends what clients see of it; it must be `checked`, now or when the cache took it in.
     func write(apiVersion: String, to output: inout Bytes) {
-        guard let parts = Parts(bytes) else {
-            // Somebody else has written it, in another order. What is no JSON is shown empty:
+        guard apiVersion != AutoscalerVersions.olderVersion, let parts = Parts(bytes) else {
+            // It is converted, or was written in another order. What is no JSON is shown empty:
             // otherwise the list around it would be none either.
             let object = (try? parsed(apiVersion: apiVersion)) ?? .emptyObject
             object.write(to: &output)

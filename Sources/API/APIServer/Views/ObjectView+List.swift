@@ -11,34 +11,56 @@ struct ListPage: Sendable {
     var continueToken: String?
     /// How many objects follow, where it is known.
     var remaining: Int64?
+
+    var byteCount: Int { objects.reduce(0) { $0 + $1.bytes.count } }
 }
 
 extension ObjectView {
+    static let listEnd: Bytes = Bytes("]}\n".utf8)
+
     /// A page of a list, in this view.
     func bytes(of page: ListPage) -> Bytes {
-        let metadata = Self.metadata(of: page)
-        if case .table = form {
-            var bytes: Bytes = []
-            writeTable(page.objects, listMetadata: metadata, to: &bytes)
-            return bytes
+        var bytes = head(of: page)
+        bytes.reserveCapacity(bytes.count + page.byteCount + 48 * page.objects.count + 8)
+        for (index, object) in page.objects.enumerated() {
+            write(item: object, isFirst: index == 0, to: &bytes)
         }
+        bytes += Self.listEnd
+        return bytes
+    }
+
+    /// Everything before the first item.
+    func head(of page: ListPage) -> Bytes {
+        let metadata = Self.metadata(of: page)
         var (apiVersion, kind) = (self.kind.apiVersion, self.kind.kind + "List")
-        if case .metadata(let version) = form {
+        switch form {
+        case .table(let version, _): return tableHead(version, listMetadata: metadata)
+        case .metadata(let version):
             (apiVersion, kind) = ("meta.k8s.io/\(version)", "PartialObjectMetadataList")
+        case .object: break
         }
         let head: JSON = [
             "kind": .string(kind), "apiVersion": .string(apiVersion), "metadata": metadata,
         ]
-        var bytes = head.encoded
-        bytes.reserveCapacity(page.objects.reduce(256) { $0 + $1.bytes.count + 48 })
-        bytes.removeLast()
-        bytes.append(contentsOf: ",\"items\":[".utf8)
-        for (index, object) in page.objects.enumerated() {
-            if index > 0 { bytes.append(UInt8(ascii: ",")) }
-            write(object, to: &bytes)
+        return Bytes(head.encoded.dropLast()) + Bytes(",\"items\":[".utf8)
+    }
+
+    /// Appends an item of a list, or a row of a table.
+    func write(item object: VersionedObject, isFirst: Bool, to bytes: inout Bytes) {
+        if !isFirst { bytes.append(UInt8(ascii: ",")) }
+        guard case .table(let version, let includes) = form else {
+            return write(object, to: &bytes)
         }
-        bytes.append(contentsOf: "]}\n".utf8)
-        return bytes
+        let parsed = parsed(object)
+        let nowSeconds = now()
+        let name = parsed["metadata"]["name"] ?? ""
+        var row: JSON = ["cells": .array([name] + kind.columns.map { $0.cell(parsed, nowSeconds) })]
+        switch includes {
+        case .none: break
+        case .metadata: row["object"] = Self.partial(parsed, version)
+        case .object: row["object"] = parsed
+        }
+        row.write(to: &bytes)
     }
 
     private static func metadata(of page: ListPage) -> JSON {
@@ -50,33 +72,21 @@ extension ObjectView {
         return metadata
     }
 
-    /// Appends a table (meta.k8s.io Table) with a row for each object. One object at a time is
-    /// parsed: hundreds of them would not stay in the processor's cache until they are written.
-    func writeTable(_ objects: [VersionedObject], listMetadata: JSON, to bytes: inout Bytes) {
-        guard case .table(let version, let includes) = form else { return }
+    /// Appends a table (meta.k8s.io Table) of one row.
+    func writeTable(_ object: VersionedObject, _ version: String, to bytes: inout Bytes) {
+        let metadata: JSON = ["resourceVersion": .string("\(object.revision)")]
+        bytes += tableHead(version, listMetadata: metadata)
+        write(item: object, isFirst: true, to: &bytes)
+        bytes.append(contentsOf: "]}".utf8)
+    }
+
+    private func tableHead(_ version: String, listMetadata: JSON) -> Bytes {
         let head: JSON = [
             "kind": "Table", "apiVersion": .string("meta.k8s.io/\(version)"),
             "metadata": listMetadata,
             "columnDefinitions": showsColumns ? .array(columnDefinitions) : .null,
         ]
-        head.write(to: &bytes)
-        bytes.removeLast()
-        bytes.append(contentsOf: ",\"rows\":[".utf8)
-        let nowSeconds = now()
-        for (index, object) in objects.enumerated() {
-            let parsed = parsed(object)
-            let name = parsed["metadata"]["name"] ?? ""
-            let cells = [name] + kind.columns.map { $0.cell(parsed, nowSeconds) }
-            var row: JSON = ["cells": .array(cells)]
-            switch includes {
-            case .none: break
-            case .metadata: row["object"] = Self.partial(parsed, version)
-            case .object: row["object"] = parsed
-            }
-            if index > 0 { bytes.append(UInt8(ascii: ",")) }
-            row.write(to: &bytes)
-        }
-        bytes.append(contentsOf: "]}".utf8)
+        return Bytes(head.encoded.dropLast()) + Bytes(",\"rows\":[".utf8)
     }
 
     private var columnDefinitions: [JSON] {

@@ -18,12 +18,21 @@ struct ObjectView: Sendable {
         case object = "Object"
     }
 
+    /// Equal for views of one resource that write the same.
+    struct Key: Sendable, Equatable {
+        var form: Form
+        var apiVersion: String
+        var laterDefaults: ObjectIdentifier?
+        var showsColumns: Bool = true
+    }
+
     /// The resource.
     let kind: KindDefinition
+    private(set) var key: Key
     /// How it is shown.
-    let form: Form
+    var form: Form { key.form }
     /// Tables say what their columns are.
-    private(set) var showsColumns = true
+    var showsColumns: Bool { key.showsColumns }
     /// What objects in the store may still lack.
     private let laterDefaults: LaterDefaults?
     /// Seconds since 1970.
@@ -32,7 +41,9 @@ struct ObjectView: Sendable {
     init(_ resource: ServedResource, form: Form, now: @escaping @Sendable () -> Int64) {
         kind = resource.kind
         laterDefaults = resource.laterDefaults
-        self.form = form
+        key = Key(
+            form: form, apiVersion: resource.kind.apiVersion,
+            laterDefaults: resource.laterDefaults.map { ObjectIdentifier($0) })
         self.now = now
     }
 
@@ -42,7 +53,7 @@ struct ObjectView: Sendable {
     /// The same view of the first or a later event of a watch.
     func asShown(first: Bool) -> ObjectView {
         var view = self
-        if case .table = form { view.showsColumns = first }
+        if case .table = form { view.key.showsColumns = first }
         return view
     }
 
@@ -58,12 +69,10 @@ struct ObjectView: Sendable {
     func write(_ object: VersionedObject, to bytes: inout Bytes) {
         switch form {
         case .object where laterDefaults != nil: parsed(object).write(to: &bytes)
-        case .object: object.write(apiVersion: kind.apiVersion, to: &bytes)
+        case .object: object.write(apiVersion: key.apiVersion, to: &bytes)
         case .metadata(let version):
             Self.partial(parsed(object), version).write(to: &bytes)
-        case .table:
-            let metadata: JSON = ["resourceVersion": .string("\(object.revision)")]
-            writeTable([object], listMetadata: metadata, to: &bytes)
+        case .table(let version, _): writeTable(object, version, to: &bytes)
         }
     }
 
@@ -121,21 +130,5 @@ struct ObjectView: Sendable {
             "kind": "PartialObjectMetadata", "apiVersion": .string("meta.k8s.io/\(version)"),
             "metadata": object["metadata"] ?? .emptyObject,
         ]
-    }
-}
-
-extension ObjectView: Hashable {
-    /// Views that write the same. (The clock does not count.)
-    static func == (left: Self, right: Self) -> Bool {
-        left.form == right.form && left.showsColumns == right.showsColumns
-            && left.kind.apiVersion == right.kind.apiVersion
-            && left.kind.resource == right.kind.resource
-            && left.laterDefaults === right.laterDefaults
-    }
-
-    func hash(into hasher: inout Hasher) {
-        hasher.combine(form)
-        hasher.combine(showsColumns)
-        hasher.combine(kind.apiVersion)
     }
 }

@@ -1,5 +1,4 @@
 internal import Primitives
-internal import ResourceModel
 
 /// A change of one object, as the watch cache keeps it. Belongs to the event loop.
 final class CacheEvent {
@@ -12,18 +11,10 @@ final class CacheEvent {
     /// The object before the change; nil for a creation.
     let previous: VersionedObject?
     /// What was written for watchers that see the same, while it is being published.
-    private var written: [Written: Bytes] = [:]
-
-    /// The parsed objects, while it is being published.
-    private var parsed: (object: JSON?, previous: JSON?) = (nil, nil)
+    private var written: [(type: WatchEventType, view: ObjectView.Key, line: Bytes)] = []
 
     /// Who reads it from now on comes alone: nothing is kept for others.
     private var isPublished = false
-
-    private struct Written: Hashable {
-        var type: WatchEventType
-        var view: ObjectView
-    }
 
     init(revision: Revision, place: String, object: VersionedObject?, previous: VersionedObject?) {
         self.revision = revision
@@ -40,8 +31,8 @@ final class CacheEvent {
         guard filter.covers(place) else { return nil }
         // Of what nobody can read watchers keep what they have seen of it last.
         if object?.isReadable == false { return nil }
-        let isIn = matches(object, filter, \.object)
-        let wasIn = matches(previous, filter, \.previous)
+        let isIn = object.map(filter.chooses) ?? false
+        let wasIn = previous.map(filter.chooses) ?? false
         switch (wasIn, isIn) {
         case (false, true): return object.map { (.added, $0) }
         case (true, true): return object.map { (.modified, $0) }
@@ -51,32 +42,20 @@ final class CacheEvent {
         }
     }
 
-    private func matches(
-        _ object: VersionedObject?, _ filter: WatchFilter,
-        _ place: WritableKeyPath<(object: JSON?, previous: JSON?), JSON?>
-    ) -> Bool {
-        guard let object else { return false }
-        guard filter.selects != nil else { return true }
-        // What is no JSON has no labels.
-        let json = parsed[keyPath: place] ?? (try? JSON(parsing: object.bytes)) ?? .null
-        if !isPublished { parsed[keyPath: place] = json }
-        return filter.matches(json)
-    }
-
     /// A line for the watchers of a view, written once for all of them.
     func line(_ type: WatchEventType, _ object: VersionedObject, _ view: ObjectView) -> Bytes {
-        let key = Written(type: type, view: view)
-        if let line = written[key] { return line }
+        if let known = written.first(where: { $0.type == type && $0.view == view.key }) {
+            return known.line
+        }
         let line = view.line(type, object)
-        if !isPublished { written[key] = line }
+        if !isPublished { written.append((type, view.key, line)) }
         return line
     }
 
-    /// Forgets what was written and parsed.
+    /// Forgets what was written.
     func wasPublished() {
         isPublished = true
-        written = [:]
-        parsed = (nil, nil)
+        written = []
     }
 }
 
@@ -96,25 +75,19 @@ struct WatchFilter: Sendable {
     /// Only this object.
     var name: String?
     /// Beyond that, what selectors say of the object; nil without selectors.
-    var selects: (@Sendable (JSON) -> Bool)?
+    var selector: ObjectSelector?
 
     /// Whether the place of an object is in it at all.
     func covers(_ place: String) -> Bool {
         if let namespace, !Self.isPrefix(namespace, of: place) { return false }
         guard let name else { return true }
-        return place.hasSameBytes(as: name)
-            || place.utf8.reversed().starts(with: ("/" + name).utf8.reversed())
+        let bytes = place.utf8
+        let start = bytes.lastIndex(of: UInt8(ascii: "/")).map(bytes.index(after:))
+        return bytes[(start ?? bytes.startIndex)...].elementsEqual(name.utf8)
     }
-
-    /// Whether selectors choose the object.
-    func matches(_ object: JSON) -> Bool { selects?(object) ?? true }
 
     /// Whether selectors choose the object; what is no JSON has no labels.
-    func chooses(_ object: VersionedObject) -> Bool {
-        guard selects != nil else { return true }
-        // What is no JSON has no labels, so that nothing chooses it.
-        return (try? JSON(parsing: object.bytes)).map(matches) ?? false
-    }
+    func chooses(_ object: VersionedObject) -> Bool { selector?.matches(object) ?? true }
 
     private static func isPrefix(_ namespace: String, of place: String) -> Bool {
         place.utf8.count > namespace.utf8.count

@@ -33,30 +33,37 @@ struct CacheFeed: Sendable {
 
     /// Answers true once the cache is closed.
     private func fillAndFollow() async throws -> Bool {
-        let (keyValues, revision) = try await read()
+        var (entries, revision) = try await read()
         var request = WatchRequest(keys.range(namespace: nil), startRevision: revision.next)
         request.wantsProgress = true
         let watch = client.watch(request)
         defer { watch.close() }
-        let isClosed = try await loop.submit { [cache] in
+        let isClosed = try await loop.submit { [cache, entries, revision] in
             let cache = cache.value
             guard !cache.isClosed else { return true }
             cache.requestProgress = { watch.requestProgress() }
             cache.closeFeed = { watch.close() }
-            cache.fill(keyValues, at: revision)
+            cache.fill(entries, at: revision)
             return false
         }.get()
         if isClosed { return true }
+        // The cache alone decides how long objects stay in memory.
+        entries = []
+        let fields = SelectorValues.fields(of: keys)
         while let batch = try await watch.next() {
             let news = checked(batch)
-            try await loop.submit { [cache] in cache.value.apply(news) }.get()
+            let values = news.events.map { event in
+                event.kind == .put ? SelectorValues(of: event.keyValue.value, fields: fields) : nil
+            }
+            try await loop.submit { [cache] in cache.value.apply(news, values: values) }.get()
         }
         return try await loop.submit { [cache] in cache.value.isClosed }.get()
     }
 
     /// Everything, at one revision.
-    private func read() async throws(KeyValueFailure) -> ([KeyValue], Revision) {
-        var found: [KeyValue] = []
+    private func read() async throws(KeyValueFailure) -> ([ResourceCache.Entry], Revision) {
+        let fields = SelectorValues.fields(of: keys)
+        var found: [ResourceCache.Entry] = []
         var revision = Revision.zero
         var start: Bytes?
         while true {
@@ -64,8 +71,14 @@ struct CacheFeed: Sendable {
                 keys.range(namespace: nil, from: start), limit: Self.pageKeys, revision: revision)
             let page = try await client.range(request, isSerializable: false)
             if revision == .zero { revision = page.revision }
-            found += page.answer.keyValues.map { checked($0) }
-            guard page.answer.hasMore, let last = found.last else { return (found, revision) }
+            for keyValue in page.answer.keyValues {
+                var object = ObjectStore.object(checked(keyValue))
+                object.selectorValues = SelectorValues(of: object.bytes, fields: fields)
+                found.append(.init(place: keys.place(of: keyValue.key), object: object))
+            }
+            guard page.answer.hasMore, let last = page.answer.keyValues.last else {
+                return (found, revision)
+            }
             start = last.key + [0]
         }
     }

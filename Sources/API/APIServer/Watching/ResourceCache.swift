@@ -1,6 +1,5 @@
 internal import NIOCore
 internal import Primitives
-internal import ResourceModel
 internal import StoreModel
 
 /// All objects of one resource and its latest changes, fed by one watch of the store and shared by
@@ -30,7 +29,7 @@ final class ResourceCache {
 
     private let keys: RegistryKeys
     /// In the order of places.
-    private(set) var entries: [Entry] = []
+    private var sorted = SortedEntries()
     /// Everything up to here is in it; zero before it is loaded.
     private(set) var revision = Revision.zero
     /// Changes after this revision are in the window, or can still come.
@@ -94,20 +93,25 @@ final class ResourceCache {
         number(after: revision).map { events[($0 - firstNumber)...] }
     }
 
-    /// The entries of a namespace, or all.
-    func entries(in namespace: String?) -> ArraySlice<Entry> {
-        guard let namespace else { return entries[...] }
-        let start = position(of: namespace + "/")
-        let end = position(of: namespace + "0")
-        return entries[start..<end]
+    var entries: SortedEntries.Cursor { sorted.cursor() }
+
+    /// The entries of a namespace, or all; only those after a place if one is given.
+    func entries(in namespace: String?, after place: String? = nil) -> SortedEntries.Cursor {
+        sorted.cursor(
+            from: place.map { $0 + "\0" } ?? namespace.map { $0 + "/" } ?? "",
+            to: namespace.map { $0 + "0" })
+    }
+
+    /// The entries that a filter's namespace and name can cover.
+    func entries(for filter: WatchFilter) -> SortedEntries.Cursor {
+        guard let name = filter.name, let namespace = filter.namespace else {
+            return entries(in: filter.namespace)
+        }
+        return sorted.cursor(from: "\(namespace)/\(name)", to: "\(namespace)/\(name)\0")
     }
 
     /// The object at a place, if there is one.
-    func object(at place: String) -> VersionedObject? {
-        let index = position(of: place)
-        guard index < entries.count, entries[index].place.exact == place.exact else { return nil }
-        return entries[index].object
-    }
+    func object(at place: String) -> VersionedObject? { sorted.object(at: place) }
 
     /// Fulfilled once everything up to a revision is in the cache; fails if that takes longer than
     /// `patience`, as it does while the store is away.
@@ -185,12 +189,8 @@ struct CacheBehind: Error {}
 /// What the feed brings.
 extension ResourceCache {
     /// Everything there is at a revision. Watchers of an earlier filling have lost their place.
-    func fill(_ keyValues: [KeyValue], at revision: Revision) {
-        entries = keyValues.map {
-            Entry(
-                place: keys.place(of: $0.key),
-                object: VersionedObject(bytes: $0.value, revision: $0.modRevision))
-        }
+    func fill(_ entries: [Entry], at revision: Revision) {
+        sorted = SortedEntries(entries)
         unreadableCount = entries.count(where: { !$0.object.isReadable })
         unreadableChange = revision
         self.revision = revision
@@ -209,8 +209,11 @@ extension ResourceCache {
     }
 
     /// The next changes, whole revisions.
-    func apply(_ batch: WatchBatch) {
-        for event in batch.events { append(event) }
+    /// - Parameter values: those of each event's object, if the feed has extracted them.
+    func apply(_ batch: WatchBatch, values: [SelectorValues?] = []) {
+        for (index, event) in batch.events.enumerated() {
+            append(event, index < values.count ? values[index] : nil)
+        }
         if batch.revision > revision { revision = batch.revision }
         if !batch.events.isEmpty {
             // Watchers were not told of what nobody could read, but lists have shown that there is
@@ -229,25 +232,11 @@ extension ResourceCache {
         tellWaiting()
     }
 
-    private func append(_ change: Event) {
+    private func append(_ change: Event, _ values: SelectorValues?) {
         let place = keys.place(of: change.keyValue.key)
-        let index = position(of: place)
-        let isThere = index < entries.count && entries[index].place.exact == place.exact
-        let previous = isThere ? entries[index].object : nil
-        var object: VersionedObject?
-        switch change.kind {
-        case .put:
-            let new = VersionedObject(
-                bytes: change.keyValue.value, revision: change.keyValue.modRevision)
-            object = new
-            if isThere {
-                entries[index].object = new
-            } else {
-                entries.insert(Entry(place: place, object: new), at: index)
-            }
-        case .delete:
-            if isThere { entries.remove(at: index) }
-        }
+        var object = change.kind == .put ? ObjectStore.object(change.keyValue) : nil
+        object?.selectorValues = values
+        let previous = sorted.set(object, at: place)
         let event = CacheEvent(
             revision: change.keyValue.modRevision, place: place, object: object,
             previous: previous)
@@ -287,15 +276,5 @@ extension ResourceCache {
             waiter.done.succeed(())
         }
         if !waiting.isEmpty { requestProgress() }
-    }
-
-    /// Where a place is among the entries, or would be.
-    private func position(of place: String) -> Int {
-        var (low, high) = (0, entries.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if entries[middle].place.exact < place.exact { low = middle + 1 } else { high = middle }
-        }
-        return low
     }
 }

@@ -26,7 +26,7 @@ final class WatchSession: StreamReceiver {
     private unowned let cache: ResourceCache
     private let loop: any EventLoop
     /// Objects that it begins with.
-    private var initial: ArraySlice<ResourceCache.Entry>
+    private var initial: SortedEntries.Cursor
     private var initialRevision: Revision
     private var isMarkDue: Bool
     /// Changes from before the window.
@@ -36,6 +36,9 @@ final class WatchSession: StreamReceiver {
     /// The cache's events up to this revision are left out.
     private let after: Revision
     private var hasSentRow = false
+    /// The view of every event but the first.
+    private let laterView: ObjectView
+    private var unsent: Bytes = []
     private var isOver = false
     private var timeout: Scheduled<Void>?
     private var bookmark: Scheduled<Void>?
@@ -55,6 +58,7 @@ final class WatchSession: StreamReceiver {
         after = start.after
         initialRevision = cache.revision
         isMarkDue = wish.marksEndOfInitial
+        laterView = wish.view.asShown(first: false)
     }
 
     /// The version in which it shows objects.
@@ -63,7 +67,7 @@ final class WatchSession: StreamReceiver {
     /// Where a watch begins.
     struct Start {
         /// Objects to be shown as added.
-        var initial: ArraySlice<ResourceCache.Entry> = []
+        var initial: SortedEntries.Cursor = SortedEntries.Cursor()
         /// Changes that have left the window.
         var history: ArraySlice<CacheEvent> = []
         /// The number of the first event.
@@ -85,12 +89,13 @@ final class WatchSession: StreamReceiver {
 
     /// Sends what there is, as far as there is room.
     func pump() {
+        defer { flush() }
         while !isOver, stream.isWritable {
-            if let entry = initial.popFirst() {
+            if let entry = initial.next() {
                 if matches(entry) { send(.added, entry.object, shared: nil) }
             } else if isMarkDue {
                 isMarkDue = false
-                stream.send(wish.view.bookmark(initialRevision, endsInitial: true))
+                enqueue(wish.view.bookmark(initialRevision, endsInitial: true))
             } else if let event = history.popFirst() {
                 // Nobody else reads it, and the slice holds it until all are told.
                 event.wasPublished()
@@ -99,10 +104,10 @@ final class WatchSession: StreamReceiver {
                 next += 1
                 if event.revision > after { send(event) }
             } else if next < cache.firstNumber {
+                flush()
                 lost()
             } else {
                 // A slice holds all that it was cut from, also when nothing is left of it.
-                initial = []
                 history = []
                 return
             }
@@ -140,7 +145,7 @@ final class WatchSession: StreamReceiver {
         isOver = true
         timeout?.cancel()
         bookmark?.cancel()
-        initial = []
+        initial = SortedEntries.Cursor()
         history = []
         cache.remove(self)
         return true
@@ -157,10 +162,26 @@ final class WatchSession: StreamReceiver {
     }
 
     private func send(_ type: WatchEventType, _ object: VersionedObject, shared: CacheEvent?) {
-        // The first row of a table brings the columns with it.
-        let view = wish.view.asShown(first: !hasSentRow)
-        hasSentRow = true
-        stream.send(shared?.line(type, object, view) ?? view.line(type, object))
+        guard hasSentRow else {
+            // The first row of a table brings the columns with it.
+            hasSentRow = true
+            let view = wish.view
+            return enqueue(shared?.line(type, object, view) ?? view.line(type, object))
+        }
+        enqueue(shared?.line(type, object, laterView) ?? laterView.line(type, object))
+    }
+
+    /// Events that are ready together share a write. A single one is not copied.
+    private func enqueue(_ line: Bytes) {
+        if unsent.isEmpty { unsent = line } else { unsent += line }
+        if unsent.count >= 16 << 10 { flush() }
+    }
+
+    private func flush() {
+        // Sending may call `pump` again.
+        let bytes = unsent
+        unsent = []
+        stream.send(bytes)
     }
 
     private func scheduleBookmark() {

@@ -72,6 +72,9 @@ package final class TLSHandler: ChannelDuplexHandler {
     /// The other end's certificate in DER, once hands are shaken; nil if it showed no good one.
     package var peerCertificate: Bytes? { session?.peerCertificate }
 
+    /// Whether the other end showed a certificate, valid or not.
+    var hasPeerCertificate: Bool { session?.hasPeerCertificate ?? false }
+
     /// Begins if the channel is connected already.
     package func handlerAdded(context: ChannelHandlerContext) {
         if context.channel.isActive { begin(context) }

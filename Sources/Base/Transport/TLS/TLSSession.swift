@@ -190,6 +190,8 @@ extension TLSSession {
             decoding: UnsafeBufferPointer(start: start, count: Int(count)), as: UTF8.self)
     }
 
+    var hasPeerCertificate: Bool { unsafe SSL_get0_peer_certificate(ssl) != nil }
+
     /// The other end's certificate in DER; nil without one, or if it was not found good.
     var peerCertificate: Bytes? {
         guard unsafe SSL_get_verify_result(ssl) == Int(X509_V_OK),

@@ -55,7 +55,8 @@ extension TestServer {
     func open(
         _ method: String, _ target: String, _ body: Bytes = [],
         headers: [(name: String, value: String)] = [], token: String? = "admin-token",
-        certificate: Bytes? = nil, version: Int = 2, to other: NIOLoopBound<APIRouter>? = nil
+        certificate: Bytes? = nil, version: Int = 2, to other: NIOLoopBound<APIRouter>? = nil,
+        isReading: Bool = true
     ) async throws -> TestStream {
         var headers = headers
         if let token { headers.append(("authorization", "Bearer \(token)")) }
@@ -64,6 +65,7 @@ extension TestServer {
         let router = other ?? parts.router
         try await loop.submit {
             client.begin(head, body, certificate, router.value)
+            client.carrier.value?.isReading = isReading
         }.get()
         return client
     }
@@ -135,6 +137,11 @@ final class TestStream: Sendable {
         try await loop.submit { [carrier] in
             bytes.withUnsafeBytes { carrier.value?.stream?.receiver?.received($0) }
         }.get()
+    }
+
+    /// What the server has sent and the client has not read.
+    func bufferedBytes() async throws -> Int {
+        try await loop.submit { [carrier] in carrier.value?.stream?.bufferedBytes ?? 0 }.get()
     }
 
     /// The client goes.

@@ -1,0 +1,76 @@
+internal import Kinds
+internal import ResourceModel
+
+/// The subresources that write fields which the main resource cannot.
+extension ObjectAdmission.Part {
+    private static let decisions: [JSON?] = ["Approved", "Denied"]
+
+    var writesPodSpec: Bool { self == .ephemeralContainers || self == .resize }
+
+    /// The stored object, with this part taken from the request's.
+    func merged(_ given: JSON, into old: JSON, _ resource: ServedResource) -> JSON {
+        var whole: JSON = old
+        switch self {
+        case .main:
+            whole = given
+            if resource.kind.hasStatus { whole["status"] = old["status"] }
+        case .status:
+            whole["status"] = given["status"]
+            for field in resource.metadataWithStatus {
+                whole["metadata"][field] = given["metadata"][field]
+            }
+            if resource.isSigningRequests { Self.keepDecision(of: old, in: &whole) }
+        case .finalizers: whole["spec"]["finalizers"] = given["spec"]["finalizers"]
+        case .approval: whole["status"]["conditions"] = given["status"]["conditions"]
+        case .ephemeralContainers:
+            whole["spec"]["ephemeralContainers"] = given["spec"]["ephemeralContainers"]
+        case .resize:
+            for list in ["containers", "initContainers"] {
+                let wanted: [JSON] = given["spec"][list].arrayValue ?? []
+                whole["spec"]?[list]?.withItems { containers in
+                    for index in containers.indices {
+                        let name: JSON? = containers[index]["name"]
+                        guard let new = wanted.first(where: { $0["name"] == name }) else {
+                            continue
+                        }
+                        containers[index]["resources"] = new["resources"]
+                        containers[index]["resizePolicy"] = new["resizePolicy"]
+                    }
+                }
+            }
+        }
+        whole["metadata", default: .emptyObject]["managedFields"] =
+            given["metadata"]["managedFields"]
+        return whole
+    }
+
+    /// A signer, which writes the status, cannot approve a request.
+    private static func keepDecision(of old: JSON, in object: inout JSON) {
+        let kept: [JSON] = (old["status"]["conditions"].arrayValue ?? [])
+            .filter { decisions.contains($0["type"]) }
+        let others: [JSON] = (object["status"]["conditions"].arrayValue ?? [])
+            .filter { !decisions.contains($0["type"]) }
+        object["status"]["conditions"] = (kept + others).isEmpty ? nil : .array(kept + others)
+    }
+
+    func errors(of object: JSON, old: JSON) -> [FieldError] {
+        switch self {
+        case .main, .status, .finalizers: []
+        case .approval: SubresourceChecks.approval(object, old: old)
+        case .ephemeralContainers: SubresourceChecks.ephemeralContainers(object, old: old)
+        case .resize: SubresourceChecks.resize(object, old: old)
+        }
+    }
+
+    var warnings: [String] {
+        switch self {
+        case .main, .status, .finalizers, .approval: []
+        case .ephemeralContainers: ["Keelson stores ephemeral containers but does not run them"]
+        case .resize: ["Keelson stores the new resources but does not resize running containers"]
+        }
+    }
+}
+
+extension ServedResource {
+    var isSigningRequests: Bool { !isCustom && kind.kind == "CertificateSigningRequest" }
+}

@@ -1,0 +1,83 @@
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+
+/// Lists from the watch cache. A consistent list asks the store for its revision alone, and waits
+/// until the cache has reached it.
+extension APIService {
+    /// A list of more objects than this starts a cache of its resource, if there is none.
+    static let uncachedListMax: Int64 = 1_000
+
+    /// The latest objects; nil where reading the store is cheaper than starting a cache.
+    func consistentCachedPage(
+        _ call: ResourceCall, _ options: ListOptions, _ filter: WatchFilter
+    ) async throws(APIFailure) -> ListPage? {
+        let keys: RegistryKeys = call.resource.keys
+        // A conversion webhook that fails must fail the list, not stall it behind the cache.
+        guard keys.conversion == nil else { return nil }
+        let revision: Revision
+        if try await onLoop({ $0.known(keys) != nil }) {
+            revision = try await store.revision(of: keys)
+        } else {
+            guard options.limit == 0 || filter.selector != nil else { return nil }
+            let counted: Revised<RangeResponse> = try await store.range(
+                RangeRequest(keys.range(namespace: filter.namespace), isCountOnly: true))
+            guard counted.answer.count > Self.uncachedListMax else { return nil }
+            revision = counted.revision
+        }
+        return try await cachedPage(call, filter, atLeast: revision, limit: options.limit)
+    }
+
+    /// A later page; nil unless the resource is unchanged since the first one.
+    func continuedCachedPage(
+        _ call: ResourceCall, _ options: ListOptions, _ filter: WatchFilter, _ token: ContinueToken
+    ) async throws(APIFailure) -> ListPage? {
+        let keys: RegistryKeys = call.resource.keys
+        guard token.revision > .zero, WatchFilter(namespace: filter.namespace).covers(token.after)
+        else { return nil }
+        let entries: SortedEntries.Cursor? = try await onLoop { caches in
+            guard let cache = caches.known(keys), cache.revision >= token.revision,
+                cache.events(after: token.revision)?.isEmpty == true
+            else { return nil }
+            return cache.entries(in: filter.namespace, after: token.after)
+        }
+        return entries.map { ListPage($0, filter, limit: options.limit, at: token.revision) }
+    }
+
+    func cachedPage(
+        _ call: ResourceCall, _ filter: WatchFilter, atLeast revision: Revision, limit: Int64
+    ) async throws(APIFailure) -> ListPage {
+        let keys: RegistryKeys = call.resource.keys
+        try await freshCache(call, atLeast: max(Revision(1), revision))
+        let state: (SortedEntries.Cursor, Revision)? = try await onLoop { caches in
+            caches.known(keys).map { ($0.entries(for: filter), $0.revision) }
+        }
+        // It may have ended since: that must not look as if there were no objects.
+        guard let (entries, current) = state else {
+            throw .serviceUnavailable("the resource is no longer served")
+        }
+        return ListPage(entries, filter, limit: limit, at: current)
+    }
+}
+
+extension ListPage {
+    /// - Parameter entries: already limited to the filter's namespace.
+    fileprivate init(
+        _ entries: SortedEntries.Cursor, _ filter: WatchFilter, limit: Int64, at revision: Revision
+    ) {
+        self.init(objects: [], revision: revision)
+        var entries: SortedEntries.Cursor = entries
+        let named: WatchFilter? = filter.name.map { WatchFilter(name: $0) }
+        let selector: ObjectSelector? = filter.selector
+        func isChosen(_ entry: ResourceCache.Entry) -> Bool {
+            named?.covers(entry.place) != false && selector?.matches(entry.object) != false
+        }
+        while let entry = entries.next(where: isChosen) {
+            objects.append(entry.object)
+            guard Int64(objects.count) == limit, !entries.isEmpty else { continue }
+            continueToken = ContinueToken(revision: revision, after: entry.place).text
+            if named == nil, selector == nil { remaining = Int64(entries.count) }
+            return
+        }
+    }
+}
