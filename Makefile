@@ -336,7 +336,13 @@ conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CO
 schemas: tools ## Regenerates the schemas of Kubernetes' kinds from kube-apiserver
 	$(CONFORMANCE)/generate_schemas.py
 
-benchmark-api: ## Measures the API server over the wire (ONLY=name)
+PODS ?= 10000 100000
+benchmark-api: tools ## Measures the API server beside kube-apiserver (PODS=counts)
+	@command -v h2load > /dev/null || { echo "needs h2load: apt-get install nghttp2-client"; exit 1; }
+	$(BUILD) $(RELEASE) --product keelson
+	$(CONFORMANCE)/benchmark.py .build/release/keelson --objects $(PODS)
+
+benchmark-api-latency: ## Measures the API server's latencies beside its store's (ONLY=name)
 	$(BUILD) $(RELEASE) --product keelson
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark api $(if $(ONLY),--only '$(ONLY)')

@@ -30,10 +30,19 @@ IGNORED_FIELDS = re.compile(r"""
 # Fields behind feature gates that are off in 1.34: Kubernetes drops them, Keelson keeps them.
 GATED_FIELDS = re.compile(r"""(^|.*\.)(
     fileKeyRef|restartPolicyRules|hostnameOverride|stopSignal|podCertificate|clusterTrustBundle
-  | volumes\.\d+\.image|tolerance|preferredHolder|dataSourceRef\.namespace
+  | volumes\.\d+\.image|tolerance|preferredHolder|dataSourceRef\.namespace|sharedCounters
+  | consumesCounters|perDeviceNodeSelection|distinctAttribute|extendedResourceName
 )$""", re.VERBOSE)
 # Kubernetes' notes on deprecations and on legal but unusual values, and Keelson's own.
 IGNORED_WARNINGS = re.compile(r"deprecated|Keelson|is ignored|will be ignored|matching no pod")
+# The known differences of docs/compatibility/objects.md, by the title of a seeded change.
+KNOWN_DIFFERENCES = re.compile(r"""
+    .*\.(azureDisk|cinder|flexVolume|scaleIO|storageos|cephfs|rbd|glusterfs|fc|iscsi|quobyte)\b
+  | .*\.dataSource | .*spec\.resources\.claims\ zero | Pod\ \w+\ spec\.resources
+  | Pod\ update\ spec\.(nodeName|serviceAccount) | CSINode\ update | ResourceQuota\ \w+\ spec\.scope
+  | .*containers\.0\.restartPolicy\ zero
+  | ControllerRevision\ update | warned\ ReplicationController\ update
+""", re.VERBOSE)
 # Only tried as dry runs: once stored, they would make a server call out or change later verdicts.
 NEVER_STORED = re.compile(r".*Webhook|APIService|ValidatingAdmission|LimitRange|ResourceQuota"
                           r"|FlowSchema|PriorityLevel|ServiceCIDR")
@@ -41,6 +50,8 @@ NEVER_STORED = re.compile(r".*Webhook|APIService|ValidatingAdmission|LimitRange|
 
 def leaves(value, path=""):
     """The scalars and empty objects by path. Null, an empty list and absence are the same."""
+    if isinstance(value, dict):
+        value = {key: inner for key, inner in value.items() if inner is not None and inner != []}
     if isinstance(value, (dict, list)) and value:
         for key, inner in value.items() if isinstance(value, dict) else enumerate(value):
             yield from leaves(inner, f"{path}.{key}".lstrip("."))
@@ -99,6 +110,9 @@ class Comparison:
             self.report("warned differently", title, f"{warnings[0]}, but {warnings[1]}")
 
     def report(self, difference, title, detail):
+        if any(map(KNOWN_DIFFERENCES.match, (title, f"{difference.split()[0]} {title}"))):
+            self.counts["known differences"] += 1
+            return
         self.counts[difference] += 1
         print(f"{difference}: {title}: {detail[:400]}", flush=True)
 

@@ -13,7 +13,9 @@ SCALARS = {"Quantity": ("1", "0", "-1"), "IntOrString": (1, 0, "Not Valid!"),
 SAMPLES = {"ip": "192.0.2.7", "nameservers": "192.0.2.7", "externalIPs": "192.0.2.7",
            "cidr": "10.1.0.0/16", "except": "10.1.1.0/24", "operator": "Exists",
            "fieldPath": "metadata.name", "resource": "limits.cpu", "mountPath": "/mnt",
-           "expression": "true", "timeZone": "Europe/Berlin"}
+           "expression": "true", "valueExpression": "'a'", "messageExpression": "'a'",
+           "iqn": "iqn.2026-01.org.example:a", "initiatorName": "iqn.2026-01.org.example:b",
+           "timeZone": "Europe/Berlin"}
 QUANTITY_KEYS = {"capacity": "storage"}
 
 
