@@ -37,7 +37,7 @@ final class Exchange {
     private var response: [UInt8]?
 
     /// Scraping a replica's metrics is not load on its model.
-    private var counts: Bool { port != "metrics" }
+    private let counts: Bool
 
     /// - Parameter body: the whole body, if it was read already.
     init(
@@ -48,6 +48,7 @@ final class Exchange {
         self.client = client
         self.route = route
         self.port = port
+        counts = port != "metrics"
         if let body { (kept, keptBytes, requestTrailers) = ([body], body.readableBytes, []) }
     }
 
@@ -115,7 +116,7 @@ final class Exchange {
         stream.onEvent = { self.fromReplica($0) }
         // Many small servers cannot read a chunked body.
         if requestTrailers?.isEmpty == true, request.hasBody, !request.isGRPC,
-            !request.has("content-length")
+            !request.hasLength
         {
             request.fields.append(HeaderField("content-length", String(keptBytes)))
         }

@@ -145,12 +145,15 @@ final class GatewayServer: @unchecked Sendable {
             connections.all.count < Self.connectionsMax
         else { return channel.close(promise: nil) }
         let peer: String = channel.remoteAddress?.ipAddress ?? ""
+        let usesTLS: Bool = target == .ingress(usesTLS: true)
         let http: FirstBytes = FirstBytes { bytes, pipeline in
             guard let wire = FirstBytes.wire(of: bytes) else { return false }
-            try self.speak(wire, on: pipeline) { self.serve($1, on: $0, at: target, from: peer) }
+            try self.speak(wire, on: pipeline, usesTLS: usesTLS) {
+                self.serve($1, on: $0, at: target, from: peer)
+            }
             return true
         }
-        guard target == .ingress(usesTLS: true) else {
+        guard usesTLS else {
             return try channel.pipeline.syncOperations.addHandler(http)
         }
         try channel.pipeline.syncOperations.addHandler(
@@ -163,13 +166,13 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     private func speak(
-        _ wire: FirstBytes.Wire, on pipeline: ChannelPipeline.SynchronousOperations,
+        _ wire: FirstBytes.Wire, on pipeline: ChannelPipeline.SynchronousOperations, usesTLS: Bool,
         accept: @escaping (any MessageStream, MessageHead) -> Void
     ) throws {
         guard wire != .http2 else {
             return try pipeline.addHandler(HTTP2Link(in: connections, accept: accept))
         }
-        let link: HTTP1Link = HTTP1Link(.server(accept: accept), in: connections)
+        let link: HTTP1Link = HTTP1Link(.server(accept: accept), in: connections, usesTLS: usesTLS)
         try pipeline.addHandler(link)
         if isDraining { link.drain() }
         guard wire == .other else { return }
@@ -199,6 +202,7 @@ final class GatewayServer: @unchecked Sendable {
         var target: GatewayListener.Target? = entry
         var wantsMetrics: Bool = request.method == "GET" && request.path == Self.metricsPath
         if case .ingress(let usesTLS) = entry {
+            (request.fields, request.lines) = (request.allFields, nil)
             // A backend may resolve `..` and so leave the path that the rule has opened.
             let climbs: Bool = request.path.lowercased().replacing("%2e", with: ".")
                 .replacing("%2f", with: "/").split(separator: "/").contains("..")
@@ -214,11 +218,11 @@ final class GatewayServer: @unchecked Sendable {
                 HeaderField("x-forwarded-proto", usesTLS ? "https" : "http"),
             ]
         }
-        if !request.has("host") { request.fields.append(HeaderField("host", "localhost")) }
+        if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
         switch target {
         case .route(let key, let port):
             guard let live = routes[key] else {
-                return client.refuse(request, status: 503, "service \(key) does not exist")
+                return client.refuse(request, status: 503, "the Service or its port does not exist")
             }
             guard !wantsMetrics else { return sendMetrics(of: [live], to: client) }
             Exchange(request, from: client, to: live, port: port).begin()

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import NIOCore
 internal import NIOHTTP1
 
@@ -34,6 +35,11 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     private let role: Role
     private let connections: ConnectionSet
     private var context: ChannelHandlerContext?
+    private let usesTLS: Bool
+    /// The channel's socket, where bytes go to it unchanged.
+    private var descriptor: Int32?
+    /// Writes that the channel has yet to finish.
+    private var queuedWrites: Int = 0
     private var parser: HTTP1Parser
     private var input: ByteBuffer = ByteBuffer()
     private var output: ByteBuffer = ByteBuffer()
@@ -49,8 +55,9 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     /// Nil while a message is under way.
     private var idleSince: NIODeadline? = .now()
 
-    init(_ role: Role, in connections: ConnectionSet) {
+    init(_ role: Role, in connections: ConnectionSet, usesTLS: Bool = false) {
         self.role = role
+        self.usesTLS = usesTLS
         self.connections = connections
         if case .server = role {
             parser = HTTP1Parser(readsRequests: true)
@@ -76,6 +83,10 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
         connections.add(self)
+        guard !usesTLS else { return }
+        descriptor = try? context.pipeline.syncOperations.withUnsafeTransportIfAvailable(
+            of: Int32.self
+        ) { $0 }
     }
 
     func channelInactive(context: ChannelHandlerContext) {
@@ -126,7 +137,11 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     /// A client that pipelines without reading its responses must not fill memory.
     private var mayBeginMessage: Bool {
-        !parser.readsRequests || parser.state != .head || context?.channel.isWritable == true
+        !parser.readsRequests || parser.state != .head || channelHasRoom
+    }
+
+    private var channelHasRoom: Bool {
+        queuedWrites == 0 ? context != nil : context?.channel.isWritable == true
     }
 
     private func handle(_ event: StreamEvent) {
@@ -177,7 +192,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     var isWritable: Bool {
         let hasRoom: Bool =
-            output.readableBytes < Self.outputBytesMax && context?.channel.isWritable == true
+            output.readableBytes < Self.outputBytesMax && channelHasRoom
         if !hasRoom { wasBlocked = true }
         return hasRoom
     }
@@ -185,13 +200,17 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     func send(head: MessageHead) {
         idleSince = nil
         guard !head.isOpaque else { return becomeTunnel() }
-        let hasLength: Bool = head.has("content-length")
+        let hasLength: Bool = head.hasLength
         framing = !head.hasBody || isHeadRequest ? .none : hasLength ? .plain : .chunked
         output.reserveCapacity(minimumWritableBytes: 1_024)
         let needsLength: Bool
         if parser.readsRequests {
-            let reason: String = HTTPResponseStatus(statusCode: head.status).reasonPhrase
-            output.writeString("HTTP/1.1 \(head.status) \(reason)\r\n")
+            if head.status == 200 {
+                output.writeStaticString("HTTP/1.1 200 OK\r\n")
+            } else {
+                let reason: String = HTTPResponseStatus(statusCode: head.status).reasonPhrase
+                output.writeString("HTTP/1.1 \(head.status) \(reason)\r\n")
+            }
             needsLength = !isHeadRequest && head.status != 204 && head.status != 304
             if framing == .chunked, parser.isVersion10 {
                 (framing, closesAfterMessage) = (.plain, true)
@@ -205,7 +224,10 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
                 output.writeStaticString("Connection: keep-alive\r\n")
             }
         } else {
-            output.writeString("\(head.method) \(head.target) HTTP/1.1\r\n")
+            output.writeString(head.method)
+            output.writeInteger(UInt8(ascii: " "))
+            output.writeString(head.target)
+            output.writeStaticString(" HTTP/1.1\r\n")
             needsLength = head.method == "POST" || head.method == "PUT" || head.method == "PATCH"
             parser.expectsNoBody = head.method == "HEAD"
         }
@@ -216,6 +238,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         if !head.hasBody, !hasLength, needsLength {
             output.writeStaticString("Content-Length: 0\r\n")
         }
+        head.lines?.write(to: &output)
         write(head.fields)
     }
 
@@ -280,9 +303,26 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     private func flushOutput() {
         guard output.readableBytes > 0 else { return }
+        // The socket nearly always takes all at once, which is much cheaper than the channel's
+        // queue. The channel gets what is left, and so also meets any error.
+        // SAFETY: the descriptor is open while there is a context and no close was asked for.
+        if let descriptor, queuedWrites == 0, context != nil, !isClosing {
+            let count: Int = unsafe output.withUnsafeReadableBytes {
+                unsafe Glibc.write(descriptor, $0.baseAddress, $0.count)
+            }
+            output.moveReaderIndex(forwardBy: max(0, count))
+            if output.readableBytes == 0 {
+                if output.capacity > 4_096 { output = ByteBuffer() } else { output.clear() }
+                return
+            }
+        }
         let bytes: ByteBuffer = output
         output = ByteBuffer()
-        context?.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
+        guard let context else { return }
+        queuedWrites += 1
+        context.writeAndFlush(wrapOutboundOut(bytes)).assumeIsolated().whenComplete { _ in
+            self.queuedWrites -= 1
+        }
     }
 
     private func closeOnceFlushed() {

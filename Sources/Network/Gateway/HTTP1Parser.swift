@@ -62,6 +62,13 @@ struct HTTP1Parser {
                 return .body(piece)
             case .untilClose: return Self.take(.max, from: &input).map(StreamEvent.body)
             case .head, .chunkSize, .chunkEnd, .trailers:
+                guard input.readableBytes > 0 else { return nil }
+                if isBetweenMessages, scanned == 0, headBytes == 0,
+                    let (plain, length) = PlainHead.read(from: &input, isRequest: readsRequests)
+                {
+                    (keepsAlive, isVersion10, expectsContinue) = (true, false, false)
+                    return .head(framed(plain, length: length, isChunked: false))
+                }
                 guard let line = try line(&input) else { return nil }
                 if let event = try consume(line) { return event }
             }
@@ -140,7 +147,7 @@ struct HTTP1Parser {
         return MessageHead(method: words[0], target: words[1])
     }
 
-    private static func field(_ line: ByteBuffer) throws(Malformed) -> HeaderField {
+    static func field(_ line: ByteBuffer) throws(Malformed) -> HeaderField {
         let view: ByteBufferView = line.readableBytesView
         guard let colon = view.firstIndex(of: 0x3A), colon > view.startIndex,
             view[..<colon].allSatisfy(isToken)
@@ -183,11 +190,18 @@ struct HTTP1Parser {
             !Self.isHopByHop($0.name)
                 && ($0.name == "content-length" || $0.name == "host" || !options.contains($0.name))
         }
+        return framed(head, length: length, isChunked: !codings.isEmpty)
+    }
+
+    private mutating func framed(_ start: consuming MessageHead, length: Int?, isChunked: Bool)
+        -> MessageHead
+    {
+        var head: MessageHead = start
         if head.status == 101 {
             state = .untilClose
         } else if expectsNoBody || head.status == 204 || head.status == 304 {
             state = .body(left: 0)
-        } else if !codings.isEmpty {
+        } else if isChunked {
             state = .chunkSize
         } else {
             state = length.map { .body(left: $0) } ?? (readsRequests ? .body(left: 0) : .untilClose)

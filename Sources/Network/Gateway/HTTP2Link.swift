@@ -162,12 +162,12 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
         }
         let fields: [HeaderField] =
             accept != nil
-            ? [HeaderField(":status", String(head.status))] + head.fields
+            ? [HeaderField(":status", String(head.status))] + head.allFields
             : [
                 HeaderField(":method", head.method), HeaderField(":scheme", "http"),
                 HeaderField(":path", head.target), HeaderField(":authority", head["host"] ?? ""),
                 HeaderField("te", "trailers"),
-            ] + head.fields.filter { $0.name != "host" }
+            ] + head.allFields.filter { $0.name != "host" }
         let result: Int32 = unsafe withUnsafePointer(to: provider) { pointer in
             unsafe Self.withPairs(fields) { pairs, count in
                 let body: UnsafePointer<nghttp2_data_provider>? =

@@ -78,7 +78,7 @@ final class HTTP2Stream: MessageStream {
         case ":path": incoming.target = field.text
         case ":status": incoming.status = Int(field.text) ?? 502
         case ":authority": incoming.fields.append(HeaderField(name: "host", value: field.value))
-        case "host" where incoming.has("host"): break
+        case "host" where incoming.hasHost: break
         case ":scheme", ":protocol", "te", "expect": break
         case "cookie":
             // RFC 9113 §8.2.3: an HTTP/1.1 server expects them in one header.

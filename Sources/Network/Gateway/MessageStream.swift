@@ -29,6 +29,8 @@ struct MessageHead {
     var status: Int = 0
     /// `:authority` is kept as `host`.
     var fields: [HeaderField] = []
+    /// Further headers, which come before `fields`.
+    var lines: HeaderLines?
     var hasBody: Bool = true
     var isHTTP2: Bool = false
     /// The protocol that an HTTP/1.1 peer asks to switch to, such as `websocket`.
@@ -36,9 +38,15 @@ struct MessageHead {
     /// The connection does not speak HTTP: all its bytes are the body.
     var isOpaque: Bool = false
 
-    subscript(name: String) -> String? { fields.first { $0.name == name }?.text }
+    var allFields: [HeaderField] { lines.map { $0.fields + fields } ?? fields }
 
-    func has(_ name: String) -> Bool { fields.contains { $0.name == name } }
+    subscript(name: String) -> String? { allFields.first { $0.name == name }?.text }
+
+    var hasHost: Bool { lines?.hasHost == true || fields.contains { $0.name == "host" } }
+
+    var hasLength: Bool {
+        lines?.hasLength == true || fields.contains { $0.name == "content-length" }
+    }
 
     var path: Substring { target.prefix { $0 != "?" } }
 
@@ -122,6 +130,7 @@ final class ConnectionSet {
     let loop: any EventLoop
     private(set) var all: [ObjectIdentifier: any GatewayConnection] = [:]
     private var dirty: [any GatewayConnection] = []
+    private var batch: [any GatewayConnection] = []
 
     init(loop: any EventLoop) {
         self.loop = loop
@@ -135,9 +144,9 @@ final class ConnectionSet {
         dirty.append(connection)
         guard dirty.count == 1 else { return }
         loop.assumeIsolated().execute {
-            let batch: [any GatewayConnection] = self.dirty
-            self.dirty = []
-            for connection in batch { connection.flush() }
+            swap(&self.dirty, &self.batch)
+            for connection in self.batch { connection.flush() }
+            self.batch.removeAll(keepingCapacity: true)
         }
     }
 }

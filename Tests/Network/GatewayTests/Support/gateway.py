@@ -313,7 +313,9 @@ class Framing(Case):
         for rest in (
             b"Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n", b"Content-Length: +1\r\n\r\nx",
             b"Content-Length: 1\r\nContent-Length: 2\r\n\r\nxx", b"Content-Length : 1\r\n\r\nx",
-            b"Transfer-Encoding: gzip\r\n\r\n", b"A: b\rC: d\r\n\r\n",
+            b"Transfer-Encoding: gzip\r\n\r\n", b"A: b\rC: d\r\n\r\n", b"A: b\r\n c\r\n\r\n",
+            b"A: \0\r\n\r\n", b"Content-Length: 1x\r\n\r\nx", b"Content-Length: \r\n\r\n",
+            b"Content-Length: 99999999999999999999\r\n\r\n",
         ):
             self.assertIn(b"HTTP/1.1 400 ", self.raw(b"POST / HTTP/1.1\r\n" + rest), rest)
         self.assertEqual(self.servers["a"].seen, [])
@@ -329,6 +331,19 @@ class Framing(Case):
         seen = self.curl("--http2", "-H", "X-Kept: Yes", url)
         self.assertIn("X-Kept: Yes", seen)
         self.assertNotIn("h2c", seen)
+
+    def test_a_head_gives_the_same_headers_in_one_piece_and_in_many(self):
+        self.route({"a": 100})
+        request = b"POST /headers HTTP/1.1\r\nA: 1\r\ncOnnection: Keep-Alive\r\nHost: h\r\nContent-Length: 1\r\n\r\nx"
+        for size in (len(request), 30, 1):
+            with socket.create_connection(("127.0.0.1", self.port)) as connection:
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                for start in range(0, len(request), size):
+                    connection.sendall(request[start:start + size])
+                    time.sleep(0.002)
+                response = http.client.HTTPResponse(connection)
+                response.begin()
+                self.assertEqual(response.read(), b"A: 1\nHost: h\nContent-Length: 1\n\n")
 
     def test_other_protocols_pass_through(self):
         with socket.create_server(("127.0.0.1", 0)) as server:

@@ -1,0 +1,147 @@
+internal import NIOCore
+
+/// Header lines that were checked and are forwarded as they came.
+struct HeaderLines {
+    /// Each ends with CRLF.
+    var bytes: ByteBuffer
+    /// Where in `bytes` a `Connection: keep-alive` line is, which stays behind.
+    var gap: Range<Int> = 0..<0
+    var hasLength: Bool = false
+    var hasHost: Bool = false
+
+    var fields: [HeaderField] {
+        bytes.readableBytesView.split { $0 == 0x0D || $0 == 0x0A }
+            .compactMap { try? HTTP1Parser.field(ByteBuffer($0)) }
+            .filter { $0.name != "connection" }
+    }
+
+    // SAFETY: the pointer is used within the closure, and `gap` lies within the bytes.
+    func write(to output: inout ByteBuffer) {
+        unsafe bytes.withUnsafeReadableBytes { all in
+            unsafe output.writeBytes(UnsafeRawBufferPointer(rebasing: all[..<gap.lowerBound]))
+            unsafe output.writeBytes(UnsafeRawBufferPointer(rebasing: all[gap.upperBound...]))
+        }
+    }
+}
+
+/// Reads the usual HTTP/1.1 head in one pass, without taking its headers apart. It accepts a strict
+/// subset of what `HTTP1Parser` does: a head that is incomplete, malformed, or has any hop-by-hop
+/// header but `Connection: keep-alive` is left to that.
+///
+/// SAFETY: `bytes` is valid during `read`, the only place where a value exists, and every index is
+/// compared with its count first.
+@safe
+struct PlainHead {
+    private let bytes: UnsafeRawBufferPointer
+    private var index: Int = 0
+    private var head: MessageHead = MessageHead()
+    private var length: Int?
+    private var hasHost: Bool = false
+    private var gap: Range<Int>?
+
+    private init(_ bytes: UnsafeRawBufferPointer) {
+        unsafe self.bytes = UnsafeRawBufferPointer(rebasing: bytes.prefix(HTTP1Parser.headBytesMax))
+    }
+
+    /// Consumes the head only if it is a plain one.
+    /// - Returns: it, and its Content-Length.
+    static func read(from input: inout ByteBuffer, isRequest: Bool) -> (MessageHead, Int?)? {
+        let all: ByteBuffer = input
+        return unsafe all.withUnsafeReadableBytes { bytes -> (MessageHead, Int?)? in
+            var reader: PlainHead = unsafe PlainHead(bytes)
+            guard isRequest ? reader.requestLine() : reader.statusLine() else { return nil }
+            let start: Int = reader.index
+            while !reader.take("\r\n") {
+                guard reader.header() else { return nil }
+            }
+            guard
+                let block = all.getSlice(
+                    at: all.readerIndex + start, length: reader.index - 2 - start)
+            else { return nil }
+            let gap: Range<Int> = reader.gap ?? start..<start
+            reader.head.lines = HeaderLines(
+                bytes: block, gap: (gap.lowerBound - start)..<(gap.upperBound - start),
+                hasLength: reader.length != nil, hasHost: reader.hasHost)
+            input.moveReaderIndex(forwardBy: reader.index)
+            return (reader.head, reader.length)
+        }
+    }
+
+    private mutating func requestLine() -> Bool {
+        let method: Range<Int> = skip { $0 >= 0x41 && $0 <= 0x5A }
+        guard !method.isEmpty, !matches(method, "connect"), take(" ") else { return false }
+        let target: Range<Int> = skip { $0 > 0x20 && $0 < 0x7F }
+        guard !target.isEmpty, take(" HTTP/1.1\r\n") else { return false }
+        (head.method, head.target) = (text(method), text(target))
+        return true
+    }
+
+    private mutating func statusLine() -> Bool {
+        guard take("HTTP/1.1 "), let status = number(), (200...999).contains(status), take(" ")
+        else { return false }
+        head.status = status
+        _ = skip { $0 >= 0x20 }
+        return take("\r\n")
+    }
+
+    private mutating func header() -> Bool {
+        let name: Range<Int> = skip {
+            ($0 | 0x20 >= 0x61 && $0 | 0x20 <= 0x7A) || $0 == 0x2D || ($0 >= 0x30 && $0 <= 0x39)
+        }
+        guard !name.isEmpty, take(": ") else { return false }
+        if matches(name, "content-length") {
+            guard length == nil else { return false }
+            length = number()
+            return length != nil && take("\r\n")
+        }
+        let value: Range<Int> = skip { $0 >= 0x20 }
+        guard take("\r\n") else { return false }
+        if matches(name, "connection") {
+            guard gap == nil, matches(value, "keep-alive") else { return false }
+            gap = name.lowerBound..<index
+        }
+        if matches(name, "host") { hasHost = true }
+        return
+            !(matches(name, "transfer-encoding") || matches(name, "upgrade") || matches(name, "te")
+            || matches(name, "expect") || matches(name, "keep-alive")
+            || matches(name, "proxy-connection") || matches(name, "http2-settings")
+            || matches(name, "grpc-status"))
+    }
+
+    private mutating func number() -> Int? {
+        let digits: Range<Int> = skip { $0 >= 0x30 && $0 <= 0x39 }
+        guard (1...15).contains(digits.count) else { return nil }
+        return digits.reduce(0) { unsafe $0 * 10 + Int(bytes[$1] - 0x30) }
+    }
+
+    @inline(__always)
+    private mutating func skip(while belongs: (UInt8) -> Bool) -> Range<Int> {
+        let start: Int = index
+        while unsafe index < bytes.count && belongs(bytes[index]) { index += 1 }
+        return start..<index
+    }
+
+    @inline(__always)
+    private mutating func take(_ word: StaticString) -> Bool {
+        let count: Int = word.utf8CodeUnitCount
+        guard unsafe index + count <= bytes.count else { return false }
+        for offset in 0..<count where unsafe bytes[index + offset] != word.utf8Start[offset] {
+            return false
+        }
+        index += count
+        return true
+    }
+
+    /// Ignores case. The range holds no control characters, which would fold into others.
+    @inline(__always)
+    private func matches(_ range: Range<Int>, _ lowercase: StaticString) -> Bool {
+        range.count == lowercase.utf8CodeUnitCount
+            && range.allSatisfy {
+                unsafe bytes[$0] | 0x20 == lowercase.utf8Start[$0 - range.lowerBound]
+            }
+    }
+
+    private func text(_ range: Range<Int>) -> String {
+        unsafe String(decoding: UnsafeRawBufferPointer(rebasing: bytes[range]), as: UTF8.self)
+    }
+}
