@@ -17,6 +17,8 @@ package enum RolloutAnalysis {
     package static let errorsMin: Int = 5
     /// Fewer requests say nothing about a percentile.
     package static let samplesMin: Int = 20
+    /// So many failures in a row roll back, however many requests succeeded before.
+    package static let streakMax: Int = 15
     /// Smaller differences are noise.
     private static let slackMilliseconds: Double = 5
 
@@ -48,6 +50,20 @@ package enum RolloutAnalysis {
             .reduce(0) { Double($1.0) >= limit * 1_000 ? $0 &+ $1.1 : $0 }
         guard slow >= errorsMin, lowerBound(slow, of: candidate.requests) > 0.05 else { return nil }
         return "p95 latency is \(Int(seen)) ms (stable revision: \(Int(usual)) ms)"
+    }
+
+    /// The rate over a whole trial would take long to notice a revision that breaks late.
+    package static func verdict(
+        onStreak streak: Int, in trial: TrialReport, _ margins: RolloutMargins
+    )
+        -> String?
+    {
+        // Up to this rate, chance gives such a streak once in a billion requests.
+        guard streak >= streakMax,
+            trial.stable.errorRate + Double(margins.errorPercent) / 100 <= 0.25
+        else { return nil }
+        return "the last \(streak) requests failed "
+            + "(stable revision: \(trial.stable.errors) of \(trial.stable.requests))"
     }
 
     /// The lower end of Wilson's score interval at three standard deviations: a trial is looked

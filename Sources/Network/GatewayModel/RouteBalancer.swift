@@ -20,8 +20,11 @@ package struct RouteBalancer: Sendable {
     private var groups: [(revision: String, weight: Int, replicas: [Replica])] = []
     /// For each port, as `groups`: interleaved clients of two ports must not skew each other.
     private var credits: [String: [Int]] = [:]
-    private var turns: [String: Int] = [:]
+    /// As `groups`.
+    private var turns: [Int] = []
     private var trial: TrialReport?
+    /// The candidate's failures since its last success.
+    private var streak: Int = 0
 
     package init() {}
 
@@ -37,14 +40,19 @@ package struct RouteBalancer: Sendable {
             return (name, min(max(0, shares[name] ?? 0), 1_000_000), replicas)
         }
         revisions = revisions.filter { names.contains($0.key) }
-        turns = turns.filter { names.contains($0.key) }
-        if trial?.id != new.trial?.id { trial = new.trial.map { TrialReport(id: $0.id) } }
+        if turns.count != groups.count { turns = Array(repeating: 0, count: groups.count) }
+        if trial?.id != new.trial?.id {
+            (trial, streak) = (new.trial.map { TrialReport(id: $0.id) }, 0)
+        }
         route = new
     }
 
     /// The replica for a request, which counts as in flight until `release`.
     /// - Parameter avoiding: addresses that have just refused a connection.
     package mutating func choose(port: String, avoiding: [String] = []) -> Choice? {
+        if groups.count == 1, groups[0].weight > 0, trial == nil {
+            return leastLoaded(in: 0, port: port, avoiding: avoiding)
+        }
         func isUsable(_ index: Int) -> Bool {
             groups[index].replicas.contains {
                 $0.ports[port] != nil && !avoiding.contains($0.address)
@@ -88,8 +96,8 @@ package struct RouteBalancer: Sendable {
 
     private mutating func leastLoaded(in index: Int, port: String, avoiding: [String]) -> Choice? {
         let (revision, _, replicas): (String, Int, [Replica]) = groups[index]
-        let turn: Int = turns[revision, default: 0]
-        turns[revision] = turn + 1
+        let turn: Int = turns[index]
+        turns[index] = turn + 1
         var best: (choice: Choice, load: Int)?
         for offset in replicas.indices {
             let replica: Replica = replicas[(turn + offset) % replicas.count]
@@ -125,8 +133,11 @@ package struct RouteBalancer: Sendable {
         }
         guard revision == wanted.candidate else { return false }
         trial?.candidate.record(isError: isError, microseconds: microseconds)
+        streak = isError ? streak + 1 : 0
         guard let report = trialReport, report.verdict == nil else { return false }
-        trial?.verdict = RolloutAnalysis.verdict(on: report, wanted.margins)
+        trial?.verdict =
+            RolloutAnalysis.verdict(on: report, wanted.margins)
+            ?? RolloutAnalysis.verdict(onStreak: streak, in: report, wanted.margins)
         return trial?.verdict != nil
     }
 

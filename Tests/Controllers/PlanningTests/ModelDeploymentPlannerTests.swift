@@ -139,7 +139,8 @@ import Testing
         }
         #expect(seen == ["180%", "220%", "2100%"])
         #expect(traffic(loop) == ["2 100% 4"])
-        #expect(loop.cluster.all(.deployment).count == 1 && loop.cluster.all(.pod).count == 4)
+        // The old revision stays as the fallback, without replicas.
+        #expect(loop.cluster.all(.deployment).count == 2 && loop.cluster.all(.pod).count == 4)
     }
 
     @Test func `what serves already goes on beside a newer version, ready in full or not`() throws {
@@ -310,7 +311,8 @@ import Testing
             loop.cluster.edit(iris) { $0["spec"]["canaryTrafficPercent"] = nil }
             #expect(loop.run(roundsMax: 400) != nil, "seed \(seed): no end")
             #expect(traffic(loop) == ["\(last) 100% 2"], "seed \(seed)")
-            #expect(loop.cluster.all(.deployment).count == 1, "seed \(seed)")
+            let fallbacks = status(loop, "fallback.revision") == "-" ? 0 : 1
+            #expect(loop.cluster.all(.deployment).count == 1 + fallbacks, "seed \(seed)")
             #expect(loop.cluster.all(.pod).count == 2, "seed \(seed)")
             #expect(loop.cluster.all(.endpointSlice).count == 1, "seed \(seed)")
         }

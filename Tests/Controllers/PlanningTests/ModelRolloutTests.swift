@@ -97,7 +97,7 @@ import Testing
         #expect(cluster["modelStatus.lastFailureInfo.reason"] == "AnalysisFailed")
         cluster.set("spec.model.version", "3")
         cluster.pass(seconds: 40)
-        #expect(cluster.state == ["3 100% 1"] && cluster["rollout"] == nil)
+        #expect(cluster.state == ["1 0% 0", "3 100% 1"] && cluster["rollout"] == nil)
         let history = cluster.loop.cluster.all(.controllerRevision).map {
             "\($0.json["revision"].integerValue ?? 0) \($0.annotation(ModelDeploymentPlanner.outcomeAnnotation) ?? "")"
         }
@@ -161,7 +161,20 @@ import Testing
             cluster.pass(seconds: 1)
             #expect(cluster.loop.cluster.all(.pod).count <= 1)
         }
-        #expect(cluster.state == ["2 100% 1"])
+        #expect(cluster.state == ["1 0% 0", "2 100% 1"])
+    }
+
+    @Test(arguments: [(20, ["1 100% 1", "2 0% 0"]), (0, ["2 100% 1"])])
+    func `the old revision is a fallback until the new one has answered requests`(
+        errors: Int, state: [String]
+    ) throws {
+        var cluster = try Cluster(["rollout": ["fallbackSeconds": 20]])
+        cluster.set("spec.model.version", "2")
+        cluster.pass(seconds: 90)
+        #expect(cluster.state == ["1 0% 0", "2 100% 1"])
+        #expect(cluster["modelStatus.transitionStatus"] == "UpToDate")
+        try cluster.report(requests: 20, errors: errors)
+        #expect(cluster.state == state && cluster["fallback"] == nil)
     }
 
     @Test func `replicas follow the load, down to zero and up again`() throws {

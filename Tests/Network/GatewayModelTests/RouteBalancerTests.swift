@@ -54,6 +54,13 @@ import Testing
         #expect(balancer.trialReport?.verdict?.hasPrefix("5 of 5 requests failed") == true)
     }
 
+    @Test func `a candidate that breaks after many successes is noticed at once`() {
+        var balancer = balancer(["b": 100], trial: true)
+        for _ in 0..<10_000 { _ = balancer.record("b", isError: false, microseconds: 1) }
+        let verdicts = (1...20).filter { _ in balancer.record("b", isError: true, microseconds: 1) }
+        #expect(verdicts == [15])
+    }
+
     @Test(arguments: [
         // Errors and milliseconds of 200 requests: stable, candidate.
         (0, 10, 4, 10, false), (0, 10, 60, 10, true), (60, 10, 66, 10, false),

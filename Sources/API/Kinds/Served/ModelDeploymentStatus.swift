@@ -21,6 +21,7 @@ extension ObjectSchema {
             Field(10, "latestCreatedRevision", .text, "The newest version."),
             Field(11, "rollout", .object(.modelRolloutStatus), "The rollout under way."),
             Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
+            Field(13, "fallback", .object(.modelFallbackStatus), "The revision to go back to."),
         ])
 
     static let modelCopiesStatus = ObjectSchema(

@@ -17,6 +17,7 @@ extension Findings {
             }
         }
         notNegative("spec.rollout.verifySeconds", rollout["verifySeconds"])
+        notNegative("spec.rollout.fallbackSeconds", rollout["fallbackSeconds"])
         let analysis: JSON? = rollout["analysis"]
         for field in ["maxErrorRateIncrease", "maxDisagreementPercent"] {
             range("spec.rollout.analysis.\(field)", analysis[field], 0...100)
@@ -58,6 +59,10 @@ extension ObjectSchema {
             Field(
                 5, "verifySeconds", .int32,
                 "How long the old revision is kept once the new has all requests. Defaults to 30."
+            ).keepingZero,
+            Field(
+                6, "fallbackSeconds", .int32,
+                "How long after its promotion a revision is still rolled back. Defaults to 600."
             ).keepingZero,
         ])
 
@@ -109,6 +114,18 @@ extension ObjectSchema {
             Field(8, "stepStartRequests", .int64, "Its requests before the stage.").keepingZero,
             Field(9, "progressDeadlineSeconds", .int32, "The deadline of this attempt."),
             Field(10, "message", .text, "Requests, errors and latency so far."),
+        ])
+
+    static let modelFallbackStatus: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelFallbackStatus",
+        "The revision that is started again if the promoted one fails.",
+        [
+            Field(1, "id", .text, "The rollout that replaced it."),
+            Field(2, "revision", .text, "Its name."),
+            Field(3, "startTime", .time(isMicro: false), "When its successor first was ready."),
+            Field(
+                4, "endTime", .time(isMicro: false),
+                "When it is deleted, provided that its successor has answered 20 requests."),
         ])
 
     static let modelScalingStatus: ObjectSchema = ObjectSchema(

@@ -39,21 +39,24 @@ extension ModelRollout {
         return nil
     }
 
-    /// A container of the revision that has exited since it began to get requests.
-    func crash(of revision: String, after start: WallTime) -> Trouble? {
-        for pod in pods(of: revision) where !pod.isTerminating {
-            for status in pod.json.value(at: "status.containerStatuses").arrayValue ?? [] {
-                let last: JSON? = status["lastState"]["terminated"]
-                let isRecent: Bool =
-                    status["state"]["running"] == nil || WallTime(last["finishedAt"]) ?? start > start
-                guard let ended = status["state"]["terminated"] ?? (isRecent ? last : nil) else {
-                    continue
-                }
-                var trouble: Trouble = Self.trouble(of: status["name"].stringValue ?? "", ended)
-                (trouble.reason, trouble.pod) = ("RuntimeUnhealthy", pod.name)
-                trouble.message = "crashed after it was ready: " + trouble.message
-                return trouble
+    /// For each replica of a revision, a container that has exited since `start`, if there is one.
+    func crashes(of revision: String, since start: WallTime) -> [Trouble?] {
+        pods(of: revision).filter { !$0.isTerminating }.map { Self.crash(of: $0, since: start) }
+    }
+
+    private static func crash(of pod: Pod, since start: WallTime) -> Trouble? {
+        for status in pod.json.value(at: "status.containerStatuses").arrayValue ?? [] {
+            let last: JSON? = status["lastState"]["terminated"]
+            // Times are whole seconds, and the first restart is immediate.
+            let isRecent: Bool =
+                status["state"]["running"] == nil || WallTime(last["finishedAt"]) ?? start >= start
+            guard let ended = status["state"]["terminated"] ?? (isRecent ? last : nil) else {
+                continue
             }
+            var trouble: Trouble = Self.trouble(of: status["name"].stringValue ?? "", ended)
+            (trouble.reason, trouble.pod) = ("RuntimeUnhealthy", pod.name)
+            trouble.message = "crashed after it was ready: " + trouble.message
+            return trouble
         }
         return nil
     }

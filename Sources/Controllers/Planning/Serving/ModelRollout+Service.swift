@@ -53,19 +53,23 @@ extension ModelRollout {
         settings["timeoutSeconds"] = deployment.json["spec"]["timeoutSeconds"]
         // Requests wait for a replica that is on its way, not for one that is known to fail.
         let isFailing: Bool =
-            failure["reason"] != "Unschedulable" && !deployment.recreates
+            failure["reason"] != "Unschedulable" && !deployment.recreates && fallback == nil
             && failure["modelRevisionName"].stringValue.map { traffic[$0] == 100 } == true
         if !scaling.isStopped, !isFailing {
             settings["queueLimit"] = deployment.json["spec"]["maxQueuedRequests"] ?? 1_000
             settings["queueSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
         }
-        guard let stable, let id = progress["id"], progress["percent"] != nil else {
+        guard let stable else { return settings }
+        if let id = progress["id"], progress["percent"] != nil {
+            settings["trial"] = [
+                "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable),
+                "shadows": .bool(progress["phase"] == "Shadowing"),
+            ]
+        } else if let id = fallback["id"], let previous = fallback["revision"] {
+            settings["trial"] = ["id": id, "candidate": .string(stable), "stable": previous]
+        } else {
             return settings
         }
-        settings["trial"] = [
-            "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable),
-            "shadows": .bool(progress["phase"] == "Shadowing"),
-        ]
         settings["trial"]["analysis"] = deployment.json.value(at: "spec.rollout.analysis")
         return settings
     }

@@ -136,8 +136,9 @@ extension ModelRollout {
         guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
         guard candidateRequests - start >= stage.requests else { return }
         guard !isLast else {
-            if scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 { promote(name) }
-            return
+            guard scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 else { return }
+            if !preparesStable { keepFallback() }
+            return promote(name)
         }
         // The next stage is entered even if it has the same share.
         progress["step"] = JSON(count: index + 1)
@@ -169,21 +170,28 @@ extension ModelRollout {
             return Trouble(reason: "RolloutAborted", message: "the rollout was aborted")
         }
         guard let start = WallTime(progress["startTime"]) else { return nil }
-        if let crash = crash(of: name, after: start) { return crash }
+        return crashes(of: name, since: start).compactMap { $0 }.first ?? verdict(on: trialReport)
+    }
+
+    func verdict(on report: TrialReport?) -> Trouble? {
         let margins: RolloutMargins = GatewayContract.margins(
             deployment.json.value(at: "spec.rollout.analysis"))
-        return trialReport.flatMap { $0.verdict ?? RolloutAnalysis.verdict(on: $0, margins) }
+        return report.flatMap { $0.verdict ?? RolloutAnalysis.verdict(on: $0, margins) }
             .map { Trouble(reason: "AnalysisFailed", message: $0) }
     }
 
     /// - Parameter trouble: nil if the failure is noted already.
     private mutating func rollBack(from name: String, to stable: String, because trouble: Trouble?)
     {
+        block(name, for: stable, because: trouble)
+        stayRolledBack(from: name, to: stable)
+    }
+
+    mutating func block(_ name: String, for stable: String, because trouble: Trouble?) {
         if let trouble { note(trouble, of: name) }
         isBlocked = true
         progress["phase"] = "RolledBack"
         progress["percent"] = nil
-        stayRolledBack(from: name, to: stable)
         let what: String =
             trouble == nil && !deployment.recreates
             ? "did not become ready in time" : "was rolled back"

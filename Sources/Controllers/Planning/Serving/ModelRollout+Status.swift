@@ -15,6 +15,7 @@ extension ModelRollout {
         status["conditions"] = conditions
         status["traffic"] = trafficTargets
         status["rollout"] = progress
+        status["fallback"] = fallback
         status["scaling"] = scaling.status
         status["latestReadyRevision"] = stable.map(JSON.string)
         status["latestCreatedRevision"] =

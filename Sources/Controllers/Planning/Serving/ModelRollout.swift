@@ -46,6 +46,8 @@ struct ModelRollout {
     var isBlocked: Bool
     /// `status.rollout`; nil unless a revision is being tried or was rolled back.
     var progress: JSON?
+    /// `status.fallback`.
+    var fallback: JSON?
 
     init(of deployment: ModelDeployment, in observed: Observed, at now: WallTime) {
         self.deployment = deployment
@@ -61,9 +63,10 @@ struct ModelRollout {
         failure = status["modelStatus"]["lastFailureInfo"]
         isBlocked = status["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad"
         progress = status["rollout"]
+        fallback = status["fallback"]
         load = GatewayContract.total(
             of: observed[.leaseResource].owned(by: deployment.uid),
-            trial: status["rollout"]["id"].stringValue, at: now)
+            trial: (status["rollout"] ?? status["fallback"])["id"].stringValue, at: now)
         scaling = ModelScaling(deployment, load: load, at: now)
         target = Self.revision(of: deployment, version: nil, among: revisions, in: observed)
         if let version = deployment.stableVersion, case .success = target,
@@ -94,6 +97,7 @@ struct ModelRollout {
 
     mutating func step() {
         settleSupersededTrial()
+        watchPromoted()
         switch target {
         case .failure(let problem):
             failure = [
@@ -177,7 +181,9 @@ struct ModelRollout {
 
     private mutating func forgetOthers(than revision: ModelRevision) {
         // A promotion counts once it is in the status, which is written last.
-        let kept: [String?] = [revision.name, stable, deployment.latestReadyRevision]
+        let kept: [String?] = [
+            revision.name, stable, deployment.latestReadyRevision, fallbackName,
+        ]
         for (name, other) in revisions.sorted(by: { $0.key < $1.key }) where !kept.contains(name) {
             plan.append(.delete(other.resource.reference, uid: other.resource.uid, .background))
         }

@@ -283,7 +283,7 @@ extension Story {
                         "metadata": ["name": "iris"],
                         "spec": [
                             "model": ["name": "iris"], "replicas": 1,
-                            "rollout": ["verifySeconds": 0],
+                            "rollout": ["verifySeconds": 0, "fallbackSeconds": 0],
                         ],
                     ])
                 },

@@ -1,0 +1,49 @@
+internal import GatewayModel
+internal import ResourceModel
+
+/// After an automatic promotion the old revision stays, without replicas, as `status.fallback`.
+/// A version may fail only when it has run for a while, or when its first requests come.
+extension ModelRollout {
+    var fallbackName: String? { fallback["revision"].stringValue }
+
+    /// Called before the promotion of the candidate.
+    mutating func keepFallback() {
+        let seconds: Int = deployment.integer("spec.rollout.fallbackSeconds") ?? 600
+        guard seconds > 0, let stable, let id = progress["id"] else { return }
+        fallback = [
+            "id": id, "revision": .string(stable), "startTime": progress["startTime"] ?? now.json,
+            "endTime": now.adding(seconds: Int64(seconds)).json,
+        ]
+    }
+
+    /// Goes back to the fallback if the promoted revision fails, or gives the fallback up.
+    mutating func watchPromoted() {
+        guard let previous = fallbackName, revisions[previous] != nil, let name = stable,
+            name == targetName, let id = fallback["id"],
+            deployment.integer("spec.rollout.fallbackSeconds") != 0
+        else {
+            fallback = nil
+            return
+        }
+        let left: Int64 = WallTime(fallback["endTime"])?.seconds(since: now) ?? 0
+        let report: TrialReport? = load.trial?.id == id.stringValue ? load.trial : nil
+        var trouble: Trouble? = verdict(on: report)
+        let ends: [Trouble?] = crashes(of: name, since: WallTime(fallback["startTime"]) ?? now)
+        // While another replica is sound, a crash is no reason to make all requests wait.
+        if left > 0, let first = ends.first, !ends.contains(where: { $0 == nil }) {
+            trouble = first
+        }
+        if let trouble {
+            progress = ["id": id, "revision": .string(name)]
+            progress["startTime"] = fallback["startTime"]
+            (stable, fallback) = (previous, nil)
+            return block(name, for: previous, because: trouble)
+        }
+        guard left > 0 || report?.candidate.requests ?? 0 < RolloutAnalysis.samplesMin else {
+            fallback = nil
+            return
+        }
+        scale(previous, to: 0)
+        if left > 0 { plan.append(.requeue(afterSeconds: left)) }
+    }
+}
