@@ -20,6 +20,7 @@ package struct ClusterFacts: Sendable {
         let common: [any Planner] = [
             NamespaceDefaultsPlanner(), KubernetesServicePlanner(cluster: self),
             ServiceFieldPlanner(mode: network.mode),
+            IngressPlanner(hasPodNetwork: network.mode == .pod),
         ]
         switch network.mode {
         case .loopback: return common

@@ -3,6 +3,7 @@ package import GatewayModel
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import Transport
 
 /// What a gateway tells its node agent: when something changes, at most once a second unless it
 /// is urgent.
@@ -59,6 +60,11 @@ package struct GatewayControl: Sendable {
         FileManager.default.contents(atPath: directory + "/" + routesName).flatMap {
             try? JSONDecoder().decode(GatewayConfiguration.self, from: $0)
         }
+    }
+
+    /// Whether a PEM file has a certificate and its key.
+    package static func isCertificate(_ path: String) -> Bool {
+        (try? TLSContext(server: TLSContext.Identity(certificate: path, key: path))) != nil
     }
 
     package func send(_ command: GatewayCommand) { channel.writeLine(command) }

@@ -19,6 +19,7 @@ package actor NodeService {
     private let log: Logger
     private let services: ServiceAgent?
     private let models: ModelCache
+    private let devices: DeviceManager
     private let recorder: EventRecorder
 
     /// The pods of this node by uid.
@@ -47,6 +48,7 @@ package actor NodeService {
         self.log = log
         self.services = services
         self.models = models
+        devices = DeviceManager(settings: settings, client: client, clockwork: clockwork, log: log)
         recorder = EventRecorder(
             client: client, instance: settings.name, clockwork: clockwork, log: log)
         // As many as there are pods on the node, which is bounded.
@@ -74,6 +76,7 @@ package actor NodeService {
             group.addTask { await keeper.run() }
             group.addTask { await usage.run() }
             group.addTask { await self.models.run() }
+            group.addTask { await self.devices.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }
             group.addTask { await self.sweepStrangers() }
@@ -116,7 +119,7 @@ package actor NodeService {
             isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""
         let worker = PodWorker(
             pod, address: address, settings: settings, client: client, runtime: runtime,
-            services: services, models: models, clockwork: clockwork, pace: pace,
+            services: services, models: models, devices: devices, clockwork: clockwork, pace: pace,
             recorder: recorder, log: log)
         workers[uid] = worker
         start.yield(worker)
@@ -124,6 +127,8 @@ package actor NodeService {
 
     private func ended(_ worker: PodWorker) async {
         await models.release(worker.uid)
+        // A worker that is cancelled leaves its containers running.
+        if !Task.isCancelled { await devices.release(pods: [worker.uid]) }
         guard workers[worker.uid] === worker else { return }
         workers[worker.uid] = nil
         addresses.release(worker.uid)
@@ -180,6 +185,8 @@ package actor NodeService {
         }
         // What was not ended keeps its files.
         let known = Set(try await runtime.sandboxes().map(\.spec.uid)).union(workers.keys)
+        let holders: Set<String> = await devices.holders
+        await devices.release(pods: holders.subtracting(known).subtracting(workers.keys))
         for folder in ["pods", "logs"] {
             let path = "\(settings.dataFolder)/\(folder)"
             for stranger in PodFolders.strangers(in: path, besides: known) {

@@ -87,10 +87,26 @@ extension PodWorker {
         _ timeout: Duration
     ) async {
         let runner = prober(of: id)
+        let began: Duration = now
+        var isStarting: Bool = false
+        var wasReady: Bool = purpose != .readiness || probers[name]?.isReady == true
         while !Task.isCancelled, let next = nextProbe(name, id, purpose) {
+            if isStarting, ending[name] == nil,
+                let answer = await probeEarly(
+                    action, by: runner, timeout: timeout, since: began, until: next)
+            {
+                (wasReady, isStarting) = (true, false)
+                await answered(name, id, purpose, answer)
+                continue
+            }
             await clockwork.wait(MonotonicInstant(nanoseconds: next.nanoseconds))
             guard isDue(name, id, purpose), !Task.isCancelled else { continue }
-            let answer = await runner.run(action, timeout: timeout)
+            var answer = await runner.run(action, timeout: timeout)
+            if purpose == .readiness, probers[name]?.isReady == false {
+                answer = await authentic(answer, to: action)
+            }
+            wasReady = wasReady || answer.isGood
+            isStarting = !wasReady
             await answered(name, id, purpose, answer)
         }
     }

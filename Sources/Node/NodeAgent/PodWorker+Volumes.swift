@@ -20,6 +20,8 @@ extension PodWorker {
         var (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
         surroundings.nodeVariables = try await serviceVariables()
         surroundings.nodeVariables["MODEL_PATH"] = modelPath(in: container)
+        let grant: DeviceGrant = try await devices.grant(to: container, of: pod)
+        surroundings.nodeVariables.merge(grant.variables) { $1 }
         let environment: ContainerEnvironment = try ContainerEnvironment(
             of: container, in: pod, surroundings)
         let volumes: [String: String] = try await prepareVolumes(sources, surroundings)
@@ -72,6 +74,8 @@ extension PodWorker {
         {
             own.append(file)
         }
+        spec.devices = grant
+        own += grant.mounts
         let taken: Set<String> = Set(spec.mounts.map(\.target))
         spec.mounts += own.filter { !taken.contains($0.target) }
         return spec
@@ -143,6 +147,11 @@ extension PodWorker {
                 continue
             }
             var content: VolumeContent = try VolumeContent(volume, of: pod, sources, surroundings)
+            if case .host(let path, let type) = content,
+                path.split(separator: "/") == DeviceManager.standardDirectory.split(separator: "/")
+            {
+                content = .host(path: devices.directory, type: type)
+            }
             var isProjected: Bool = false
             if case .files(let files) = content, group != nil {
                 isProjected = true

@@ -33,6 +33,7 @@ actor PodWorker {
     let pace: RestartBackOff.Pace
     let services: ServiceAgent?
     let models: ModelCache
+    let devices: DeviceManager
     let recorder: EventRecorder
     let log: Logger
 
@@ -101,7 +102,8 @@ actor PodWorker {
     init(
         _ pod: JSON, address: String, settings: NodeSettings, client: ObjectClient,
         runtime: any ContainerRuntime, services: ServiceAgent?, models: ModelCache,
-        clockwork: Clockwork, pace: RestartBackOff.Pace, recorder: EventRecorder, log: Logger
+        devices: DeviceManager, clockwork: Clockwork, pace: RestartBackOff.Pace,
+        recorder: EventRecorder, log: Logger
     ) {
         self.pod = pod
         podAddress = address
@@ -117,6 +119,7 @@ actor PodWorker {
         self.runtime = runtime
         self.services = services
         self.models = models
+        self.devices = devices
         self.clockwork = clockwork
         self.pace = pace
         self.recorder = recorder
@@ -220,6 +223,9 @@ actor PodWorker {
         if !observations.contains(where: \.isRunning) { releaseIfEvicted() }
         if isFinal, hasEngine, let sandboxID, !observations.contains(where: \.isRunning) {
             await stop(sandbox: sandboxID)
+        }
+        if isFinal, !observations.contains(where: \.isRunning) {
+            await devices.release(pods: [uid])
         }
         var situation = PodSituation()
         situation.lacksModel = modelReport.map { !$0.isFetched } ?? false

@@ -1,44 +1,7 @@
-internal import Primitives
 internal import Runtimes
 internal import Wire
 
-/// A decoded protobuf message whose fields are read by number; an absent field is its default.
-struct CRIMessage: Sendable {
-    private var numbers: [Int: Int64] = [:]
-    private var runs: [Int: [Bytes]] = [:]
-
-    init(_ reader: ProtobufReader) throws(ProtobufError) {
-        var reader: ProtobufReader = reader
-        while let field = try reader.nextField() {
-            switch reader.type {
-            case .varint: numbers[field] = try reader.int64()
-            case .counted: runs[field, default: []].append(try reader.readBytes())
-            case .fixed32, .fixed64: try reader.skip()
-            }
-        }
-    }
-
-    private init() {}
-
-    func number(_ field: Int) -> Int64 { numbers[field] ?? 0 }
-    func has(_ field: Int) -> Bool { runs[field] != nil }
-    func bytes(_ field: Int) -> Bytes { runs[field]?.last ?? [] }
-    func text(_ field: Int) -> String { String(decoding: bytes(field), as: UTF8.self) }
-    func message(_ field: Int) -> CRIMessage { messages(field).last ?? CRIMessage() }
-
-    func texts(_ field: Int) -> [String] {
-        (runs[field] ?? []).map { String(decoding: $0, as: UTF8.self) }
-    }
-
-    func messages(_ field: Int) -> [CRIMessage] {
-        // The schema says that these are messages.
-        (runs[field] ?? []).compactMap { try? CRIMessage(ProtobufReader($0)) }
-    }
-
-    func map(_ field: Int) -> [String: String] {
-        Dictionary(messages(field).map { ($0.text(1), $0.text(2)) }) { $1 }
-    }
-}
+typealias CRIMessage = ProtobufFields
 
 /// The calls of CRI v1 (`runtime.v1`) on a Unix socket.
 package struct CRIClient: Sendable {

@@ -94,6 +94,15 @@ struct CRIRequests: Sendable {
                 $0.write(5, Int64(modes.firstIndex(of: mount.propagation) ?? 0))
             }
         }
+        for file in spec.devices.files {
+            config.message(8) {
+                $0.write(1, file.target)
+                $0.write(2, file.source)
+                $0.write(3, file.permissions)
+            }
+        }
+        config.map(10, spec.devices.annotations)
+        for name in spec.devices.cdiNames { config.message(17) { $0.write(1, name) } }
         var labels: [String: String] = labels(sandbox).merging(spec.labels) { own, _ in own }
         labels["io.kubernetes.container.name"] = spec.name
         labels[Self.inputLabel] = String(spec.hasInput)

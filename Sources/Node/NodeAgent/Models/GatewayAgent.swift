@@ -14,6 +14,7 @@ internal import Synchronization
 /// sends it the routes, and writes what it reports to the API.
 package actor GatewayAgent {
     private static let publishMilliseconds: Int64 = 2_000
+    private static let certificateMilliseconds: Int64 = 5_000
 
     private let client: ObjectClient
     private let node: String
@@ -29,21 +30,46 @@ package actor GatewayAgent {
     private var status: GatewayStatus?
     private var children: [Int32] = []
     private var published: [String: (report: RouteReport, next: MonotonicInstant)] = [:]
-    private let fronts: Mutex<[ObjectKey: Endpoint]> = Mutex([:])
+    /// The listeners on the bridge. Those of the last run count from the start, so that the rules
+    /// of a restarted server lead to the gateway without a gap.
+    private let fronts: Mutex<[GatewayListener.Target: GatewayListener]>
+    private let secrets: IngressCertificates
+    private var certificates: [ObjectKey: IngressCertificates.Entry] = [:]
+    private var certificatesDue: MonotonicInstant?
+    private var problems: Set<IngressRules.Problem> = []
+    private var toldProblems: Set<IngressRules.Problem> = []
+    private let recorder: EventRecorder
     private let changes: Signal = Signal()
     private let reports: Signal = Signal()
 
-    private static let watched: [GroupVersionKind] = [.service, .endpointSlice]
+    private static let watched: [GroupVersionKind] = [
+        .service, .endpointSlice, IngressContract.ingress, IngressContract.ingressClass,
+    ]
 
     /// - Parameter program: the executable that becomes the gateway.
     package init(
         _ transport: any APITransport, node: String, directory: String, program: String,
         clockwork: Clockwork, log: Logger
     ) {
-        client = ObjectClient(transport, manager: "keelson-gateway")
+        let client: ObjectClient = ObjectClient(transport, manager: "keelson-gateway")
+        self.client = client
         (self.node, self.directory, self.program) = (node, directory, program)
         (self.clockwork, self.log) = (clockwork, log)
-        configuration = GatewayControl.storedConfiguration(in: directory) ?? GatewayConfiguration()
+        let stored: GatewayConfiguration =
+            GatewayControl.storedConfiguration(in: directory) ?? GatewayConfiguration()
+        configuration = stored
+        fronts = Mutex(Self.fronts(of: stored))
+        secrets = IngressCertificates(client: client, directory: directory + "/certificates")
+        recorder = EventRecorder(client: client, instance: node, clockwork: clockwork, log: log)
+    }
+
+    private static func fronts(of configuration: GatewayConfiguration)
+        -> [GatewayListener.Target: GatewayListener]
+    {
+        let listeners: [GatewayListener] = configuration.listeners.filter {
+            !$0.address.hasPrefix("127.")
+        }
+        return Dictionary(listeners.map { ($0.target, $0) }) { first, _ in first }
     }
 
     /// Runs until the task is cancelled; the gateway goes on after that.
@@ -65,12 +91,17 @@ package actor GatewayAgent {
     /// Makes a model's Service lead to the gateway. On loopback the gateway listens on the
     /// Service's own address, which the proxy leaves free when there are no endpoints.
     nonisolated func redirect(_ record: ServiceRecord, of service: Resource) -> ServiceRecord {
-        let front: Endpoint? = fronts.withLock { $0[service.key] }
-        guard GatewayRoutes.isGateway(service), front != nil || GatewayRoutes.isOnLoopback(service)
-        else { return record }
+        guard GatewayRoutes.isGateway(service) else { return record }
         var record: ServiceRecord = record
-        record.endpoints = front.map { [$0] } ?? []
-        record.shares = [:]
+        (record.endpoints, record.shares) = ([], [:])
+        for port in record.ports where !GatewayRoutes.isOnLoopback(service) {
+            let target: GatewayListener.Target = GatewayRoutes.target(of: service, port: port.name)
+            guard port.protocol == .tcp, let front = fronts.withLock({ $0[target] }),
+                let address = IPv4Address(front.address)
+            else { continue }
+            if record.endpoints.isEmpty { record.endpoints = [Endpoint(address: address)] }
+            record.endpoints[0].ports[port.name] = UInt16(clamping: front.port)
+        }
         return record
     }
 
@@ -110,7 +141,8 @@ package actor GatewayAgent {
         case .stale: return false
         }
         guard object.kind == .endpointSlice else {
-            return GatewayRoutes.isGateway(object) || !configuration.listeners.isEmpty
+            return object.kind != .service || GatewayRoutes.isGateway(object)
+                || !configuration.listeners.isEmpty
         }
         let service: String = object.labels["kubernetes.io/service-name"].stringValue ?? ""
         return configuration.routes["\(object.namespace)/\(service)"] != nil
@@ -120,10 +152,64 @@ package actor GatewayAgent {
         children.removeAll(where: GatewayProcess.hasEnded)
         reports.send()
         let address: String? = await services.bridgeAddress?.description
-        if address != bridge || status?.problems.isEmpty == false { await refresh(services) }
+        let isRenewed: Bool = await renewCertificates()
+        if address != bridge || status?.problems.isEmpty == false || isRenewed {
+            await refresh(services)
+        }
+        await tellProblems()
     }
 
+    // MARK: Ingress
+
+    private var ingresses: [Resource] {
+        let classes: ObjectCache = caches[IngressContract.ingressClass] ?? ObjectCache()
+        return caches[IngressContract.ingress]?.all { IngressContract.isOurs($0, classes: classes) }
+            ?? []
+    }
+
+    /// - Returns: whether any has changed.
+    private func renewCertificates() async -> Bool {
+        guard isListed, certificatesDue.map({ $0 <= clockwork.monotonic() }) ?? true else {
+            return false
+        }
+        certificatesDue = clockwork.monotonic().adding(milliseconds: Self.certificateMilliseconds)
+        let wanted: Set<ObjectKey> = IngressCertificates.secrets(of: ingresses)
+        certificates = certificates.filter { wanted.contains($0.key) }
+        // Nothing is on its way to the disk while all are known.
+        if certificates.count == wanted.count {
+            let known: [String] = certificates.values.compactMap {
+                if case .file(let path) = $0 { path } else { nil }
+            }
+            let served: [String: String] = configuration.ingress?.certificates ?? [:]
+            secrets.removeFiles(except: Set(known).union(served.values))
+        }
+        var hasChanged: Bool = false
+        for key in wanted {
+            guard let entry = await secrets.fetch(key), entry != certificates[key] else { continue }
+            certificates[key] = entry
+            hasChanged = true
+        }
+        return hasChanged
+    }
+
+    /// At a tick, not at once: a manifest's Service and Secret may follow its Ingress.
+    private func tellProblems() async {
+        let new: Set<IngressRules.Problem> = problems.subtracting(toldProblems)
+        toldProblems = problems
+        for problem in new {
+            await recorder.tell(
+                EventNote(
+                    about: problem.ingress, uid: problem.uid, type: .warning,
+                    reason: problem.reason, message: problem.message, component: "keelson-gateway"))
+        }
+    }
+
+    // MARK: The configuration
+
     private func refresh(_ services: ServiceAgent) async {
+        for key in IngressCertificates.secrets(of: ingresses) where certificates[key] == nil {
+            if let entry = await secrets.fetch(key) { certificates[key] = entry }
+        }
         bridge = await services.bridgeAddress?.description
         guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
             return
@@ -140,21 +226,25 @@ package actor GatewayAgent {
             slices: slices, bridge: bridge, previous: configuration,
             taken: Set((status?.problems ?? [:]).keys))
         for service in served { routes.listen(for: service) }
+        let ours: [Resource] = ingresses
+        let rules: IngressRules = IngressRules(
+            ours, services: all, certificates: certificates, routes: &routes)
+        problems = rules.problems
+        if !ours.isEmpty { routes.configuration.ingress = rules.table }
+        // Until a Secret can be read, its hosts keep the certificate that they have.
+        if IngressCertificates.secrets(of: ours).contains(where: { certificates[$0] == nil }) {
+            let old: [String: String] = configuration.ingress?.certificates ?? [:]
+            routes.configuration.ingress?.certificates.merge(old) { new, _ in new }
+        }
         if routes.configuration != configuration {
             configuration = routes.configuration
             control?.send(.apply(configuration))
         }
         changes.send()
-        guard let address = bridge.flatMap({ IPv4Address($0) }) else { return }
-        let new: [ObjectKey: Endpoint] = routes.fronts.mapValues {
-            Endpoint(address: address, ports: $0.mapValues { UInt16(clamping: $0) })
-        }
-        let old: [ObjectKey: Endpoint] = fronts.withLock { known in
-            defer { known = new }
-            return known
-        }
-        for (key, endpoint) in new where old[key] != endpoint {
-            await services.refresh(ServiceKey(namespace: key.namespace, name: key.name))
+        let new: [GatewayListener.Target: GatewayListener] = Self.fronts(of: configuration)
+        guard fronts.withLock({ exchange(&$0, with: new) }) != new else { return }
+        for service in served {
+            await services.refresh(ServiceKey(namespace: service.namespace, name: service.name))
         }
     }
 
@@ -249,16 +339,4 @@ package actor GatewayAgent {
                 lease.json, at: ObjectClient.Address(.leaseResource, namespace: lease.namespace))
         }
     }
-}
-
-/// One wake-up stands for any number of them.
-private struct Signal: Sendable {
-    let stream: AsyncStream<Void>
-    private let continuation: AsyncStream<Void>.Continuation
-
-    init() {
-        (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
-    }
-
-    func send() { continuation.yield() }
 }

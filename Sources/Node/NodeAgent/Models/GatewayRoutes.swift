@@ -15,9 +15,7 @@ struct GatewayRoutes {
     /// Places that another program holds.
     let taken: Set<String>
 
-    private(set) var configuration: GatewayConfiguration = GatewayConfiguration()
-    /// In the pod network, the bridge ports behind each Service's ports.
-    private(set) var fronts: [ObjectKey: [String: Int]] = [:]
+    var configuration: GatewayConfiguration = GatewayConfiguration()
 
     init(slices: ObjectCache, bridge: String?, previous: GatewayConfiguration, taken: Set<String>) {
         (self.slices, self.bridge, self.previous, self.taken) = (slices, bridge, previous, taken)
@@ -26,7 +24,8 @@ struct GatewayRoutes {
     static func isGateway(_ service: Resource) -> Bool {
         let address: String = service.json["spec"]["clusterIP"].stringValue ?? ""
         return address.first?.isNumber == true
-            && (service.annotation(GatewayContract.settingsAnnotation) != nil || isOpenAI(service))
+            && (service.annotation(GatewayContract.settingsAnnotation) != nil || isOpenAI(service)
+                || IngressContract.isEntry(service))
     }
 
     static func isOnLoopback(_ service: Resource) -> Bool {
@@ -37,7 +36,7 @@ struct GatewayRoutes {
         service.annotation(GatewayContract.endpointAnnotation) == "openai"
     }
 
-    private static func ports(of service: Resource) -> [JSON] {
+    static func ports(of service: Resource) -> [JSON] {
         (service.json["spec"]["ports"].arrayValue ?? []).filter {
             $0["protocol"].stringValue ?? "TCP" == "TCP"
         }
@@ -53,7 +52,6 @@ struct GatewayRoutes {
             if !address.hasPrefix("127.") {
                 guard let bridge, let number = bridgePort(for: target, at: bridge) else { continue }
                 (listener.address, listener.port) = (bridge, number)
-                fronts[service.key, default: [:]][name] = number
             }
             if !configuration.listeners.contains(listener) {
                 configuration.listeners.append(listener)
@@ -75,11 +73,19 @@ struct GatewayRoutes {
             ?? Self.bridgePorts.first { !used.contains($0) }
     }
 
-    /// Where requests to a port of a Service go; adds its route if that is missing.
+    /// Where requests to a port of a Service go.
+    static func target(of service: Resource, port: String) -> GatewayListener.Target {
+        if IngressContract.isEntry(service) { return .ingress(usesTLS: port == "https") }
+        if isOpenAI(service) { return .openAI(namespace: service.namespace) }
+        return .route(key: service.key.description, port: port)
+    }
+
+    /// The same, and adds its route if that is missing.
     mutating func target(of service: Resource, port: String) -> GatewayListener.Target {
-        guard !Self.isOpenAI(service) else { return .openAI(namespace: service.namespace) }
-        let key: String = service.key.description
-        guard configuration.routes[key] == nil else { return .route(key: key, port: port) }
+        let target: GatewayListener.Target = Self.target(of: service, port: port)
+        guard case .route(let key, _) = target, configuration.routes[key] == nil else {
+            return target
+        }
         var route: Route = GatewayContract.route(of: service) ?? Route()
         (route.namespace, route.name) = (service.namespace, service.name)
         route.replicas = replicas(of: service)
@@ -87,7 +93,7 @@ struct GatewayRoutes {
             $0["appProtocol"] == "kubernetes.io/h2c" || $0["targetPort"] == "h2c"
         }.map { $0["name"].stringValue ?? "" }
         configuration.routes[key] = route
-        return .route(key: key, port: port)
+        return target
     }
 
     private func replicas(of service: Resource) -> [Replica] {

@@ -47,6 +47,8 @@ package struct ContainerSpec: Sendable, Equatable {
     package var sandbox: SandboxSpec?
     /// Files of the namespaces that a host process enters.
     package var namespaces: [String] = []
+    /// Its variables and mounts are in `environment` and `mounts`; the rest needs an image.
+    package var devices: DeviceGrant = DeviceGrant()
 
     /// The mounts that make a difference.
     var effectiveMounts: [Mount] {

@@ -3,7 +3,7 @@ internal import NIOPosix
 internal import Transport
 package import Wire
 
-/// Unary gRPC calls for tasks, over one plain-text connection that is made again when it is lost.
+/// gRPC calls with one request, for tasks, over one plain-text connection that is made again when it is lost.
 ///
 /// SAFETY: `connection` and `waiting` are touched on `loop` alone.
 package final class GRPCChannel: @unchecked Sendable {
@@ -18,8 +18,12 @@ package final class GRPCChannel: @unchecked Sendable {
         var running: GRPCClientCall?
         var response: ProtobufReader = ProtobufReader([])
         var isCancelled: Bool = false
+        var stream: AsyncStream<ProtobufReader>.Continuation?
 
-        func received(_ message: ProtobufReader) { response = message }
+        func received(_ message: ProtobufReader) {
+            response = message
+            stream?.yield(message)
+        }
 
         func ended(_ ending: GRPCEnding) { finish(ending.status) }
 
@@ -52,14 +56,17 @@ package final class GRPCChannel: @unchecked Sendable {
     }
 
     /// - Parameter timeout: nil for a call that may take any time.
+    /// - Parameter stream: gets each response of a method that streams them.
     /// - Throws: `.unavailable` without a connection, `.cancelled` if the task is.
     package func call(
-        _ path: String, timeout: Duration?, _ request: (inout ProtobufWriter) -> Void
+        _ path: String, timeout: Duration?, stream: AsyncStream<ProtobufReader>.Continuation? = nil,
+        _ request: (inout ProtobufWriter) -> Void
     ) async throws(GRPCStatus) -> ProtobufReader {
         var writer: ProtobufWriter = GRPCCall.messageWriter()
         request(&writer)
         let message: ProtobufWriter = writer
         let call: Call = Call()
+        call.stream = stream
         let result: Result<ProtobufReader, GRPCStatus> = await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 loop.execute {

@@ -1,0 +1,106 @@
+internal import Planning
+internal import ResourceModel
+
+/// Creates the gateway's IngressClass and Service when an Ingress needs them, and writes the
+/// Service's addresses into its status. The gateways read the rules themselves.
+struct IngressPlanner: Planner {
+    static let name: String = "ingress-controller"
+    static let reads: [GroupVersionKind] = [
+        IngressContract.ingress, IngressContract.ingressClass, .service,
+    ]
+
+    private static let managerLabel: String = "app.kubernetes.io/managed-by"
+    private static let className: String = "keelson"
+    private static let entry: ObjectReference = ObjectReference(
+        .service, IngressContract.service.namespace, IngressContract.service.name)
+
+    /// Loopback mode has no LoadBalancer Services.
+    let hasPodNetwork: Bool
+
+    func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
+        if object.kind == IngressContract.ingress { return [object.reference, Self.entry] }
+        guard object.kind != .service || object.key == IngressContract.service else { return [] }
+        return observed[IngressContract.ingress].all.map(\.reference) + [Self.entry]
+    }
+
+    func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan {
+        var plan: Plan = Plan()
+        let classes: ObjectCache = observed[IngressContract.ingressClass]
+        let service: Resource? = observed.object(Self.entry)
+        guard reference != Self.entry else {
+            if let missing = Self.missingClass(in: observed) { plan.append(.create(missing)) }
+            let isNeeded: Bool = observed[IngressContract.ingress].all.contains {
+                IngressContract.isOurs($0, classes: classes)
+            }
+            if isNeeded, service == nil { plan.append(.create(newService)) }
+            // It would hold the nodes' ports 80 and 443 against another controller.
+            if !isNeeded, let service, !service.isTerminating,
+                service.labels[Self.managerLabel].stringValue == Self.name
+            {
+                plan.append(.delete(service.reference, uid: service.uid, .background))
+            }
+            return plan
+        }
+        guard let ingress = observed.object(reference), let service,
+            IngressContract.isOurs(ingress, classes: classes)
+        else { return plan }
+        guard IngressContract.isEntry(service) else {
+            let text: String =
+                "Not served: Service \(service.key) lacks the annotation "
+                + "\(GatewayContract.endpointAnnotation): ingress"
+            plan.append(.warning("ServiceNameTaken", text, about: ingress, by: Self.name))
+            return plan
+        }
+        let wanted: [JSON] = Self.addresses(of: service)
+        guard ingress.json["status"]["loadBalancer"]["ingress"].arrayValue ?? [] != wanted else {
+            return plan
+        }
+        let balancer: JSON = wanted.isEmpty ? .emptyObject : ["ingress": .array(wanted)]
+        plan.append(
+            .updateStatus(
+                reference, status: ["loadBalancer": balancer],
+                resourceVersion: ingress.resourceVersion))
+        return plan
+    }
+
+    /// It does not take the default from a controller that was installed before.
+    private static func missingClass(in observed: Observed) -> JSON? {
+        let classes: ObjectCache = observed[IngressContract.ingressClass]
+        let isDefault: Bool = IngressContract.defaultClass(among: classes) == nil
+        let isWanted: Bool = observed[IngressContract.ingress].all.contains { ingress in
+            IngressContract.className(of: ingress).map { $0 == className } ?? isDefault
+        }
+        guard isWanted, classes[ObjectKey("", className)] == nil else { return nil }
+        let annotations: JSON = [IngressContract.defaultAnnotation: .string(String(isDefault))]
+        return [
+            "apiVersion": "networking.k8s.io/v1", "kind": "IngressClass",
+            "metadata": ["name": .string(className), "annotations": annotations],
+            "spec": ["controller": .string(IngressContract.controller)],
+        ]
+    }
+
+    /// Those of its load balancer, or while it has none its cluster IP.
+    private static func addresses(of service: Resource) -> [JSON] {
+        let outer: [JSON] = service.json["status"]["loadBalancer"]["ingress"].arrayValue ?? []
+        guard outer.isEmpty else {
+            return outer.map { $0["ip"].map { ["ip": $0] } ?? ["hostname": $0["hostname"] ?? ""] }
+        }
+        guard let inner = service.json["spec"]["clusterIP"].stringValue,
+            inner.first?.isNumber == true
+        else { return [] }
+        return [["ip": .string(inner)]]
+    }
+
+    private var newService: JSON {
+        let metadata: JSON = [
+            "name": .string(Self.entry.name), "namespace": .string(Self.entry.namespace),
+            "labels": [Self.managerLabel: .string(Self.name)],
+            "annotations": [GatewayContract.endpointAnnotation: "ingress"],
+        ]
+        let ports: JSON = [["name": "http", "port": 80], ["name": "https", "port": 443]]
+        return [
+            "apiVersion": "v1", "kind": "Service", "metadata": metadata,
+            "spec": ["type": hasPodNetwork ? "LoadBalancer" : "ClusterIP", "ports": ports],
+        ]
+    }
+}

@@ -1,0 +1,127 @@
+internal import GatewayModel
+internal import Planning
+internal import ResourceModel
+
+/// Turns Ingresses into the gateway's table, and notes what of them cannot be served.
+struct IngressRules {
+    struct Problem: Hashable {
+        var ingress: ObjectReference
+        var uid: String
+        var reason: String
+        var message: String
+    }
+
+    private(set) var table: IngressTable = IngressTable()
+    private(set) var problems: Set<Problem> = []
+
+    /// Of two Ingresses with the same rule or host, the older wins.
+    init(
+        _ ingresses: [Resource], services: ObjectCache,
+        certificates: [ObjectKey: IngressCertificates.Entry], routes: inout GatewayRoutes
+    ) {
+        for ingress in ingresses.sorted(by: { ($0.creation, $0.key) < ($1.creation, $1.key) }) {
+            guard checkAnnotations(of: ingress) else { continue }
+            let spec: JSON? = ingress.json["spec"]
+            let rules: [JSON] = spec["rules"].arrayValue ?? []
+            let hosts: [String] = rules.map { $0["host"].stringValue ?? "" }
+            for (rule, host) in zip(rules, hosts) {
+                for path in rule["http"]["paths"].arrayValue ?? [] {
+                    let text: String = path["path"].stringValue ?? ""
+                    add(
+                        IngressTable.Rule(
+                            host: host, path: text.isEmpty ? "/" : text,
+                            isExact: path["pathType"] == "Exact",
+                            target: target(path["backend"], of: ingress, services, &routes)),
+                        of: ingress)
+                }
+            }
+            if let backend = spec["defaultBackend"] {
+                let target: GatewayListener.Target = target(backend, of: ingress, services, &routes)
+                table.rules += (hosts + [""]).map {
+                    IngressTable.Rule(host: $0, path: "", isExact: false, target: target)
+                }
+            }
+            for entry in spec["tls"].arrayValue ?? [] {
+                guard let name = entry["secretName"].stringValue, !name.isEmpty else { continue }
+                switch certificates[ObjectKey(ingress.namespace, name)] {
+                case .file(let path):
+                    let named: [String] = (entry["hosts"].arrayValue ?? []).compactMap(
+                        \.stringValue)
+                    for host in !named.isEmpty ? named : !hosts.isEmpty ? hosts : [""] {
+                        table.certificates[host] = table.certificates[host] ?? path
+                    }
+                case .unusable(let why):
+                    note("InvalidCertificate", "Secret \(name) \(why)", ingress)
+                case nil: break
+                }
+            }
+        }
+    }
+
+    private mutating func add(_ rule: IngressTable.Rule, of ingress: Resource) {
+        let rival: IngressTable.Rule? = table.rules.first {
+            $0.host == rule.host && $0.path == rule.path && $0.isExact == rule.isExact
+        }
+        guard let rival else { return table.rules.append(rule) }
+        guard rival.target != rule.target else { return }
+        note("RuleConflict", "An earlier rule serves \(rule.host)\(rule.path)", ingress)
+    }
+
+    /// A backend that is missing keeps its rule, which answers 503: its requests must not fall
+    /// through to a shorter path.
+    private mutating func target(
+        _ backend: JSON?, of ingress: Resource, _ services: ObjectCache,
+        _ routes: inout GatewayRoutes
+    ) -> GatewayListener.Target {
+        let name: String = backend["service"]["name"].stringValue ?? ""
+        let wanted: JSON? = backend["service"]["port"]
+        let service: Resource? = services[ObjectKey(ingress.namespace, name)]
+        let problem: String
+        if name.isEmpty {
+            problem = "Only Services are supported as backends"
+        } else if let service {
+            let port: JSON? = GatewayRoutes.ports(of: service).first {
+                wanted["name"] != nil
+                    ? $0["name"] == wanted["name"] : $0["port"] == wanted["number"]
+            }
+            if service.json["spec"]["type"] == "ExternalName" || IngressContract.isEntry(service) {
+                problem = "Service \(name) has no endpoints of its own, so it cannot be a backend"
+            } else if let port {
+                return routes.target(of: service, port: port["name"].stringValue ?? "")
+            } else {
+                let text: String = (wanted["name"] ?? wanted["number"])?.encodedText ?? ""
+                problem = "Service \(name) has no TCP port \(text)"
+            }
+        } else {
+            problem = "Service \(name) does not exist"
+        }
+        note("InvalidBackend", problem, ingress)
+        return .route(key: "", port: "")
+    }
+
+    /// - Returns: false if an annotation for another controller restricts access. Serving the
+    ///   Ingress without it would open what was meant to be closed.
+    private mutating func checkAnnotations(of ingress: Resource) -> Bool {
+        let foreign: [String] = (ingress.metadata["annotations"].objectValue?.members ?? [])
+            .map(\.name).filter { name in
+                ["ingress.kubernetes.io/", "nginx.org/", "haproxy.org/"].contains {
+                    name.contains($0)
+                }
+            }.sorted()
+        let restriction: String? = foreign.first { name in
+            ["auth", "allow", "whitelist", "deny", "middlewares"].contains { name.contains($0) }
+                && !name.contains("cors")
+        }
+        if let restriction {
+            note("NotServed", "The gateway cannot enforce the annotation \(restriction)", ingress)
+        } else if !foreign.isEmpty {
+            note("AnnotationIgnored", "No effect: \(foreign.joined(separator: ", "))", ingress)
+        }
+        return restriction == nil
+    }
+
+    private mutating func note(_ reason: String, _ message: String, _ ingress: Resource) {
+        problems.insert(
+            Problem(ingress: ingress.reference, uid: ingress.uid, reason: reason, message: message))
+    }
+}
