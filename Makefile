@@ -101,7 +101,7 @@ PARTS ?= test-heavy drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # Those whose tests start the keelson binary.
-BINARY_USERS := ContainerTests PodNetworkTests network store node backup cli HostileTests EtcdClientTests RuntimesTests BackupsTests
+BINARY_USERS := ModelServingTests ContainerTests PodNetworkTests network store node backup cli HostileTests EtcdClientTests RuntimesTests BackupsTests
 
 # Times that a store is saved, wiped and restored.
 DRILLS ?= 100
@@ -377,6 +377,22 @@ benchmark-reconcile: ## Measures pods from manifest to process; as root (ONLY=na
 	$(BUILD) $(RELEASE) --product benchmark
 	unshare --net sh -c 'ip link set lo up && \
 	    .build/release/benchmark reconcile $(if $(ONLY),--only $(ONLY))'
+
+benchmark-gateway: test-deps $(if $(KEELSON),,keelson) ## Measures the model gateway beside nginx; as root (ONLY=part)
+	@$(call install,nginx-light wrk)
+	bash Tests/Node/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark $(ONLY)
+
+test-heavy: model-servers
+model-servers: test-deps ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
+	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
+	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
+	@$(call conda,llama,'llama.cpp=*=cpu*')
+
+# Shell that installs Python packages in a virtual environment in $(TOOLS).
+define venv
+	[ -d $(TOOLS)/$(1)/bin ] || { /usr/bin/python3 -m venv $(TOOLS)/$(1) \
+	    && $(TOOLS)/$(1)/bin/pip install --quiet $(2); } || { rm -rf $(TOOLS)/$(1); exit 1; }
+endef
 
 clean: ## Removes everything that was built
 	rm -rf .build .build-simulate .build-test

@@ -288,6 +288,7 @@ let node: [Module] = [
         exclude: ["Support/server.py"]),
     module(.node, "ContainerTests", .liveTests, "Containerd ResourceModel"),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
+    module(.node, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
     module(.node, "OpenFilesTests", .tests, "NIOCore NIOPosix Runtimes Transport"),
 ]
@@ -301,10 +302,11 @@ let network: [Module] = [
     module(.network, "HostNetwork", .library, "ServiceModel ServiceRules", release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
     module(.network, "PodNetworkTests", .liveTests, "Primitives history", exclude: ["Scenarios"]),
-    module(.network, "GatewayModel", .pure),
+    module(.network, "GatewayModel", .pure, release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Transport"),
+        "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Transport",
+        release: "-enforce-exclusivity=unchecked"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
     module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),

@@ -1,5 +1,3 @@
-# NOT RUN in this form.
-#
 # GGUF models on llama.cpp, with the OpenAI API. The model is one file, or a directory or hf://
 # repository whose first .gguf file is taken. A deployment's `args` go to llama-server.
 #

@@ -1,5 +1,3 @@
-# NOT RUN in this form.
-#
 # MLflow model directories (or archives of them) on MLflow's own server: POST /invocations.
 #
 # It runs the node's own program: pip install mlflow and the model's requirements.txt, and put

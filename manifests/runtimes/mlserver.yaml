@@ -1,5 +1,3 @@
-# NOT RUN in this form.
-#
 # scikit-learn models (.joblib, .pkl, or a directory with model.joblib) on MLServer, over the Open
 # Inference Protocol: HTTP on the Service's port 80, gRPC on 8081.
 #
@@ -29,3 +27,28 @@ spec:
         - {name: MLSERVER_MODEL_VERSION, value: $(MODEL_VERSION)}
         - {name: MLSERVER_MODEL_URI, value: $(MODEL_PATH)}
         - {name: MLSERVER_PARALLEL_WORKERS, value: "0"}
+---
+# MLflow directories on the same server: pip install mlserver-mlflow and the model's requirements.txt.
+apiVersion: models.keelson.dev/v1alpha1
+kind: ServingRuntime
+metadata: {name: mlserver-mlflow}
+spec:
+  supportedModelFormats: [{name: mlflow, autoSelect: true}]
+  protocolVersions: [v2, grpc-v2]
+  unpackArchives: true
+  containers:
+    - name: server
+      command: [sh, -c, 'cd "$(mktemp -d)"; trap "kill \$!; wait; exit" TERM; mlserver start . & wait; exit 1']
+      ports:
+        - {name: http, containerPort: 8080}
+        - {name: grpc, containerPort: 8081}
+        - {name: metrics, containerPort: 8082}
+      env:
+        - {name: PATH, value: "/opt/keelson/runtimes/mlserver/bin:/opt/conda/bin:/usr/local/bin:/usr/bin:/bin"}
+        - {name: MLSERVER_HOST, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: MLSERVER_MODEL_IMPLEMENTATION, value: mlserver_mlflow.MLflowRuntime}
+        - {name: MLSERVER_MODEL_NAME, value: $(MODEL_NAME)}
+        - {name: MLSERVER_MODEL_VERSION, value: $(MODEL_VERSION)}
+        - {name: MLSERVER_MODEL_URI, value: $(MODEL_PATH)}
+        - {name: MLSERVER_PARALLEL_WORKERS, value: "0"}
+        - {name: MLFLOW_DISABLE_TELEMETRY, value: "true"}

@@ -1,5 +1,3 @@
-# NOT RUN in this form.
-#
 # Sentence embeddings from a repository with tokenizer.json and an .onnx file, mean-pooled and
 # normalised, as POST /v1/embeddings of the OpenAI API.
 #
@@ -17,8 +15,9 @@ spec:
       command: [python3, -u, -c]
       args:
         - |
-          import glob, json, os, numpy, onnxruntime, tokenizers
+          import glob, json, os, socket, numpy, onnxruntime, tokenizers
           from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+          onnxruntime.disable_telemetry_events()
           root = os.environ["MODEL_PATH"]
           tokenizer = tokenizers.Tokenizer.from_file(root + "/tokenizer.json")
           tokenizer.no_padding()
@@ -60,8 +59,10 @@ spec:
                       "data": [{"object": "embedding", "index": i, "embedding": vector}
                                for i, (vector, _) in enumerate(results)]})
 
+          socket.getfqdn = str  # No reverse lookup of the address.
           ThreadingHTTPServer.request_queue_size = 1024
           ThreadingHTTPServer((os.environ["POD_IP"], 8080), Handler).serve_forever()
       env:
         - {name: PATH, value: "/opt/keelson/runtimes/onnx-embeddings/bin:/usr/local/bin:/usr/bin:/bin"}
+        - {name: ORT_DISABLE_TELEMETRY, value: "1"}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

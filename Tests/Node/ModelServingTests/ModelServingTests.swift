@@ -1,0 +1,67 @@
+import Foundation
+import TestSupport
+import TestThreads
+import Testing
+
+/// Runs a script of Scenarios, and expects its last words.
+private func passes(_ command: String...) throws {
+    let log = NSTemporaryDirectory() + "keelson-models-" + UUID().uuidString
+    _ = FileManager.default.createFile(atPath: log, contents: nil)
+    defer { try? FileManager.default.removeItem(atPath: log) }
+    let output = try FileHandle(forWritingTo: URL(filePath: log))
+    let process = Process()
+    process.executableURL = URL(filePath: "/bin/bash")
+    process.arguments =
+        [BuiltPrograms.root + "/Tests/Node/ModelServingTests/Scenarios/" + command[0]]
+        + [BuiltPrograms.keelson] + command.dropFirst()
+    process.standardInput = FileHandle.nullDevice
+    (process.standardOutput, process.standardError) = (output, output)
+    try process.run()
+    process.waitUntilExit()
+    let text = try String(contentsOfFile: log, encoding: .utf8)
+    #expect(process.terminationStatus == 0 && text.contains("scenario passed"), "\(text)")
+}
+
+private func areInstalled(_ tools: String...) -> Bool {
+    tools.allSatisfy { FileManager.default.fileExists(atPath: "\(BuiltPrograms.tools)/\($0)/bin") }
+}
+
+@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct ModelServingTests {
+    @Test func `models are served, rolled out and scaled on the pod network`() throws {
+        try passes("run.sh", "containerd", "cases")
+    }
+
+    @Test func `a server on all addresses does not answer for its successor`() throws {
+        try passes("run.sh", "process", "cases", "all_addresses")
+    }
+
+    @Test func `an Ingress serves hosts, paths and TLS to another machine`() throws {
+        try passes("run.sh", "containerd", "ingress")
+    }
+
+    @Test func `a device plugin's devices reach one container each`() throws {
+        try passes("run.sh", "containerd", "devices")
+    }
+}
+
+@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullModelServingTests {
+    @Test(arguments: ["cases", "devices", "ingress"])
+    func `the scenario passes on the process runtime too`(script: String) throws {
+        try passes("run.sh", "process", script)
+    }
+
+    @Test(arguments: ["process", "containerd"])
+    func `ten rollouts and a server restart lose no request`(runtime: String) throws {
+        try passes("run.sh", runtime, "rollouts")
+    }
+
+    @Test(.enabled(if: areInstalled("mlserver", "seaweedfs"), "needs `make model-servers`"))
+    func `MLServer and MLflow serve models from SeaweedFS`() throws {
+        try passes("run.sh", "containerd", "servers")
+    }
+
+    @Test(.enabled(if: areInstalled("model-clients", "llama"), "needs `make model-servers`"))
+    func `models from the hub answer the openai client`() throws { try passes("hub.sh") }
+}
