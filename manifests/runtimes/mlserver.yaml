@@ -29,6 +29,7 @@ spec:
         - {name: MLSERVER_PARALLEL_WORKERS, value: "0"}
 ---
 # MLflow directories on the same server: pip install mlserver-mlflow and the model's requirements.txt.
+# A model without a signature needs `"parameters": {"content_type": "np"}` or `"pd"` in its requests.
 apiVersion: models.keelson.dev/v1alpha1
 kind: ServingRuntime
 metadata: {name: mlserver-mlflow}

@@ -52,6 +52,10 @@ struct FullModelServingTests {
         try passes("run.sh", "process", script)
     }
 
+    @Test func `rollouts are steered and watched with the CLI`() throws {
+        try passes("run.sh", "containerd", "operations")
+    }
+
     @Test(arguments: ["process", "containerd"])
     func `ten rollouts and a server restart lose no request`(runtime: String) throws {
         try passes("run.sh", runtime, "rollouts")

@@ -119,7 +119,6 @@ extension KindTraits {
         "CSIStorageCapacity": "does not call CSI drivers",
         "DeviceClass": "does not allocate devices",
         "FlowSchema": "does not apply API priority and fairness",
-        "Ingress": "has no Ingress controller of its own",
         "IPAddress": "does not allocate Service addresses by them",
         "PriorityLevelConfiguration": "does not apply API priority and fairness",
         "ResourceClaim": "does not allocate devices",

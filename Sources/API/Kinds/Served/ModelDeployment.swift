@@ -179,7 +179,7 @@ extension ObjectSchema {
             Field(
                 3, "uri", .text, "Where the files are, for a model without an object of its own."),
             Field(4, "format", .object(.modelFormat), "The format of those files."),
-            Field(5, "sha256", .text, "The hash of those files, in hexadecimal."),
+            Field(5, "sha256", .text, "The SHA-256 digest of those files, in hexadecimal."),
             Field(6, "alias", .text, "Selects the newest version that has this alias."),
             Field(
                 7, "stableVersion", .text,

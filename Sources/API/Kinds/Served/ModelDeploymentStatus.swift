@@ -17,8 +17,8 @@ extension ObjectSchema {
             Field(
                 8, "traffic", .list(.object(.trafficTarget)),
                 "Which version gets which share of the requests."),
-            Field(9, "latestReadyRevision", .text, "The newest version that was ready."),
-            Field(10, "latestCreatedRevision", .text, "The newest version."),
+            Field(9, "latestReadyRevision", .text, "The revision that was promoted last."),
+            Field(10, "latestCreatedRevision", .text, "The revision that the spec asks for."),
             Field(11, "rollout", .object(.modelRolloutStatus), "The rollout under way."),
             Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
             Field(13, "fallback", .object(.modelFallbackStatus), "The revision to go back to."),
@@ -67,7 +67,7 @@ extension ObjectSchema {
                 "A machine-readable cause."),
             Field(3, "message", .text, "A human-readable explanation."),
             Field(4, "modelRevisionName", .text, "The version that failed."),
-            Field(5, "exitCode", .int32, "The exit status of the process.").keepingZero,
+            Field(5, "exitCode", .int32, "The exit code of the container.").keepingZero,
             Field(6, "time", .time(isMicro: false), "When it happened."),
         ])
 

@@ -24,7 +24,25 @@ extension KindDefinition {
             setDefaults: { $0["spec"]?.setContainerDefaults() },
             validate: { object, _ in
                 Findings.collect { $0.servingRuntimeSpec(object["spec"]) }
-            }))
+            }
+        ).warningOfInertRuntimeFields())
+}
+
+extension Strategy {
+    fileprivate func warningOfInertRuntimeFields() -> Strategy {
+        var strategy: Strategy = self
+        strategy.warnings = { object, _ in
+            var warnings: [String] = []
+            if object["spec"]["multiModel"] == true {
+                warnings.append("spec.multiModel has no effect: each pod serves one model")
+            }
+            if object["spec"]["replicas"].integerValue ?? 0 > 1 {
+                warnings.append("spec.replicas has no effect: set it on the ModelDeployment")
+            }
+            return warnings
+        }
+        return strategy
+    }
 }
 
 extension Findings {
@@ -77,11 +95,11 @@ extension ObjectSchema {
                 "The supported protocols; v2 is the Open Inference Protocol."),
             Field(
                 4, "multiModel", .boolean,
-                "Whether one process serves several models.", default: false),
+                "Has no effect: each pod serves one model.", default: false),
             Field(
                 5, "disabled", .boolean,
                 "Excludes it from new deployments.", default: false),
-            Field(6, "replicas", .int32, "The default number of replicas."),
+            Field(6, "replicas", .int32, "Has no effect: a ModelDeployment sets its replicas."),
             Field(7, "nodeSelector", .map(of: .text), "Labels that nodes must have."),
             Field(
                 8, "tolerations", .list(.object(.toleration)),

@@ -8,8 +8,21 @@ internal import Runtimes
 extension ModelDownload {
     private static let rangeBytes: Int = 8 << 20
 
+    func downloadFromS3(bucket: String, key: String) async throws {
+        do {
+            try await download(bucket: bucket, key: key)
+        } catch S3Error.response(403, "", _) {
+            // The response to HEAD has no body that would say why.
+            throw ModelFailure.unavailable(
+                volume.secretName.isEmpty
+                    ? "HTTP 403: the bucket is not public; name a Secret in secretName"
+                    : "HTTP 403: the keys in Secret \(volume.secretName) are wrong, or may not read it"
+            )
+        }
+    }
+
     /// An object, or else all objects below `KEY/`.
-    func download(bucket: String, key: String) async throws {
+    private func download(bucket: String, key: String) async throws {
         let source: BlockingS3 = BlockingS3(try configuration())
         let prefix: String = key.isEmpty || key.hasSuffix("/") ? key : key + "/"
         var files: [(name: String, object: S3Object)] = []

@@ -43,7 +43,7 @@ struct ModelDownload {
             let pin: String? = volume.sha256.isEmpty ? nil : volume.sha256
             try await download(address, headers: try webCredentials(), to: "", pin: pin)
         case .hub(let repository, let revision): try await download(repository, at: revision)
-        case .bucket(let bucket, let key): try await download(bucket: bucket, key: key)
+        case .bucket(let bucket, let key): try await downloadFromS3(bucket: bucket, key: key)
         }
     }
 

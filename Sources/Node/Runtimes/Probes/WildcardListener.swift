@@ -24,8 +24,7 @@ package enum WildcardListener {
     }
 
     private static func mayHold(_ sockets: Set<String>, _ containers: [Int32]) -> Bool {
-        let all: [ProcessFacts] = ProcessTable.all().compactMap(ProcessTable.facts)
-        let families: [Int32: [ProcessFacts]] = Dictionary(grouping: all, by: \.parent)
+        let families: [Int32: [ProcessFacts]] = ProcessTable.families()
         // From the shims down, which adopt processes that have left their parents.
         var parents: [Int32] = containers.compactMap { ProcessTable.facts($0)?.parent }
         while let parent = parents.popLast() {

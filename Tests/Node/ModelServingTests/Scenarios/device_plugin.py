@@ -34,7 +34,8 @@ def list_and_watch(_, context):
     while context.is_active():
         devices = {name: open(f"{state}/{name}").read() for name in os.listdir(state)}
         if devices != last:
-            yield b"".join(field(1, field(1, name) + field(2, health)) for name, health in (last := devices).items())
+            last = devices
+            yield b"".join(field(1, field(1, name) + field(2, health)) for name, health in devices.items())
         time.sleep(0.2)
 
 

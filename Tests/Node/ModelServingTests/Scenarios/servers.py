@@ -55,7 +55,7 @@ def a_file_that_mlserver_cannot_load_is_explained():
 
 def a_wrong_key_is_refused():
     model = deployment("denied", "sklearn", "iris.joblib", "mistyped")
-    assert re.search("403|SignatureDoesNotMatch", until(model.failure)), model.failure()
+    assert "keys in Secret mistyped are wrong" in until(model.failure), model.failure()
     k("delete", model.what)
 
 
@@ -67,7 +67,7 @@ def an_mlflow_directory_answers_on_mlflow():
 
 def an_mlflow_directory_answers_on_mlserver():
     model = deployment("flow2", "mlflow", "flow", runtime="mlserver-mlflow").loaded()
-    same(model.post("/v2/models/flow2/infer", INFERENCE)["outputs"][0]["data"], [0, 2])
+    same(model.post("/v2/models/flow2/infer", {**INFERENCE, "parameters": {"content_type": "np"}})["outputs"][0]["data"], [0, 2])
     k("delete", model.what)
 
 

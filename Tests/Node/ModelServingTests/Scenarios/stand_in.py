@@ -1,6 +1,6 @@
 """A model server. GET gives the model's text, POST its version. Words in the text change that:
 
-broken: POST gives 500.  slow: POST takes 30 s.  corrupt: it does not load.
+broken: POST gives 500.  slow: POST takes 30 s.  heavy: 0.3 s.  corrupt: it does not load.
 fragile: POST /break makes it broken, POST /exit ends it.
 """
 
@@ -28,6 +28,8 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body.encode())
 
     def do_GET(self):
+        if self.path == "/arguments":
+            return self.say(200, " ".join(sys.argv[1:]))
         if self.path.startswith("/env/"):
             return self.say(200, os.environ.get(self.path[5:], ""))
         self.say(200, str(self.headers) if self.path.endswith("/headers") else text)
@@ -39,7 +41,7 @@ class Handler(BaseHTTPRequestHandler):
             os._exit(1)
         if "fragile" in text and self.path == "/break":
             text = "broken"
-        time.sleep(30 if "slow" in text else 0)
+        time.sleep(30 if "slow" in text else 0.3 if "heavy" in text else 0)
         self.say(500 if "broken" in text else 200, version)
 
     def log_message(self, *_):
