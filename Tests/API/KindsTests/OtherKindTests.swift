@@ -142,8 +142,10 @@ import Testing
         let webhook = changed(object, "spec.conversion.strategy", to: "Webhook")
         #expect(
             errors(definition, webhook) == [
-                #"spec.conversion.strategy: Unsupported value: "Webhook": supported values: "#
-                    + #""None""#
+                "spec.conversion.webhookClientConfig: Required value: required when strategy is "
+                    + "set to Webhook",
+                "spec.conversion.conversionReviewVersions: Invalid value: []: must include at "
+                    + "least one of v1, v1beta1",
             ])
     }
 
