@@ -7,6 +7,11 @@ start k1 $(invitation agent)
 must "$ROOT/manifests/quickstart/containers/build-image" "$T/hello.tar"
 eventually k image import --data-dir "$T/k1" "$T/hello.tar"
 eventually ready_nodes 1
+# The agent imports the pause image for its first pod.
+must k create job first --image localhost/hello:1 -- true
+must k wait --for=condition=Complete job/first --timeout="${PATIENCE}s"
+must k delete job first
+eventually says 'No resources' k get pods
 stop k1 -KILL
 must k delete node k1
 
