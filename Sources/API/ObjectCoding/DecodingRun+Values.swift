@@ -28,7 +28,18 @@ extension DecodingRun {
             guard let schema = schemas[name] else { throw DecodingFailure(.unsupported) }
             return try object(&message, schema, depth: depth)
         case .any: return try Self.json(try Self.message(&message))
-        case .array, .map: throw DecodingFailure(.unsupported)
+        case .array(let list):
+            // A list in a map, as a user's `extra`, is a message with the items as field 1.
+            var wrapper: ProtobufReader = try Self.message(&message)
+            var items: [JSON] = []
+            while let number = try Self.next(&wrapper) {
+                guard number == 1 else { throw DecodingFailure(.unknownField(number)) }
+                if let item = try value(&wrapper, list.items, depth: depth + 1) {
+                    items.append(item)
+                }
+            }
+            return .array(items)
+        case .map: throw DecodingFailure(.unsupported)
         }
     }
 

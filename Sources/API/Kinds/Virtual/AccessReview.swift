@@ -44,7 +44,7 @@ extension ObjectSchema {
                 "A non-resource request."),
             Field(3, "user", .text, "The user's name."),
             Field(4, "groups", .list(.text), "The user's groups."),
-            Field(0, "extra", .map(of: .list(.text)), "Extra attributes of the user."),
+            Field(5, "extra", .map(of: .list(.text)), "Extra attributes of the user."),
             Field(6, "uid", .text, "The user's UID."),
         ])
 

@@ -19,6 +19,6 @@ extension ObjectSchema {
             Field(1, "username", .text, "The name."),
             Field(2, "uid", .text, "The user's UID."),
             Field(3, "groups", .list(.text), "The user's groups."),
-            Field(0, "extra", .map(of: .list(.text)), "Extra attributes."),
+            Field(4, "extra", .map(of: .list(.text)), "Extra attributes."),
         ])
 }
