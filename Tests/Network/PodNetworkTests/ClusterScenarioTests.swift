@@ -11,6 +11,10 @@ struct ClusterScenarioTests {
     @Test(arguments: ["cluster", "joining", "certificates", "guards", "external-store", "pressure"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `a minute of faults loses nothing`() throws {
+        try Scenario.run("faults", BuiltPrograms.besideTests("history"))
+    }
+
     @Test func `the history leaves out the revisions of other clients`() {
         let numbering = Numbering(revisions: [Revision(7), Revision(9)])
         #expect([6, 7, 8, 9, 10].map { numbering[Revision($0)].rawValue } == [1, 2, 2, 3, 3])

@@ -101,8 +101,10 @@ extension APIService {
         func add(_ reason: ClusterProblem.Reason, _ message: String) {
             found.append(ClusterProblem(reason: reason, message: message))
         }
+        let space: String? = surroundings.storeSpaceProblem()
+        if let space { add(.storeAlarm, space) }
         if let status {
-            for error in status.errors where error.firstRange(of: "no leader") == nil {
+            for error in status.errors where space == nil && error.firstRange(of: "leader") == nil {
                 let remedy: String =
                     error.firstRange(of: "NOSPACE") == nil
                     ? "see: keelson alarm list"
