@@ -108,6 +108,26 @@ import Testing
         }
     }
 
+    @Test func `a list is read from the store while the cache lags`() async throws {
+        try await TestServer.run { server in
+            let (gate, isOpen) = AsyncStream<Void>.makeStream()
+            let store = FleetingStore(server.store) { request in
+                guard request.wantsProgress else { return nil }
+                return StagedWatch {
+                    for await _ in gate {}
+                    return server.store.watch(request)
+                }
+            }
+            try await TestServer.run(on: store, server.parts.service.log) { other in
+                _ = try await other.send("GET", "\(Self.address)?resourceVersion=0")
+                try await Self.fill(server, 10)
+                let answer = try await other.send("GET", Self.address)
+                isOpen.finish()
+                #expect(Self.names(answer).count == 10)
+            }
+        }
+    }
+
     @Test(arguments: [false, true])
     func `pages from the cache keep their revision`(isChanged: Bool) async throws {
         try await TestServer.run { server in

@@ -244,7 +244,7 @@ private struct Trace {
                 var lines = stream.lines()
                 #expect(await lines.summary() == "ADDED one ")
                 _ = try await other.send("DELETE", "\(definitions)/widgets.example.com")
-                while try await other.send("GET", widgets).status != 404 {}
+                while try await other.send("GET", "/apis/example.com/v1").status != 404 {}
                 isOpen.finish()
                 #expect(await lines.summary() == "DELETED one ")
                 #expect(await lines.next() == nil)

@@ -8,7 +8,7 @@ extension APIService {
     /// A list of more objects than this starts a cache of its resource, if there is none.
     static let uncachedListMax: Int64 = 1_000
 
-    /// The latest objects; nil where reading the store is cheaper than starting a cache.
+    /// The latest objects; nil where the store is the better source.
     func consistentCachedPage(
         _ call: ResourceCall, _ options: ListOptions, _ filter: WatchFilter
     ) async throws(APIFailure) -> ListPage? {
@@ -25,7 +25,9 @@ extension APIService {
             guard counted.answer.count > Self.uncachedListMax else { return nil }
             revision = counted.revision
         }
-        return try await cachedPage(call, filter, atLeast: revision, limit: options.limit)
+        // A cache that lags or is still filling must not fail a list that the store can serve.
+        return try? await cachedPage(
+            call, filter, atLeast: revision, limit: options.limit, millisecondsMax: 3_000)
     }
 
     /// A later page; nil unless the resource is unchanged since the first one.
@@ -45,10 +47,12 @@ extension APIService {
     }
 
     func cachedPage(
-        _ call: ResourceCall, _ filter: WatchFilter, atLeast revision: Revision, limit: Int64
+        _ call: ResourceCall, _ filter: WatchFilter, atLeast revision: Revision, limit: Int64,
+        millisecondsMax: Int64 = .max
     ) async throws(APIFailure) -> ListPage {
         let keys: RegistryKeys = call.resource.keys
-        try await freshCache(call, atLeast: max(Revision(1), revision))
+        try await freshCache(
+            call, atLeast: max(Revision(1), revision), millisecondsMax: millisecondsMax)
         let state: (SortedEntries.Cursor, Revision)? = try await onLoop { caches in
             caches.known(keys).map { ($0.entries(for: filter), $0.revision) }
         }

@@ -57,10 +57,11 @@ extension APIService {
     /// Waits until the cache of a resource has everything up to a revision, for as long as the
     /// request may take.
     func freshCache(
-        _ call: ResourceCall, atLeast revision: Revision
+        _ call: ResourceCall, atLeast revision: Revision, millisecondsMax: Int64 = .max
     ) async throws(APIFailure) {
         let keys = call.resource.keys
-        let patience = TimeAmount.milliseconds(try call.request.query.patienceMilliseconds())
+        let patience = TimeAmount.milliseconds(
+            min(millisecondsMax, try call.request.query.patienceMilliseconds()))
         do {
             try await loop.flatSubmit { [loop, caches, registry] () -> EventLoopFuture<Void> in
                 // It may have ended since it was found: nobody would close a cache of it again.

@@ -34,7 +34,7 @@ extension WrongInputs {
             text(
                 "a merge of a number", "data:\n  <<: 1\n",
                 "line 2, column 7: map merge requires map or sequence of maps as the value"),
-            text("a key that is a list", "[a]: 1\n", "line 1, column 1: a key must be a text"),
+            text("a key that is a list", "[a]: 1\n", "line 1, column 1: a key must be a string"),
             text("no number", "a: .nan\n", "line 1, column 4: .nan is not a valid JSON number"),
             text("a tag that lies", "a: !!int x\n", #"line 1, column 4: cannot read "x""#),
             text("two documents", "a: 1\n---\nb: 2\n", "the body must be one document"),
