@@ -163,7 +163,7 @@ package final class GRPCClientConnection: ChannelInboundHandler {
             guard let self, let session = unsafe self.session else { return }
             // For a process that stands still its system goes on taking what is sent.
             guard self.hasHeard else {
-                self.close("the server does not answer")
+                self.close("the server does not respond")
                 return
             }
             self.hasHeard = false

@@ -135,7 +135,7 @@ package enum GRPCConnector {
         _ done: @escaping (Result<GRPCClientConnection, GRPCConnectFailure>) -> Void
     ) {
         let patience = loop.assumeIsolated().scheduleTask(in: timeout) {
-            connection.close("the server does not answer")
+            connection.close("the server does not respond")
         }
         connection.greeted = { problem in
             patience.cancel()

@@ -49,7 +49,7 @@ struct ImageCommand: ParsableCommand {
             guard let client = clients.first else {
                 throw Failure(
                     description: geteuid() == 0
-                        ? "no containerd answers: start the server with --runtime containerd"
+                        ? "containerd is not running: start the server with --runtime containerd"
                         : "containerd's socket needs root: run keelson with sudo")
             }
             return client

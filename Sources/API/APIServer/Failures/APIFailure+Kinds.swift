@@ -78,7 +78,7 @@ extension APIFailure {
         case .store(.noSpace): self = .internalError("the store is full: its quota is used up")
         case .store(let error): self = .internalError("the store refused a request: \(error)")
         case .unknownOutcome(let reason):
-            self = .timeout("the store did not answer, the outcome is not known: \(reason)")
+            self = .timeout("the store did not respond; the outcome is unknown: \(reason)")
         case .unavailable(let reason) where reason.hasPrefix(ConvertingClient.failurePrefix):
             self = .internalError(reason)
         case .unavailable(let reason):

@@ -59,7 +59,7 @@ final class RequestInlet: StreamReceiver {
             do throws(GZIP.Failure) {
                 request.body = try GZIP.unpack(request.body[...], bytesMax: Self.bodyBytesMax)
             } catch {
-                refuse(error == .tooLarge ? .bodyTooLarge : .badRequest("the body is no gzip data"))
+                refuse(error == .tooLarge ? .bodyTooLarge : .badRequest("the body is not valid gzip"))
                 return
             }
             guard keep(max(0, request.body.count - keptBytes)) else { return }

@@ -159,8 +159,8 @@ extension APIService {
             let json = try object.parsed(apiVersion: kind.apiVersion)
             if VersionedObject.isObject(json) { return json }
         } catch {
-            throw .internalError("the store holds what is no JSON: \(error)")
+            throw .internalError("the stored value is not valid JSON: \(error)")
         }
-        throw .internalError("the store holds JSON that is no object")
+        throw .internalError("the stored value is not a JSON object")
     }
 }

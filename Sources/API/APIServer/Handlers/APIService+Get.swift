@@ -28,7 +28,7 @@ extension APIService {
         }
         guard object.checked.isReadable else {
             let key = String(decoding: call.key, as: UTF8.self)
-            throw .internalError("the store holds what is no object under \(key)")
+            throw .internalError("the stored value is not an object: key \(key)")
         }
         if wanted > 0 {
             let current = try await store.revision(of: call.resource.keys)

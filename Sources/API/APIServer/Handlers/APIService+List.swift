@@ -74,7 +74,7 @@ extension APIService {
                 return cache.wait(for: revision, on: loop, atMost: patience)
             }.get()
         } catch is CacheBehind {
-            throw .timeout("the store did not answer within the time of the request")
+            throw .timeout("the store did not respond before the request's timeout")
         } catch {
             throw .serviceUnavailable("the resource is no longer served")
         }

@@ -18,7 +18,7 @@ extension APIService {
         do throws(CertificateError) {
             made = try TokenKey()
         } catch {
-            throw .internalError("no key for tokens could be made: \(error)")
+            throw .internalError("cannot create the token signing key: \(error)")
         }
         // Where another server is faster its key is the one.
         _ = try await store.write(

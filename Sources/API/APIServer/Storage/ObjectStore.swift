@@ -86,7 +86,7 @@ struct ObjectStore: Sendable {
         }
         if answer.answer.succeeded { return .done(answer.revision) }
         guard case .range(let found)? = answer.answer.parts.first else {
-            throw .internalError("the store answered something else")
+            throw .internalError("unexpected response from the store")
         }
         return .changed(found.keyValues.first.map(Self.object))
     }

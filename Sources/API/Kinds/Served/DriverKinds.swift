@@ -8,7 +8,8 @@ extension KindDefinition {
             .flag(
                 "AttachRequired", at: "spec.attachRequired", "Whether volumes are attached first."),
             .flag(
-                "PodInfoOnMount", at: "spec.podInfoOnMount", "Whether mounts are told their pod."),
+                "PodInfoOnMount", at: "spec.podInfoOnMount",
+                "Whether mount calls include pod information."),
             .flag("StorageCapacity", at: "spec.storageCapacity", "Whether it reports capacity."),
             .shown("TokenRequests", "Audiences of its tokens.") { object in
                 object["spec"]["tokenRequests"].list.map { $0["audience"].string }.shortList

@@ -80,8 +80,8 @@ extension KindDefinition {
     package static let certificateSigningRequest: KindDefinition = KindDefinition(
         "certificates.v1.CertificateSigningRequest",
         columns: [
-            .age, .text("SignerName", at: "spec.signerName", "The signer that is asked."),
-            .text("Requestor", at: "spec.username", "The user that asked."),
+            .age, .text("SignerName", at: "spec.signerName", "The requested signer."),
+            .text("Requestor", at: "spec.username", "The requesting user."),
             .shown("RequestedDuration", "The requested lifetime.") { object in
                 object["spec"]["expirationSeconds"].integerValue.map { Age.text(seconds: $0) }
                     ?? "<none>"
@@ -106,7 +106,7 @@ extension KindDefinition {
                 "Lower is matched first."),
             .text(
                 "DistinguisherMethod", at: "spec.distinguisherMethod.type", absent: "<none>",
-                "How flows are told apart."),
+                "How requests are divided into flows."),
             .age,
         ])
 

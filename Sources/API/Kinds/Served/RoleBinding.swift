@@ -18,7 +18,7 @@ extension KindDefinition {
 extension Column {
     /// The columns of bindings of both kinds.
     static let binding: [Column] = [
-        .shown("Role", "The role whose rights are given.") { object in
+        .shown("Role", "The role whose permissions are granted.") { object in
             let kind = object.value(at: "roleRef.kind").stringValue ?? ""
             return "\(kind)/\(object.value(at: "roleRef.name").stringValue ?? "")"
         },

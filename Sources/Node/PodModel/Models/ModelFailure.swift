@@ -29,7 +29,7 @@ package enum ModelFailure: Error, Equatable, Sendable, CustomStringConvertible {
         case .invalid(let text), .unavailable(let text): text
         case .answer(let status):
             Self.words[status].map { "the server answers \(status) \($0)" }
-                ?? "the server answers with status \(status)"
+                ?? "the server responded with status \(status)"
         case .mismatch(let expected, let found):
             "sha256 mismatch: expected \(expected), found \(found)"
         case .tooLarge(let bytesMax): "larger than \(bytesMax) bytes, the most for one model"

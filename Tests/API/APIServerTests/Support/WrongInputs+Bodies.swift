@@ -196,11 +196,11 @@ extension WrongInputs {
     static let compression = WrongInputs(
         "compression",
         [
-            gzip("JSON", Bytes("{}".utf8), 400, "BadRequest", "no gzip data"),
-            gzip("a cut head", [0x1F, 0x8B], 400, "BadRequest", "no gzip data"),
+            gzip("JSON", Bytes("{}".utf8), 400, "BadRequest", "not valid gzip"),
+            gzip("a cut head", [0x1F, 0x8B], 400, "BadRequest", "not valid gzip"),
             gzip(
                 "cut data", Bytes(spaces(1).prefix(200)), 400, "BadRequest",
-                "no gzip data"),
+                "not valid gzip"),
             gzip("a bomb", spaces(64), 413, "RequestEntityTooLarge", ""),
         ])
 }
