@@ -58,6 +58,32 @@ import Testing
         #expect(loop.cluster.all(.pod).isEmpty && claims(loop).count == 3)
     }
 
+    @Test(arguments: ["Delete", "Retain"])
+    func `claims go with a surplus pod if the set says so, and not with a replaced one`(
+        _ whenDeleted: String
+    ) throws {
+        var loop = try loop(whenDeleted)
+        loop.cluster.edit(set) {
+            $0["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"] = "Delete"
+        }
+        #expect(loop.run() != nil)
+        let before = claims(loop).map(\.uid)
+        loop.cluster.delete(ObjectReference(.pod, "a", "db-0"), .background)
+        scale(&loop, to: 2)
+        #expect(claims(loop).map(\.uid) == Array(before.prefix(2)))
+
+        // The pod is wanted again before it has gone.
+        let held = ObjectReference(.pod, "a", "db-1")
+        loop.cluster.edit(held) { $0["metadata"]["finalizers"] = ["tests/wait"] }
+        loop.cluster.edit(set) { $0["spec"]["replicas"] = 1 }
+        #expect(loop.run() != nil)
+        #expect(claims(loop).last?.owners.map(\.name) == ["db-1"])
+        scale(&loop, to: 2)
+        loop.cluster.edit(held) { $0["metadata"]["finalizers"] = nil }
+        scale(&loop, to: 3)
+        #expect(claims(loop).map(\.uid).filter(before.contains) == Array(before.prefix(2)))
+    }
+
     @Test func `a pod does not come back to a claim that is on its way out`() throws {
         var loop = try loop()
         #expect(loop.run() != nil)

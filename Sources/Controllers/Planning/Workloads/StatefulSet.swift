@@ -61,7 +61,7 @@ extension StatefulSet {
         json.value(at: "spec.volumeClaimTemplates").arrayValue ?? []
     }
 
-    /// Whether the claims go with the set. Those of pods that are too many always stay.
+    /// Whether the claims go with the set.
     var takesClaimsAlong: Bool {
         json.value(at: "spec.persistentVolumeClaimRetentionPolicy.whenDeleted") == "Delete"
     }

@@ -105,6 +105,7 @@ private struct StatefulSetStep {
         guard !set.isTerminating else { return }
         plan.append(history.plan)
         tieClaims()
+        tieSurplusClaims()
         guard keepPods(), removeSurplus(), changeCount == 0 else { return }
         update()
     }
@@ -249,7 +250,10 @@ extension StatefulSetStep {
         for claim in set.claims(ordinal) {
             let name = Resource(claim).name
             if let present = claims[ObjectKey(set.namespace, name)] {
-                guard isLeaving(present) else { continue }
+                let goesWithOldPod: Bool = present.owners.contains {
+                    $0.kind == GroupVersionKind.pod && $0.name == set.podName(ordinal)
+                }
+                guard isLeaving(present) || goesWithOldPod else { continue }
                 areThere = false
                 // One that is on its way out will go; this one stays until somebody does something.
                 let others = present.owners.filter { $0.uid != set.uid }
@@ -278,6 +282,33 @@ extension StatefulSetStep {
             || claim.owners.contains {
                 $0.uid != set.uid && $0.kind == GroupVersionKind.statefulSet
             }
+    }
+
+    /// With `whenScaled: Delete` a surplus pod owns its claims, so that the garbage collector
+    /// deletes them after it. A pod that is wanted again gives them up.
+    private mutating func tieSurplusClaims() {
+        let policy: JSON? = set.json["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"]
+        for (ordinal, pod) in pods.sorted(by: { $0.key < $1.key }) {
+            let isDue: Bool = policy == "Delete" && !set.ordinals.contains(ordinal)
+            for name in set.claimNames(ordinal) {
+                guard let claim = claims[ObjectKey(set.namespace, name)], !isLeaving(claim),
+                    claim.owners.contains(where: { $0.uid == pod.uid }) != isDue
+                else { continue }
+                let dropped: String = isDue ? set.uid : pod.uid
+                var owners: [JSON] = claim.owners.filter { $0.uid != dropped }.map(\.json)
+                if isDue {
+                    var owner: JSON = pod.controllerReference
+                    owner["controller"] = nil
+                    owner["blockOwnerDeletion"] = nil
+                    owners.append(owner)
+                }
+                let metadata: JSON = [
+                    "resourceVersion": .string(claim.resourceVersion),
+                    "ownerReferences": .array(owners),
+                ]
+                plan.append(.patch(claim.reference, ["metadata": metadata]))
+            }
+        }
     }
 
     /// Has the claims go with the set if it says so, and only then. Claims that are not its own may
