@@ -51,7 +51,7 @@ extension APIService {
         case "NetworkPolicy":
             if settledNetwork.network.mode != .pod, object["spec"] != request.oldObject["spec"] {
                 call.warnings.add([
-                    "NetworkPolicy is not enforced in loopback mode: all traffic is allowed. "
+                    "Keelson does not enforce NetworkPolicy in loopback mode: all traffic passes. "
                         + "Enforcement needs the pod network (--runtime containerd)"
                 ])
             }

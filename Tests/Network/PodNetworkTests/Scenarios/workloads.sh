@@ -118,7 +118,7 @@ must kubectl create --raw /api/v1/namespaces/default/pods/unplaced/binding -f - 
 {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": "unplaced"}, "target": {"name": "$NODE"}}
 END
 eventually says Running field pod/unplaced .status.phase
-must says 'Warning: NetworkPolicy is not enforced in loopback mode' kubectl apply -f - <<END
+must says 'Warning: Keelson does not enforce NetworkPolicy in loopback mode' kubectl apply -f - <<END
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny}, spec: {podSelector: {}}}
 END
 
