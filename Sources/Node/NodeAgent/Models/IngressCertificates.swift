@@ -53,8 +53,10 @@ struct IngressCertificates {
         } catch {
             return .unusable("cannot be stored on a node: \(error)")
         }
-        return GatewayControl.isCertificate(path)
-            ? .file(path) : .unusable("is not a PEM certificate with its key")
+        if GatewayControl.isCertificate(path) { return .file(path) }
+        // `removeFiles` takes what stays.
+        try? HostFiles.remove(path)
+        return .unusable("is not a PEM certificate with its key")
     }
 
     func removeFiles(except kept: Set<String>) {
