@@ -91,6 +91,10 @@ package struct Cgroups: Sendable {
     private static func makeFolder(in group: String) throws(HostFailure) {
         guard HostFiles.isFolder(group) else { throw HostFailure("open", group, ENOENT) }
         try HostFiles.makeFolder(group + "/" + folder, mode: 0o755)
+        // It may be left from another user's agent.
+        let probe: String = "\(group)/\(folder)/probe-\(getpid())-\(HostClock.now())"
+        try HostFiles.makeFolder(probe, mode: 0o755)
+        try? HostFiles.removeFolder(probe)
     }
 
     /// Lets groups two levels down use the controllers; answers those that they may use.
