@@ -76,7 +76,7 @@ import Testing
         ("verify flipped", "chunk 0 fails its hash"),
         ("verify good cut", "cut is damaged at offset"),
         ("list missing", "missing does not exist"),
-        ("list good", "good: open folder: Not a directory"),
+        ("list good", "good: open directory: Not a directory"),
         ("prune .", "give --keep, --max-age or both"),
         ("prune . --keep 0", "--keep must be 1 or more"),
         ("prune . --keep many", "The value 'many' is invalid for '--keep <keep>'"),
