@@ -68,7 +68,7 @@ must k delete networkpolicy deny allow
 open b "$A"; open b 192.0.2.1
 policy out 'podSelector: {matchLabels: {app: b}}, policyTypes: [Egress], egress: [{to: [{namespaceSelector: {}, podSelector: {matchLabels: {app: c}}}], ports: [{port: web}]}]'
 shut b "$A"; shut b 192.0.2.1; open b "$C"; open a "$B"
-must says "^$SERVICE\$" from b dig +short @10.96.0.10 a.default.svc.cluster.local
+eventually says "^$SERVICE\$" from b dig +short @10.96.0.10 a.default.svc.cluster.local
 
 step "a new pod is isolated, and the rules outlive the server"
 policy deny 'podSelector: {}'

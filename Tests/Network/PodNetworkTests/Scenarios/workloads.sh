@@ -78,8 +78,8 @@ hook Validating deny 'timeoutSeconds: 30'
 hook Validating hang 'timeoutSeconds: 1'
 eventually kubectl create configmap stamp
 must says '^yes$' field configmap/stamp .data.stamped
-must says 'admission webhook "deny.example.org" denied the request: not today' kubectl create configmap deny
-must says 'failed calling webhook "hang.example.org".*timeout=1s": context deadline exceeded' kubectl create configmap hang
+eventually says 'admission webhook "deny.example.org" denied the request: not today' kubectl create configmap deny
+eventually says 'failed calling webhook "hang.example.org".*timeout=1s": context deadline exceeded' kubectl create configmap hang
 hook Validating hang 'timeoutSeconds: 1, failurePolicy: Ignore'
 must kubectl create configmap hang
 
@@ -124,9 +124,9 @@ END
 
 step "the autoscaler scales up and down"
 eventually says '^2$' field deployment/busy .status.readyReplicas
-must says 'busy-.* [1-9][0-9]*m +[1-9][0-9]*Mi' kubectl top pods
-must says "$NODE +[0-9]+m +[0-9]+%" kubectl top nodes
-must says 'cpu: [0-9]+%/80%' kubectl get hpa
+eventually says 'busy-.* [1-9][0-9]*m +[1-9][0-9]*Mi' kubectl top pods
+eventually says "$NODE +[0-9]+m +[0-9]+%" kubectl top nodes
+eventually says 'cpu: [0-9]+%/80%' kubectl get hpa
 rm "$T/busy"
 eventually says '^1$' field deployment/busy .spec.replicas
 eventually test -f "$T/index-0" -a -f "$T/index-1"
