@@ -50,11 +50,25 @@ on k1 "$TOOLS/kubernetes/bin/kubelet" --config "$T/kubelet.yaml" --kubeconfig "$
 eventually ready_nodes 1
 
 step "a Deployment"
-image=localhost/hello:1
-must k create deployment hello --image "$image" -- busybox sh -c 'echo started; exec busybox sleep 999'
+must k create -f - <<END
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: hello}
+spec:
+  selector: {matchLabels: {app: hello}}
+  template:
+    metadata: {labels: {app: hello}}
+    spec:
+      containers:
+      - name: c
+        image: localhost/hello:1
+        command: [sh, -c, 'echo started; exec sleep 999']
+        volumeMounts: [{name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}]
+      volumes: [{name: token, projected: {sources: [{serviceAccountToken: {path: token}}]}}]
+END
 must k rollout status deployment/hello --timeout="${PATIENCE}s"
 for client in "$KEELSON" "$TOOLS/kubectl/bin/kubectl"; do
-    must says '^started$' "$client" logs deployment/hello --tail 1
+    eventually says '^started$' "$client" logs deployment/hello --tail 1
     token=$("$client" exec deployment/hello -- busybox cat /var/run/secrets/kubernetes.io/serviceaccount/token)
     must says 'User ..system:serviceaccount:default:default.. cannot list' \
         curl -s --cacert "$T/s1/pki/ca.crt" -H "Authorization: Bearer $token" https://10.9.0.1:6443/api/v1/secrets
