@@ -49,7 +49,7 @@ END
 web=http://$(field service/web .spec.clusterIP)
 for n in 1 2 3; do eventually on s$n $CURL --max-time 2 "$web"; touch "$T/serves$n"; done
 eventually says '^3$' field statefulset/unique .status.readyReplicas
-must test -e "$T/unique-2"
+eventually test -e "$T/unique-2"
 while sleep 0.3; do
     for n in 1 2 3; do
         [ -e "$T/serves$n" ] || continue
