@@ -383,7 +383,7 @@ benchmark-gateway: test-deps $(if $(KEELSON),,keelson) ## Measures the model gat
 	bash Tests/Node/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark $(ONLY)
 
 test-heavy: model-servers
-model-servers: test-deps ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
+model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
 	@$(call conda,llama,'llama.cpp=*=cpu*')

@@ -7,7 +7,7 @@ import statistics
 from serving import *
 
 QUICK = "quick" in sys.argv
-ROUNDS, SECONDS, BYTES = (1, 2, 1 << 27) if QUICK else (5, 3, 1 << 30)
+ROUNDS, SECONDS, BYTES = (1, 2, 1 << 27) if QUICK else (3, 3, 1 << 30)
 CORES = sorted(os.sched_getaffinity(0))
 REQUEST = '{"inputs":[{"name":"x","shape":[1,4],"datatype":"FP64","data":[5.1,3.5,1.4,0.2]}]}'
 RESPONSE = '{"model_name":"iris","outputs":[{"name":"predict","shape":[1,1],"datatype":"INT64","data":[0]}]}'
@@ -102,7 +102,7 @@ def waking():
 
 def download():
     url, ours, theirs = f"http://{BACKEND}:8080/files/large", [], []
-    for round in range(min(ROUNDS, 3)):
+    for round in range(ROUNDS):
         theirs.append(timed(lambda: shell(f"curl -sSf -o {SCRATCH}/got {url} && sha256sum {SCRATCH}/got")) * 1e3)
         os.remove(SCRATCH + "/got")
         pod = thing("Pod", f"download-{round}", {

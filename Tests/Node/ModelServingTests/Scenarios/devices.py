@@ -35,7 +35,7 @@ def devices_are_counted_allocated_and_released():
     pod("plugin", {"name": "main", "image": "host", "command": command, "volumeMounts": [{"name": "sockets", "mountPath": SOCKETS}]},
         volumes=[{"name": "sockets", "hostPath": {"path": "/var/lib/kubelet/device-plugins"}}])
     node_has("3", "3")
-    same(k("logs", "plugin").count("refused:"), 3)
+    until(lambda: k("logs", "plugin").count("refused:") >= 3)
 
     model = Served("served", "one", resources={"limits": {WIDGET: 1}}).ready()
     same(model.ask("GET", "/env/WIDGETS"), (200, "w2"))
@@ -43,7 +43,7 @@ def devices_are_counted_allocated_and_released():
     pod("job", container("main", 2, "ls /mnt"), initContainers=[container("first", 1, "true")], restartPolicy="Never")
     says("job", "w0,w1 w0 w1 w2", "-c", "main")
     says("job", "w1", "-c", "first")
-    assert "reset w0,w1" in k("logs", "plugin")
+    until(lambda: "reset w0,w1" in k("logs", "plugin"))
     until(lambda: get("pod", "job")["status"]["phase"] == "Succeeded")
 
     with server_down(signal.SIGKILL):

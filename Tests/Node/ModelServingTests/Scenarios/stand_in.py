@@ -1,6 +1,6 @@
 """A model server. GET gives the model's text, POST its version. Words in the text change that:
 
-broken: POST gives 500.  slow: POST takes 30 s.  heavy: 0.3 s.  corrupt: it does not load.
+broken: POST gives 500.  slow: POST takes 30 s.  heavy: 1 s.  corrupt: it does not load.
 fragile: POST /break makes it broken, POST /exit ends it.
 """
 
@@ -41,7 +41,7 @@ class Handler(BaseHTTPRequestHandler):
             os._exit(1)
         if "fragile" in text and self.path == "/break":
             text = "broken"
-        time.sleep(30 if "slow" in text else 0.3 if "heavy" in text else 0)
+        time.sleep(30 if "slow" in text else 1 if "heavy" in text else 0)
         self.say(500 if "broken" in text else 200, version)
 
     def log_message(self, *_):
