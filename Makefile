@@ -252,7 +252,7 @@ test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (F
 	@$(call build_only,EndToEndTests keelson copier websites)
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
 
-test-heavy: tools application-tools seaweedfs ## Runs the suites named Full... (FILTER=pattern)
+test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
 	$(TEST) --no-parallel --filter '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))'
 
@@ -382,7 +382,6 @@ benchmark-gateway: test-deps $(if $(KEELSON),,keelson) ## Measures the model gat
 	@$(call install,nginx-light wrk)
 	bash Tests/Node/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark $(ONLY)
 
-test-heavy: model-servers
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
