@@ -170,7 +170,6 @@ class Cluster:
         results["many"].append(deploy("many", self.options.pods, container))
         pids = [process.pid for process in self.started]
         results["memory"].append(memory(pids + (processes("dns-server") if len(pids) == 1 else [])))
-        self.remove_deployments()
 
 
 def isolate(work):
@@ -196,9 +195,11 @@ def compare(options, work):
             if turn == 0:
                 run(options.keelson, "image", "import", "--data-dir", work + "/keelson", work + "/hello.tar")
             cluster.measure(results[name])
+            print(name, {key: [round(value, 1) for value in values] for key, values in results[name].items()},
+                  file=sys.stderr)
+            cluster.remove_deployments()
         finally:
             cluster.stop()
-        print(name, {key: round(values[-1], 1) for key, values in results[name].items()}, file=sys.stderr)
     print("| what | Kubernetes | Keelson | ratio | target |\n|---|---|---|---|---|")
     for key, title, unit, target in [
             ("one", "Deployment created to pod Ready, p50", "ms", 0.5),

@@ -31,6 +31,7 @@ must test "$(wc -l < "$T/heard")" = 1
 step "without root, up falls back to processes, and a pod is told what it does not get"
 as_nobody() { setpriv --reuid nobody env HOME=/run/home /run/program "$@"; }
 must says 'process runtime, which runs no images: containerd needs root' as_nobody up
+eventually as_nobody get serviceaccount default
 must as_nobody create -f - <<END
 apiVersion: v1
 kind: Pod

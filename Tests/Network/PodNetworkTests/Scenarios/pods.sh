@@ -16,6 +16,7 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
 }
 END
 must says 'is up' env LD_PRELOAD="$T/clock.so" "$KEELSON" up --runtime "$RUNTIME"
+eventually k get serviceaccount/default configmap/kube-root-ca.crt
 must k create service clusterip shop-db --tcp 5432
 
 # pod NAME 'SCRIPT' 'CONTAINER FIELDS' 'POD FIELDS'
@@ -100,7 +101,8 @@ eventually says '^Failed Evicted$' field pod/greedy '.status.phase} {.status.rea
 
 step "a shim keeps less than 0.5 MB"
 shim=$(ps -o ppid= -p "$(pgrep -of "^/usr/bin/python3 $HERE/probed.py")")
-resident=$(awk '/^Rss:/ { print $2 }' "/proc/${shim// /}/smaps_rollup")
+# How much of the binary's page cache is mapped as well depends on the kernel.
+resident=$(awk '/^Anonymous:/ { print $2 }' "/proc/${shim// /}/smaps_rollup")
 must test "$resident" -le 488
 
 step "a token is rotated, and ends with its pod"
