@@ -34,7 +34,8 @@ GATED_FIELDS = re.compile(r"""(^|.*\.)(
   | consumesCounters|perDeviceNodeSelection|distinctAttribute|extendedResourceName
 )$""", re.VERBOSE)
 # Kubernetes' notes on deprecations and on legal but unusual values, and Keelson's own.
-IGNORED_WARNINGS = re.compile(r"deprecated|Keelson|is ignored|will be ignored|matching no pod")
+IGNORED_WARNINGS = re.compile(
+    r"deprecated|Keelson|is ignored|will be ignored|matching no pod|not enforced in loopback")
 # The known differences of docs/compatibility/objects.md, by the title of a seeded change.
 KNOWN_DIFFERENCES = re.compile(r"""
     .*\.(azureDisk|cinder|flexVolume|scaleIO|storageos|cephfs|rbd|glusterfs|fc|iscsi|quobyte)\b
