@@ -14,6 +14,7 @@ import socket
 import ssl
 import statistics
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -139,6 +140,7 @@ def main():
     for start in (lambda: servers.kubernetes(syncs=True), lambda: servers.keelson(options.keelson)):
         with start() as server:
             for row, figure in measure(server, options.objects):
+                print(*row, f"{figure:.1f}", file=sys.stderr, flush=True)
                 rows[row].append(figure)
     print("| pods | what | kube-apiserver and etcd | Keelson | ratio |\n|---|---|---|---|---|")
     for (size, what), (theirs, ours) in rows.items():
