@@ -50,7 +50,7 @@ import Testing
         Damage(
             name: "an identity that is gone",
             harm: { try FileManager.default.removeItem(atPath: $0 + "/member/identity") },
-            expected: "holds store files but no identity file"),
+            expected: "has store files but no identity file"),
     ]
 
     @Test func `says which file is damaged and where`() throws {

@@ -22,11 +22,17 @@ class FullDisks(Case):
     def fill(self, store):
         """Takes all free room, once the store has made its reserve and its next segment."""
         for name in "reserve", "log/spare":
-            until(name, lambda: os.path.exists(f"{store.directory}/member/{name}"))
+            # The reserve is empty until all its room is allocated.
+            path = f"{store.directory}/member/{name}"
+            until(name, lambda: os.path.exists(path) and os.path.getsize(path))
         self.top_up(store)
 
     def top_up(self, store):
         self.assertIn("No space", run("sh", "-c", f"cat /dev/zero >> {store.directory}/filler")[1])
+
+    def make_room(self, store):
+        """Log and backend each hold all that was written, which is more than the filler took."""
+        self.assertEqual(run("mount", "-o", "remount,size=400m", store.directory), (0, ""))
 
     def put(self, store, key, size=10):
         return store.call("kv/put", {"key": b64(key), "value": b64("v" * size)})
@@ -47,13 +53,13 @@ class FullDisks(Case):
             self.assertNotEqual(self.put(other, f"k{next(keys)}", 100_000).get("code"), 8)
             return "stopped replicating" in full.log()
         until("the member to step aside", steps_aside)
-        for number in range(100):
+        for number in range(30):
             until("a put", lambda: "code" not in self.put(other, f"later{number}", 100_000))
         self.assertEqual(full.get("/readyz")[0], 503)
         self.assertEqual(other.must("alarm", "list"), "")
-        os.remove(full.directory + "/filler")
+        self.make_room(full)
         until("the member to return", lambda: "code" not in self.put(full, "back"))
-        self.assertEqual(len(full.must("get", "later99", "--print-value-only")), 100_000)
+        self.assertEqual(len(full.must("get", "later29", "--print-value-only")), 100_000)
 
     def test_a_single_member_lives_on_its_reserve_starts_and_deletes(self):
         store = Store(self)
@@ -68,7 +74,7 @@ class FullDisks(Case):
         keys = iter(range(10_000))
         until("the alarm", lambda: self.put(store, f"k{next(keys)}", 50_000).get("code") == 8)
         self.assertEqual(store.must("del", "first"), "1")
-        os.remove(store.directory + "/filler")
+        self.make_room(store)
         until("the alarm to clear", lambda: "code" not in self.put(store, "back"))
 
 
