@@ -106,8 +106,11 @@ import Testing
             #expect(second.exitCode == 0, "\(file): \(second.output)")
             #expect(second.lines.count == first.lines.count)
             for line in second.lines {
-                // In kinds that it does not know, kubectl sends lists with defaults once more.
-                let isSent = tool == "kubectl" && line.hasPrefix("servingruntime.")
+                // kubectl sends a list with defaults again if it has no merge key: in kinds that it
+                // does not know, and volumeClaimTemplates. The versions show that nothing changes.
+                let isSent =
+                    tool == "kubectl"
+                    && (line.hasPrefix("servingruntime.") || line.hasPrefix("statefulset."))
                 #expect(line.hasSuffix(" unchanged") || isSent, "\(file): \(line)")
             }
             #expect(try plane.shell(versions).output == before, "\(file)")
