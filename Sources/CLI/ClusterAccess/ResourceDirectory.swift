@@ -41,6 +41,12 @@ package final class ResourceDirectory {
         return found
     }
 
+    /// Each resource once, in the version that the server prefers.
+    package func preferred() throws -> [ResourceKind] {
+        var seen: Set<[String]> = []
+        return try all().filter { seen.insert([$0.group, $0.resource]).inserted }
+    }
+
     /// The kind of a name, as in `po`, `deployments`, `deployment.apps`, `jobs.v1.batch`.
     /// - Throws: `UnknownResource` if there is none.
     package func kind(named name: String) throws -> ResourceKind {
@@ -63,7 +69,7 @@ package final class ResourceDirectory {
     /// The kinds of a category, as in `all`; none if there is no such category.
     package func kinds(inCategory name: String) throws -> [ResourceKind] {
         guard !builtIn.contains(where: { Self.names(of: $0).contains(name) }) else { return [] }
-        return try all().filter { $0.categories.contains(name) && $0.verbs.contains("list") }
+        return try preferred().filter { $0.categories.contains(name) && $0.verbs.contains("list") }
     }
 
     /// The kind that an object says that it is; nil if the server has no such kind and none has

@@ -38,7 +38,7 @@ private struct Family {
     private var byOwner: [String: [JSON]] = [:]
 
     init(_ namespace: String, _ session: Session) throws {
-        let kinds = try session.directory.all().filter {
+        let kinds = try session.directory.preferred().filter {
             $0.verbs.contains("list") && $0.isNamespaced != namespace.isEmpty && $0.kind != "Event"
         }
         for kind in kinds {

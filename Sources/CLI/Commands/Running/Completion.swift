@@ -98,7 +98,7 @@ enum Completion {
     }
 
     private static func types(_ session: Session) throws -> [String] {
-        try session.directory.all().filter { $0.verbs.contains("list") }.map(\.printedResource)
+        try session.directory.preferred().filter { $0.verbs.contains("list") }.map(\.printedResource)
     }
 
     private static func names(_ type: String, _ session: Session) throws -> [String] {

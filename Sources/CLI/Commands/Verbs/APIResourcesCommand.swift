@@ -27,7 +27,7 @@ struct APIResourcesCommand: ClusterCommand {
         guard [nil, "name", "kind"].contains(sortBy) else {
             throw CommandFailure("--sort-by accepts only name or kind")
         }
-        let kinds = sorted(try session.directory.all().filter(isWanted))
+        let kinds = sorted(try session.directory.preferred().filter(isWanted))
         guard output != "name" else { return Standard.say(kinds.map(\.printedResource)) }
         var names = ["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND"]
         if output == "wide" { names += ["VERBS", "CATEGORIES"] }
