@@ -24,7 +24,7 @@ import Testing
             Field(5, "env", .map(MapSchema(of: .string(StringRules()))), "Variables."),
         ])
     private static let spec = ObjectSchema(
-        "io.k8s.api.apps.v1.DeploymentSpec", "Spec.",
+        "org.example.apps.v1.DeploymentSpec", "Spec.",
         [
             Field(1, "replicas", .integer(IntegerRules(minimum: 0)), "Replicas.", default: 1),
             Field(2, "port", .integer(IntegerRules(minimum: 1, maximum: 65_535)), "Port."),
@@ -61,7 +61,7 @@ import Testing
                     }()), "Ratio."),
         ])
     private static let schema = ObjectSchema(
-        "io.k8s.api.apps.v1.Deployment", "A deployment.",
+        "org.example.apps.v1.Deployment", "A deployment.",
         [
             Field(0, "apiVersion", .string(StringRules()), "Version."),
             Field(0, "kind", .string(StringRules()), "Kind."),

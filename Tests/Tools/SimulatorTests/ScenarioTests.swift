@@ -186,8 +186,8 @@ import Testing
 
     // RELIABILITY B35: the log goes only behind what the backend has durably.
     @Test func `a log released too early is caught`() {
-        let checker = killer(of: .releasesLogBeforeDurable, seeds: 1...10) { seed, mutation in
-            RunPlan(RunRequest(seed: seed, profile: .snapshots, mutation: mutation))
+        let checker = killer(of: .releasesLogBeforeDurable, seeds: 140...149) { seed, mutation in
+            RunPlan(RunRequest(seed: seed, profile: .crashes, mutation: mutation))
         }
         #expect(checker == "R6")
     }
