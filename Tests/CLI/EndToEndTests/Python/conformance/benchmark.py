@@ -118,6 +118,9 @@ def measure(server, sizes):
             assert len(server.get(f"{PODS}?{query}")["items"]) == size // 100
             yield (size, f"list 1 % by {name}, ms"), 1e3 * statistics.median(
                 fetch(server, query) for _ in range(7))
+            # With an etcd before 3.5.13, only this form is served from kube-apiserver's cache.
+            yield (size, f"list 1 % by {name}, resourceVersion=0, ms"), 1e3 * statistics.median(
+                fetch(server, query + "&resourceVersion=0") for _ in range(7))
         rounds = range(3 if size <= 10_000 else 1)
         yield (size, "list all, ms"), 1e3 * statistics.median(fetch(server, "") for _ in rounds)
         yield (size, "table of 500, ms"), 1e3 * statistics.median(

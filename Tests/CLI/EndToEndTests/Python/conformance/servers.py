@@ -21,14 +21,17 @@ class Server:
     def __init__(self, port):
         self.port = port
         self.connection = None
+        self.used_at = 0
         self.processes = []
         self.ready_seconds = None
 
     def request(self, method, path, body=None, content_type="application/json", accept=None):
         """Returns the status code, the decoded body and the warnings."""
-        if self.connection is None:
+        # kube-apiserver closes a connection that has been idle for 90 seconds.
+        if self.connection is None or time.monotonic() - self.used_at > 30:
             self.connection = http.client.HTTPSConnection(
                 "127.0.0.1", self.port, timeout=120, context=ssl._create_unverified_context())
+        self.used_at = time.monotonic()
         headers = {"Authorization": f"Bearer {TOKEN}", "Content-Type": content_type,
                    "Accept": accept or "application/json", "User-Agent": "conformance"}
         try:
