@@ -6,6 +6,8 @@ final class APIMetrics: Sendable {
     /// is bounded.
     struct Labels: Hashable {
         var verb: String
+        /// The HTTP method, which Kubernetes' verbs LIST, WATCH, APPLY and CONNECT hide.
+        var method: String
         var group: String = ""
         var version: String = ""
         var resource: String = ""
@@ -15,7 +17,8 @@ final class APIMetrics: Sendable {
 
         var text: String {
             "component=\"\(resource.isEmpty ? "" : "apiserver")\",dry_run=\"\(dryRun)\","
-                + "group=\"\(group)\",resource=\"\(resource)\",scope=\"\(scope)\","
+                + "group=\"\(group)\",method=\"\(method)\","
+                + "resource=\"\(resource)\",scope=\"\(scope)\","
                 + "subresource=\"\(subresource)\",verb=\"\(verb)\",version=\"\(version)\""
         }
     }
@@ -106,7 +109,8 @@ extension APIMetrics.Labels {
     ])
 
     init(_ request: HTTPRequest, served: RegistryContents) {
-        self.init(verb: Self.methods.contains(request.method) ? request.method : "other")
+        let known: String = Self.methods.contains(request.method) ? request.method : "other"
+        self.init(verb: known, method: known)
         guard case .resource(let address) = ResourcePath(request.segments) else {
             if let page = request.segments.first, Self.pages.contains(page) {
                 subresource = "/" + page
