@@ -46,8 +46,6 @@ package enum PodPriority {
                 "the string value of PreemptionPolicy (\(given)) \(computed) \(policy) from the given "
                     + "PriorityClass name")
         }
-        // Without a class the fields stay absent, which means the same as their defaults.
-        guard chosen != nil else { return }
         spec["priority"] = .integer(priority)
         spec["preemptionPolicy"] = .string(policy)
         request.object?["spec"] = spec

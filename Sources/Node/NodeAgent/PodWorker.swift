@@ -105,7 +105,7 @@ actor PodWorker {
         devices: DeviceManager, clockwork: Clockwork, pace: RestartBackOff.Pace,
         recorder: EventRecorder, log: Logger
     ) {
-        self.pod = pod
+        self.pod = InClusterAccess.replacingAdmittedVolume(in: pod)
         podAddress = address
         createdAt = .nanoseconds(clockwork.monotonic().nanoseconds)
         if pod.value(at: "status.phase") == "Failed",
@@ -136,7 +136,7 @@ actor PodWorker {
     /// The pod has changed.
     func update(_ pod: JSON) {
         guard Resource(pod).version >= Resource(self.pod).version else { return }
-        self.pod = pod
+        self.pod = InClusterAccess.replacingAdmittedVolume(in: pod)
         wake()
     }
 
@@ -307,7 +307,9 @@ actor PodWorker {
         var statusAddress = address
         statusAddress.subresource = "status"
         let stored = try await client.update(reported, at: statusAddress)
-        if Resource(stored).version >= Resource(pod).version { pod = stored }
+        if Resource(stored).version >= Resource(pod).version {
+            pod = InClusterAccess.replacingAdmittedVolume(in: stored)
+        }
     }
 
     private func cleanUp() async throws {

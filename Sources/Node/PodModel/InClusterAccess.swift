@@ -36,7 +36,7 @@ package struct TokenProjection: Sendable, Hashable {
 
 /// What a client library needs to find the API from inside a pod.
 package enum InClusterAccess {
-    package static let mountPath: String = "/var/run/secrets/kubernetes.io/serviceaccount"
+    package static let mountPath: String = TokenVolume.mountPath
     package static let authorityConfigMap: String = "kube-root-ca.crt"
     /// No volume of a user has this name: it is not a DNS label.
     package static let volumeName: String = "kube-api-access.auto"
@@ -51,6 +51,28 @@ package enum InClusterAccess {
         (container["volumeMounts"].arrayValue ?? []).contains {
             $0["mountPath"].stringValue?.split(separator: "/") == mountPath.split(separator: "/")
         }
+    }
+
+    /// The pod with `automountServiceAccountToken` in place of the volume that admission added.
+    /// Containers get the same files either way. But the node's own mount is left out where it is
+    /// impossible, as for a host process without privileges, while a pod's own volume is not.
+    package static func replacingAdmittedVolume(in pod: JSON) -> JSON {
+        guard var spec = pod["spec"], spec["automountServiceAccountToken"] != false,
+            let name = TokenVolume.name(in: spec),
+            spec["volumes"].arrayValue?.contains(TokenVolume.volume(named: name)) == true
+        else { return pod }
+        let isAsAdmitted: Bool = PodContainers.all(of: pod).allSatisfy { container in
+            isMounted(in: container)
+                && (container["volumeMounts"].arrayValue ?? []).allSatisfy {
+                    $0["name"].stringValue != name || $0 == TokenVolume.mount(of: name)
+                }
+        }
+        guard isAsAdmitted else { return pod }
+        TokenVolume.remove(name, from: &spec)
+        spec["automountServiceAccountToken"] = true
+        var result: JSON = pod
+        result["spec"] = spec
+        return result
     }
 
     /// The pod with the volume of token, CA certificate and namespace.

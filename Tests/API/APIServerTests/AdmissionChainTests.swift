@@ -33,10 +33,6 @@ import Testing
                     warnings.map(\.value) == step["warnings"].arrayValue?.compactMap(\.stringValue),
                     "\(index)")
                 for wanted in step["values"].objectValue?.members ?? [] {
-                    // A pod without a priority class gets no priority fields here.
-                    if step["values"]["spec.priority"] == 0, wanted.name.hasPrefix("spec.") {
-                        continue
-                    }
                     let found = answer.json.value(at: wanted.name) ?? .null
                     let isSame = found == wanted.value
                     #expect(isSame, "\(index): \(found.encodedText)\n\(wanted.value.encodedText)")

@@ -4,7 +4,7 @@ internal import ResourceModel
 /// The admission chain. A write goes through `mutated`, then schema validation, then `validate`;
 /// quotas come last, in the transaction that stores the object.
 extension APIService {
-    /// LimitRange defaults, pod priority, then mutating webhooks.
+    /// LimitRange defaults, ServiceAccount, tolerations, pod priority, then mutating webhooks.
     func mutated(
         _ given: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
     ) async throws(APIFailure) -> JSON {
@@ -23,7 +23,7 @@ extension APIService {
         }
         var request: AdmissionRequest = try await request(
             old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
-        if isPod { try mutatePod(&request, LimitRanges(ranges)) }
+        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
         let before: JSON? = request.object
         try await mutate(&request, by: webhooks, call)
         guard request.object != before else {
@@ -34,16 +34,17 @@ extension APIService {
             return object
         }
         // Containers that a webhook has added get their defaults too.
-        if isPod { try mutatePod(&request, LimitRanges(ranges)) }
+        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
         return request.object ?? given
     }
 
-    private func mutatePod(_ request: inout AdmissionRequest, _ ranges: LimitRanges)
-        throws(APIFailure)
-    {
+    private func mutatePod(
+        _ request: inout AdmissionRequest, _ ranges: LimitRanges, _ call: ResourceCall
+    ) async throws(APIFailure) {
         guard var pod = request.object else { return }
         ranges.setDefaults(in: &pod)
         request.object = pod
+        try await completePod(&request, call)
         try PodPriority.admit(&request, classes: admission.objects(.priorityClasses))
     }
 

@@ -85,13 +85,13 @@ extension APIService {
 
     /// Creates an object; `record` sets its managed fields.
     func createObject(
-        _ call: ResourceCall, _ given: JSON, _ options: WriteOptions,
+        _ call: ResourceCall, _ sent: JSON, _ options: WriteOptions,
         record: (JSON) throws(APIFailure) -> JSON
     ) async throws(APIFailure) -> VersionedObject {
         let namespace = call.address.namespace
         let kind = call.kind
         guard !call.resource.isEnding else { throw .definitionEnds(kind) }
-        let given = try await mutated(given, old: nil, call, isDryRun: options.isDryRun)
+        let given = try await mutated(sent, old: nil, call, isDryRun: options.isDryRun)
         let prefix = given["metadata"]["generateName"].stringValue ?? ""
         let isGenerated =
             (given["metadata"]["name"].stringValue ?? "").isEmpty && !prefix.isEmpty
@@ -113,7 +113,7 @@ extension APIService {
                 call, of: object["metadata"]["name"].stringValue ?? "")
             conditions += try await checkDefinition(of: call.resource)
             object = try await completed(object, old: nil, call)
-            object = try record(object)
+            object = try recording(object, given: sent, call, record)
             conditions += try await giveAddress(to: &object, old: nil, call, .main)
             try await validate(object, old: nil, call, isDryRun: options.isDryRun)
             let name = object["metadata"]["name"].stringValue ?? ""

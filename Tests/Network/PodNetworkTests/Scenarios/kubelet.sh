@@ -63,8 +63,6 @@ spec:
       - name: c
         image: localhost/hello:1
         command: [sh, -c, 'echo started; exec sleep 999']
-        volumeMounts: [{name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}]
-      volumes: [{name: token, projected: {sources: [{serviceAccountToken: {path: token}}]}}]
 END
 must k rollout status deployment/hello --timeout="${PATIENCE}s"
 for client in "$KEELSON" "$TOOLS/kubectl/bin/kubectl"; do

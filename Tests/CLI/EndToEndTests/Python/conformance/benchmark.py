@@ -103,6 +103,7 @@ def measure(server, sizes):
     """Yields ((pods, what), figure)."""
     yield (0, "start to ready, ms"), server.ready_seconds * 1e3
     yield (0, "resident memory, MB"), megabytes(server, "VmRSS")
+    server.create_account("default")
     # As in a cluster, where controllers watch pods, the watch cache is kept from the start.
     fetch(server, "resourceVersion=0")
     present = 0

@@ -16,14 +16,13 @@ import yaml
 import mutations
 import servers
 
-# Chosen by the server, or by admission plugins.
+# Chosen by the server.
 IGNORED_FIELDS = re.compile(r"""
     \w+\ metadata\.(uid|resourceVersion|creationTimestamp|managedFields)
   | DaemonSet\ metadata\.annotations\.deprecated
   | VolumeAttributesClass\ metadata\.finalizers
   | Job\ .*controller-uid
   | Service\ spec\.(clusterIP|clusterIPs\.0|ports\.\d+\.nodePort|healthCheckNodePort)
-  | Pod\ spec\.(serviceAccount|serviceAccountName|tolerations|priority|preemptionPolicy)
   | PersistentVolumeClaim\ spec\.storageClassName
   | (PersistentVolume|Node|CustomResourceDefinition)\ status
 """, re.VERBOSE)
@@ -40,7 +39,7 @@ IGNORED_WARNINGS = re.compile(
 KNOWN_DIFFERENCES = re.compile(r"""
     .*\.(azureDisk|cinder|flexVolume|scaleIO|storageos|cephfs|rbd|glusterfs|fc|iscsi|quobyte)\b
   | .*\.dataSource | .*spec\.resources\.claims\ zero | Pod\ \w+\ spec\.resources
-  | Pod\ update\ spec\.(nodeName|serviceAccount) | CSINode\ update | ResourceQuota\ \w+\ spec\.scope
+  | Pod\ update\ spec\.nodeName | CSINode\ update | ResourceQuota\ \w+\ spec\.scope
   | .*containers\.0\.restartPolicy\ zero
   | ControllerRevision\ update | warned\ ReplicationController\ update
 """, re.VERBOSE)
@@ -56,6 +55,8 @@ def leaves(value, path=""):
     if isinstance(value, (dict, list)) and value:
         for key, inner in value.items() if isinstance(value, dict) else enumerate(value):
             yield from leaves(inner, f"{path}.{key}".lstrip("."))
+    elif isinstance(value, str):
+        yield path, re.sub(r"^kube-api-access-\w{5}$", "kube-api-access-", value)
     elif value is not None and value != []:
         yield path, value
 
@@ -87,6 +88,15 @@ class Comparison:
 
     def send(self, *request):
         return [server.request(*request) for server in self.servers]
+
+    def create_accounts(self, object):
+        """Kubernetes refuses a pod whose ServiceAccount is missing; Keelson warns."""
+        if object["kind"] != "Pod" or not isinstance(object.get("spec"), dict):
+            return
+        names = ["default", *map(object["spec"].get, ("serviceAccountName", "serviceAccount"))]
+        for server in self.servers:
+            for name in filter(None, names):
+                server.create_account(object["metadata"].get("namespace") or "default", name)
 
     def compare(self, title, kind, responses):
         (status, real, real_warnings), (our_status, ours, our_warnings) = responses
@@ -123,6 +133,7 @@ class Comparison:
         if path is None:
             self.counts["objects of kinds that Kubernetes does not serve"] += 1
             return
+        self.create_accounts(object)
         is_stored = not NEVER_STORED.match(kind)
         responses = self.send("POST", path + "?dryRun=All" * (not is_stored), object)
         self.compare(f"{title} create", kind, responses)
@@ -143,6 +154,27 @@ class Comparison:
                     name = object["metadata"].get("name")
                     self.manifest(f"{file.name} {object['kind']}/{name}", object)
 
+    def accounts(self):
+        """What pods get from their ServiceAccounts."""
+        settings = {"plain": {}, "off": {"automountServiceAccountToken": False},
+                    "pulling": {"imagePullSecrets": [{"name": "registry"}]}}
+        own = {"name": "own", "mountPath": "/var/run/secrets/kubernetes.io/serviceaccount"}
+        container = {"name": "main", "image": "busybox:1"}
+        variants = [
+            {}, {"automountServiceAccountToken": True}, {"automountServiceAccountToken": False},
+            {"imagePullSecrets": [{"name": "own"}]}, {"tolerations": [{"operator": "Exists"}]},
+            {"tolerations": [{"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"}]},
+            {"initContainers": [dict(container, name="first")]},
+            {"volumes": [{"name": "kube-api-access-given"}]},
+            {"containers": [dict(container, volumeMounts=[own])], "volumes": [{"name": "own"}]}]
+        for name, fields in settings.items():
+            self.send("POST", "/api/v1/namespaces/default/serviceaccounts",
+                      {"metadata": {"name": name}, **fields})
+            for index, variant in enumerate(variants):
+                self.manifest(f"account {name}, pod {index}", {
+                    "apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"{name}-{index}"},
+                    "spec": {"serviceAccountName": name, "containers": [container], **variant}})
+
     def seeded(self, seed, count, kinds):
         schemas = mutations.Schemas(self.servers[0])
         cases = []
@@ -155,12 +187,18 @@ class Comparison:
         stored = set()
         for object, text, change in random.Random(seed).sample(cases, min(count, len(cases))):
             kind, path, new = object["kind"], self.path(object), mutations.changed(*change)
+            self.create_accounts(new)
             self.compare(f"{kind} create {text}", kind, self.send("POST", path + "?dryRun=All", new))
             if NEVER_STORED.match(kind):
                 continue
             if kind not in stored:
                 stored.add(kind)
-                self.send("POST", path, dict(object, metadata={"name": "stored"}))
+                first = dict(object, metadata={"name": "stored"})
+                if kind == "Pod":
+                    # A merge patch of its containers would drop the token's mount, and Kubernetes
+                    # would refuse it for that alone.
+                    first["spec"] = dict(object["spec"], automountServiceAccountToken=False)
+                self.send("POST", path, first)
             self.compare(f"{kind} update {text}", kind, self.send(
                 "PATCH", path + "/stored?dryRun=All", merge_patch(object, new),
                 "application/merge-patch+json"))
@@ -194,6 +232,7 @@ def main():
         if options.corpus:
             comparison.corpus(options.corpus)
         else:
+            comparison.accounts()
             comparison.seeded(options.seed, options.count, options.kinds)
     print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))
     differs = any("Keelson" in name or "differently" in name for name in comparison.counts)

@@ -52,6 +52,11 @@ class Server:
             raise RuntimeError(f"GET {path}: {status} {body}")
         return body
 
+    def create_account(self, namespace, name="default"):
+        """No controller runs here that would create the ServiceAccount `default`."""
+        self.request("POST", f"/api/v1/namespaces/{namespace}/serviceaccounts",
+                     {"metadata": {"name": name}})
+
     def resources(self):
         """Yields the group version and the discovery entry of every resource and subresource."""
         versions = ["v1"] + [version["groupVersion"] for group in self.get("/apis")["groups"]
@@ -126,7 +131,7 @@ def kubernetes(syncs=False):
             f"--token-auth-file={directory}/tokens", "--authorization-mode=RBAC",
             "--allow-privileged",
             "--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook,"
-            "ServiceAccount,TaintNodesByCondition"]
+            "TaintNodesByCondition"]
         with process(etcd, directory) as store, process(apiserver, directory) as child:
             yield wait_until_ready(port, child, directory, store)
 
