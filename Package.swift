@@ -202,7 +202,7 @@ let api: [Module] = [
         APIServer Certificates EtcdServer Logging NIOCore NIOPosix Primitives ResourceModel Storage
         StoreModel Transport
         """,
-        exclude: ["Recorded", "Support/extension_server.py"]),
+        exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
 ]
 
 let controllers: [Module] = [

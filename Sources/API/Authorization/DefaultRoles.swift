@@ -165,7 +165,7 @@ extension DefaultRoles {
     }
 
     private static func changes(to kinds: [KindDefinition]) -> [PolicyRule] {
-        let ways = ["pods/attach", "pods/exec", "pods/portforward"]
+        let ways = ["pods/attach", "pods/exec", "pods/portforward", "pods/proxy", "services/proxy"]
         let others = [
             PolicyRule(verbs: reading, apiGroups: [""], resources: ["secrets"] + ways),
             PolicyRule(verbs: writing, apiGroups: [""], resources: ways),

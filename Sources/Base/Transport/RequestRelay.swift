@@ -24,12 +24,28 @@ package final class RequestRelay: StreamReceiver {
         package var path: String?
         /// Is shown to a server that is not verified, instead of trusting `authorities`.
         package var identity: TLSContext.Identity?
+        /// Set where the other server is not one of the cluster's own.
+        package var backend: Backend?
 
         /// Names a server.
         package init(host: String, port: Int, authorities: Bytes) {
             self.host = host
             self.port = port
             self.authorities = authorities
+        }
+    }
+
+    /// Any HTTP server. Its certificate is not verified, and all its responses are passed on.
+    package struct Backend: Sendable {
+        let usesTLS: Bool
+        let body: Bytes
+        let location: @Sendable (String) -> String
+
+        /// - Parameter location: rewrites the `Location` header of the response.
+        package init(usesTLS: Bool, body: Bytes, location: @escaping @Sendable (String) -> String) {
+            self.usesTLS = usesTLS
+            self.body = body
+            self.location = location
         }
     }
 
@@ -43,6 +59,7 @@ package final class RequestRelay: StreamReceiver {
     private let loop: any EventLoop
     private var channel: (any Channel)?
     private var isTunnel = false
+    fileprivate var backend: Backend?
     private let over: EventLoopPromise<Void>
 
     /// Takes a stream over, of which nothing has been answered.
@@ -64,12 +81,16 @@ package final class RequestRelay: StreamReceiver {
             uri: target.path ?? stream.head.target,
             headers: HTTPHeaders(headers.map { ($0.name, $0.value) }))
         let relay = NIOLoopBound(self, eventLoop: loop)
-        let context: TLSContext
+        backend = target.backend
+        let context: TLSContext?
         do {
-            context =
-                target.identity == nil
-                ? try TLSContext(trusting: target.authorities)
-                : try TLSContext(client: target.identity, skipsVerification: true)
+            if backend?.usesTLS == false {
+                context = nil
+            } else if target.identity == nil, backend == nil {
+                context = try TLSContext(trusting: target.authorities)
+            } else {
+                context = try TLSContext(client: target.identity, skipsVerification: true)
+            }
         } catch {
             over.fail(error)
             return over.futureResult
@@ -95,18 +116,22 @@ package final class RequestRelay: StreamReceiver {
 
     /// Prepares a connection that is tried: each address of a name has its own.
     func setUp(
-        _ channel: any Channel, _ context: TLSContext, _ host: String, _ head: HTTPRequestHead
+        _ channel: any Channel, _ context: TLSContext?, _ host: String, _ head: HTTPRequestHead
     ) throws {
         // The client may have gone meanwhile.
         guard !stream.isGone else { throw ChannelError.alreadyClosed }
         let pipeline = channel.pipeline.syncOperations
-        let patience = Patience(.seconds(Self.connectSeconds), on: loop) {
-            channel.close(promise: nil)
+        var patience: Patience?
+        if let context {
+            patience = Patience(.seconds(Self.connectSeconds), on: loop) {
+                channel.close(promise: nil)
+            }
+            try pipeline.addHandler(TLSHandler(client: context, host: host))
         }
         try pipeline.addHandlers([
-            TLSHandler(client: context, host: host), HTTPRequestEncoder(),
+            HTTPRequestEncoder(),
             ByteToMessageHandler(HTTPResponseDecoder(leftOverBytesStrategy: .forwardBytes)),
-            RelayReader(self, head) { patience.end() },
+            RelayReader(self, head) { [patience] in patience?.end() },
         ])
         self.channel = channel
     }
@@ -120,7 +145,7 @@ package final class RequestRelay: StreamReceiver {
         if !channel.isWritable { stream.setReading(false) }
     }
 
-    /// Its head has been passed on already; it has no body.
+    /// It was complete before it was passed on.
     package func requestEnded() {}
 
     /// The client has gone.
@@ -155,13 +180,24 @@ extension RequestRelay {
 
     func begin(_ status: Int, _ headers: HTTPHeaders) {
         // Of this server's token, and nothing that the client could mend.
-        guard status != 401 else { return fail("it does not know this server") }
+        guard status != 401 || backend != nil else { return fail("it does not know this server") }
+        guard status != 101 || stream.head.headers.contains(where: { $0.name == "upgrade" }) else {
+            return fail("it switched protocols unasked")
+        }
         isTunnel = status == 101
         let hopByHop: Set = ["connection", "keep-alive", "transfer-encoding", "content-length"]
-        stream.start(
-            status: status,
-            headers: headers.map { (name: $0.name.lowercased(), value: $0.value) }
-                .filter { isTunnel || !hopByHop.contains($0.name) })
+        var passed: [(name: String, value: String)] = []
+        for header in headers {
+            let name: String = header.name.lowercased()
+            guard isTunnel || !(hopByHop.contains(name) || name == "upgrade") else { continue }
+            let location: String? = name == "location" ? backend?.location(header.value) : nil
+            passed.append((name, location ?? header.value))
+        }
+        if stream.head.method == "HEAD" || status == 204 || status == 304 {
+            stream.finishWithoutBody(status: status, headers: passed)
+        } else {
+            stream.start(status: status, headers: passed)
+        }
     }
 
     func pass(_ buffer: ByteBuffer) {
@@ -226,6 +262,9 @@ private final class RelayReader: ChannelInboundHandler {
     func channelActive(context: ChannelHandlerContext) {
         guard relay.connected(over: context.channel) else { return context.close(promise: nil) }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
+        if let body = relay.backend?.body, !body.isEmpty {
+            context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: body)))), promise: nil)
+        }
         context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
         context.fireChannelActive()
     }

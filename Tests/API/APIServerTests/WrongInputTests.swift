@@ -61,8 +61,8 @@ import Testing
             "a port of no pod", "POST", "/api/v1/namespaces/default/pods/p/portforward", 404,
             "NotFound", "pods \"p\" not found"),
         WrongInput(
-            "a page of a pod", "GET", "/api/v1/namespaces/default/pods/p/proxy", 501, "",
-            "not served yet"),
+            "a page of no pod", "GET", "/api/v1/namespaces/default/pods/p/proxy", 404, "NotFound",
+            "pods \"p\" not found"),
         WrongInput(
             "post to an object", "POST", "\(WrongInput.maps)/one", "{}", 405, "MethodNotAllowed"),
         WrongInput("odd method", "BREW", "\(WrongInput.maps)/one", 405, "MethodNotAllowed"),

@@ -92,6 +92,9 @@ struct DiscoveryDocuments {
         case ("certificates.k8s.io", "CertificateSigningRequest"): add("approval")
         default: break
         }
+        if kind.group.isEmpty, ProxyRequest.resources.contains(kind.resource) {
+            add("proxy", ["create", "delete", "get", "patch", "update"], as: kind.kind + "ProxyOptions")
+        }
         if kind.scale != nil {
             parts.append(Part(name: "scale", group: "autoscaling", version: "v1", kind: "Scale"))
         }
@@ -100,7 +103,7 @@ struct DiscoveryDocuments {
                 Part(name: "status", group: kind.group, version: kind.version, kind: kind.kind))
         }
         if kind.kind == "Pod", kind.group.isEmpty {
-            parts.append(Part(name: "log", group: "", version: "v1", kind: "Pod"))
+            add("log", ["get"])
             parts += [
                 Part(name: "binding", group: "", version: "v1", kind: "Binding", verbs: ["create"]),
                 Part(

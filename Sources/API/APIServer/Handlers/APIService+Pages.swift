@@ -59,7 +59,7 @@ extension APIService {
         return .text(request.query["verbose"] == nil ? "ok" : lines + "\(page) check passed\n")
     }
 
-    private func storeProblem() async -> String? {
+    func storeProblem() async -> String? {
         let keys = RegistryKeys(group: "", resource: "namespaces", isNamespaced: false)
         do throws(APIFailure) {
             _ = try await store.revision(of: keys)

@@ -35,9 +35,6 @@ extension APIService {
         case "usage" where call.kind.group.isEmpty && call.kind.kind == "Node":
             guard verb == "update" else { throw .methodNotAllowed(call.kind, verb) }
             return try await recordUsage(call)
-        case "proxy":
-            guard call.kind.kind == "Pod" else { throw .pageNotFound }
-            throw APIFailure(501, .unknown, "pods/\(subresource) is not served yet")
         default: throw .pageNotFound
         }
     }

@@ -92,7 +92,8 @@ struct APIService: Sendable {
             if try await proxy(exchange, for: user) { return .stream }
             return .answer(try await page(request))
         }
-        let isWatch = try request.query.flag("watch") ?? false
+        // The query of a proxied request is the backend's.
+        let isWatch = address.isOfProxy ? false : try request.query.flag("watch") ?? false
         guard let verb = address.verb(method: request.method, isWatch: isWatch) else {
             throw .methodNotAllowed(
                 GroupName(address.resource, group: address.group), request.method)
@@ -106,7 +107,7 @@ struct APIService: Sendable {
         }
         let resource = registry.contents.resource(
             group: address.group, version: address.version, resource: address.resource)
-        guard let resource, address.remainder.isEmpty else { throw .pageNotFound }
+        guard let resource, address.remainder.isEmpty || address.isOfProxy else { throw .pageNotFound }
         // Also `namespaces/NAME/namespaces`: rights in one namespace are none to all of them.
         guard resource.kind.isNamespaced || address.namespace == nil else { throw .pageNotFound }
         let call = ResourceCall(address: address, resource: resource, request: request, user: user)
@@ -130,6 +131,10 @@ struct APIService: Sendable {
     private func outcome(
         of call: ResourceCall, _ verb: String, _ exchange: Exchange
     ) async throws(APIFailure) -> Outcome {
+        if call.address.isOfProxy { return try await proxySubresource(call, exchange) }
+        if call.resource.isComponentStatuses {
+            return .answer(try await componentStatuses(call, verb))
+        }
         if call.resource.isVirtual {
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
             guard call.kind.kind == "Binding" else { return .answer(try await review(call)) }

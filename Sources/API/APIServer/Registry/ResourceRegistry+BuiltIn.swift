@@ -27,6 +27,10 @@ extension ResourceRegistry {
                 schema: .named("core.v1.Binding"), columns: []), table: table)
         bindings.isVirtual = true
         resources.append(bindings)
+        var components = ServedResource(.componentStatus, table: table)
+        components.isVirtual = true
+        components.deprecation = "v1 ComponentStatus is deprecated in v1.19+"
+        resources.append(components)
         let metadata = KindDefinition.namespace.schema.field("metadata")?.schema
         return ResourceRegistry(
             builtIn: resources, metadataSchema: metadata ?? .any(preservesUnknown: true),

@@ -16,7 +16,7 @@ struct ServedResource: Sendable {
     var definedVersions: [JSON] = []
     /// That definition is to be deleted: nothing new can be made.
     var isEnding = false
-    /// Nothing is stored: a question that is asked with `create` and answered at once.
+    /// Nothing is stored: the response is computed.
     var isVirtual = false
 
     /// Validates the objects of a custom resource.
@@ -49,7 +49,7 @@ struct ServedResource: Sendable {
 
     /// What may be done with it, sorted.
     var verbs: [String] {
-        if isVirtual { return ["create"] }
+        if isVirtual { return isComponentStatuses ? ["get", "list"] : ["create"] }
         let verbs = [
             "create", "delete", "deletecollection", "get", "list", "patch", "update", "watch",
         ]

@@ -39,7 +39,7 @@ private struct Family {
 
     init(_ namespace: String, _ session: Session) throws {
         let kinds = try session.directory.preferred().filter {
-            $0.verbs.contains("list") && $0.isNamespaced != namespace.isEmpty && $0.kind != "Event"
+            $0.verbs.contains("watch") && $0.isNamespaced != namespace.isEmpty && $0.kind != "Event"
         }
         for kind in kinds {
             for object in try session.list(kind, namespace: namespace).items {

@@ -7,7 +7,9 @@ import Testing
 
 /// extension_server.py, with a certificate for 127.0.0.1 and for the Service `default/hooks`.
 final class ExtensionServer {
-    let port: Int64
+    /// All that the script prints.
+    let ports: [Int64]
+    var port: Int64 { ports[0] }
     let caBundle: JSON
     private let process = Process()
     private let input = Pipe()
@@ -15,7 +17,7 @@ final class ExtensionServer {
         .appending(path: "hooks-\(UUID().uuidString)")
 
     /// - Parameter clientCA: demands a client certificate that it has signed.
-    init(clientCA: String? = nil) throws {
+    init(script: String = "extension_server.py", clientCA: String? = nil) throws {
         let validity: ClosedRange<Int64> = 0...4_000_000_000
         let authority = try CertificateAuthority(commonName: "hooks", serial: 1, validity: validity)
         let identity = try authority.issue(
@@ -25,7 +27,7 @@ final class ExtensionServer {
         caBundle = .string(Base64.encode(authority.identity.certificate.utf8))
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         var arguments = [
-            URL(filePath: #filePath).deletingLastPathComponent().path + "/extension_server.py"
+            URL(filePath: #filePath).deletingLastPathComponent().path + "/" + script
         ]
         for (index, text) in [identity.certificate, identity.key, clientCA].compactMap(\.self)
             .enumerated()
@@ -45,7 +47,10 @@ final class ExtensionServer {
         {
             line += byte
         }
-        port = try #require(Int64(String(decoding: line.dropLast(), as: UTF8.self)))
+        let printed = String(decoding: line.dropLast(), as: UTF8.self).split(separator: " ")
+            .compactMap { Int64($0) }
+        try #require(!printed.isEmpty)
+        ports = printed
     }
 
     /// Also keeps it alive until then.

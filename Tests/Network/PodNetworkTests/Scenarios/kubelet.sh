@@ -71,6 +71,7 @@ for client in "$KEELSON" "$TOOLS/kubectl/bin/kubectl"; do
     must says 'User ..system:serviceaccount:default:default.. cannot list' \
         curl -s --cacert "$T/s1/pki/ca.crt" -H "Authorization: Bearer $token" https://10.9.0.1:6443/api/v1/secrets
 done
+eventually says '"name":"hello-' k get --raw /api/v1/nodes/stock/proxy/pods
 must not grep -i 'is forbidden: User' "$T/kubelet.log"
 must k scale deployment hello --replicas 0
 must k delete pods --all --grace-period 1

@@ -43,6 +43,7 @@ KNOWN_DIFFERENCES = re.compile(r"""
   | .*containers\.0\.restartPolicy\ zero
   | ControllerRevision\ update | warned\ ReplicationController\ update
 """, re.VERBOSE)
+OWN_RESOURCES = re.compile(r"(models\.keelson\.dev|metrics\.k8s\.io)/")
 # Only tried as dry runs: once stored, they would make a server call out or change later verdicts.
 NEVER_STORED = re.compile(r".*Webhook|APIService|ValidatingAdmission|LimitRange|ResourceQuota"
                           r"|FlowSchema|PriorityLevel|ServiceCIDR")
@@ -154,6 +155,21 @@ class Comparison:
                     name = object["metadata"].get("name")
                     self.manifest(f"{file.name} {object['kind']}/{name}", object)
 
+    def discovery(self):
+        """Every resource and subresource of kube-apiserver is served, and described alike."""
+        def entries(server):
+            return {f"{version} {resource['name']}": {
+                "group": version.rpartition("/")[0], "version": version.rpartition("/")[2],
+                **{key: sorted(value) if isinstance(value, list) else value
+                   for key, value in resource.items() if key != "storageVersionHash"}}
+                for version, resource in server.resources()}
+
+        real, ours = map(entries, self.servers)
+        self.counts["resources"] += len(real)
+        for name in sorted(real.keys() | ours.keys()):
+            if real.get(name) != ours.get(name) and not OWN_RESOURCES.match(name):
+                self.report("discovered differently", name, f"{real.get(name)}, but {ours.get(name)}")
+
     def accounts(self):
         """What pods get from their ServiceAccounts."""
         settings = {"plain": {}, "off": {"automountServiceAccountToken": False},
@@ -232,6 +248,7 @@ def main():
         if options.corpus:
             comparison.corpus(options.corpus)
         else:
+            comparison.discovery()
             comparison.accounts()
             comparison.seeded(options.seed, options.count, options.kinds)
     print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))

@@ -1,0 +1,66 @@
+internal import Primitives
+internal import ResourceModel
+
+/// `componentstatuses`. The scheduler and the controllers are healthy while a leader renews its
+/// Lease, be it Keelson's or a stock one's.
+extension APIService {
+    private static let components: [String] = ["controller-manager", "etcd-0", "scheduler"]
+
+    func componentStatuses(_ call: ResourceCall, _ verb: String) async throws(APIFailure) -> Answer
+    {
+        guard call.address.subresource == nil else { throw .pageNotFound }
+        guard call.resource.verbs.contains(verb) else { throw .methodNotAllowed(call.kind, verb) }
+        let view: ObjectView = try self.view(call)
+        if verb == "get" {
+            guard Self.components.contains(call.name) else { throw .notFound(call.kind, call.name) }
+            let object: VersionedObject = await status(ofComponent: call.name)
+            return Answer(body: view.bytes(of: object) + [UInt8(ascii: "\n")])
+        }
+        let filter: WatchFilter = try self.filter(call, try ListOptions(call.request.query))
+        var page: ListPage = ListPage(objects: [], revision: .zero)
+        for name in Self.components where filter.covers(name) {
+            let object: VersionedObject = await status(ofComponent: name)
+            if filter.chooses(object) { page.objects.append(object) }
+        }
+        return Answer(body: view.bytes(of: page))
+    }
+
+    private func status(ofComponent name: String) async -> VersionedObject {
+        var condition: JSON = ["type": "Healthy", "status": "True", "message": "ok"]
+        if let problem = await problem(ofComponent: name) {
+            condition = ["type": "Healthy", "status": "False", "error": .string(problem)]
+        }
+        let object: JSON = [
+            "apiVersion": "v1", "kind": "ComponentStatus", "metadata": ["name": .string(name)],
+            "conditions": [condition],
+        ]
+        return VersionedObject(object)
+    }
+
+    private func problem(ofComponent name: String) async -> String? {
+        guard name != "etcd-0" else { return await storeProblem() }
+        let keys: RegistryKeys = RegistryKeys(
+            group: "coordination.k8s.io", resource: "leases", isNamespaced: true)
+        let names: [String] = ["keelson-controllers", "kube-" + name]
+        let leases: [VersionedObject?]
+        do throws(APIFailure) {
+            leases = try await store.objects(
+                names.map { keys.key(namespace: "kube-system", name: $0) })
+        } catch {
+            return error.message
+        }
+        for case let lease? in leases {
+            let spec: JSON? = StoredObject(lease.bytes)?.value(at: "spec")
+            guard spec["holderIdentity"].stringValue?.isEmpty == false,
+                let renewal = Timestamp.seconds(spec["renewTime"].stringValue ?? ""),
+                let duration = spec["leaseDurationSeconds"].integerValue
+            else { continue }
+            if surroundings.now() - renewal <= duration { return nil }
+        }
+        return "no leader holds the Lease \(names[0]) or \(names[1]) in kube-system"
+    }
+}
+
+extension ServedResource {
+    var isComponentStatuses: Bool { isVirtual && kind.resource == "componentstatuses" }
+}
