@@ -20,11 +20,12 @@ extension APIService {
             try await prepareTokenKey()
             try await prepareRoles()
             try await prepareStorageClass()
+            try await migrateEvents()
             return true
         } catch {
             guard !isRepeated else { return false }
             log.warning(
-                "failed to create default roles, token signing key or StorageClass",
+                "failed to create default roles, token signing key or StorageClass, or to move events",
                 metadata: ["reason": "\(error.message)"])
             return false
         }

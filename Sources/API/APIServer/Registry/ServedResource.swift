@@ -66,9 +66,10 @@ struct ServedResource: Sendable {
 
     /// Where its objects are in the store.
     var keys: RegistryKeys {
+        // Events of both groups are the same objects.
         RegistryKeys(
-            group: kind.group, resource: kind.resource, isNamespaced: kind.isNamespaced,
-            conversion: conversion)
+            group: !isCustom && kind.resource == "events" ? "" : kind.group,
+            resource: kind.resource, isNamespaced: kind.isNamespaced, conversion: conversion)
     }
 
     /// As stored objects of it begin.

@@ -20,8 +20,13 @@ struct VersionedObject: Sendable, Equatable {
 
     /// Encodes an object for the store.
     init(_ object: JSON, revision: Revision = .zero) {
-        let isOlder = object["apiVersion"].stringValue == AutoscalerVersions.olderVersion
-        bytes = Self.storageForm(isOlder ? AutoscalerVersions.newer(object) : object).encoded
+        var stored: JSON = object
+        if object["apiVersion"].stringValue == AutoscalerVersions.olderVersion {
+            stored = AutoscalerVersions.newer(object)
+        } else if EventVersions.isGrouped(object) {
+            stored = EventVersions.core(object)
+        }
+        bytes = Self.storageForm(stored).encoded
         self.revision = revision
     }
 
@@ -71,6 +76,8 @@ struct VersionedObject: Sendable, Equatable {
         var object = try JSON(parsing: bytes)
         if apiVersion == AutoscalerVersions.olderVersion {
             object = AutoscalerVersions.older(object)
+        } else if apiVersion == EventVersions.groupedVersion, object["kind"] == "Event" {
+            object = EventVersions.grouped(object)
         }
         object["apiVersion"] = .string(apiVersion)
         object["metadata", default: .emptyObject]["resourceVersion"] =
@@ -80,7 +87,10 @@ struct VersionedObject: Sendable, Equatable {
 
     /// Appends what clients see of it; it must be `checked`, now or when the cache took it in.
     func write(apiVersion: String, to output: inout Bytes) {
-        guard apiVersion != AutoscalerVersions.olderVersion, let parts = Parts(bytes) else {
+        let isConverted: Bool =
+            apiVersion == AutoscalerVersions.olderVersion
+            || apiVersion == EventVersions.groupedVersion
+        guard !isConverted, let parts = Parts(bytes) else {
             // It is converted, or was written in another order. What is no JSON is shown empty:
             // otherwise the list around it would be none either.
             let object = (try? parsed(apiVersion: apiVersion)) ?? .emptyObject

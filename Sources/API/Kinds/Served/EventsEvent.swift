@@ -16,8 +16,13 @@ extension KindDefinition {
                 }
             },
             selectableFields: { object in
-                object.eventFields(of: "regarding") + [
-                    ("reportingController", object["reportingController"].stringValue ?? "")
+                // Selectors read the stored v1 Event, whose fields have the same positions.
+                var event: JSON = object
+                event["regarding"] = object["regarding"] ?? object["involvedObject"]
+                let controller: JSON? =
+                    object["reportingController"] ?? object["reportingComponent"]
+                return event.eventFields(of: "regarding") + [
+                    ("reportingController", controller.stringValue ?? "")
                 ]
             },
             allowsCreateOnUpdate: true))

@@ -191,6 +191,21 @@ class Comparison:
                     "apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"{name}-{index}"},
                     "spec": {"serviceAccountName": name, "containers": [container], **variant}})
 
+    def events(self):
+        """An Event of either group, as the other shows it."""
+        pod = {"kind": "Pod", "namespace": "default", "name": "p"}
+        paths = [f"{prefix}/namespaces/default/events" for prefix in ("/api/v1", "/apis/events.k8s.io/v1")]
+        objects = [
+            {"involvedObject": pod, "message": "m", "count": 2, "source": {"host": "h"},
+             "firstTimestamp": "2025-01-01T00:00:00Z", "lastTimestamp": "2025-01-02T00:00:00Z"},
+            {"regarding": pod, "related": pod, "note": "n", "eventTime": "2025-01-01T00:00:00.000000Z",
+             "reportingController": "c", "reportingInstance": "i", "action": "A", "reason": "R",
+             "type": "Normal"}]
+        for index, object in enumerate(objects):
+            name = f"view-{index}"
+            self.send("POST", paths[index], dict(object, metadata={"name": name}))
+            self.compare(f"Event {name}", "Event", self.send("GET", f"{paths[1 - index]}/{name}"))
+
     def seeded(self, seed, count, kinds):
         schemas = mutations.Schemas(self.servers[0])
         cases = []
@@ -250,6 +265,7 @@ def main():
         else:
             comparison.discovery()
             comparison.accounts()
+            comparison.events()
             comparison.seeded(options.seed, options.count, options.kinds)
     print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))
     differs = any("Keelson" in name or "differently" in name for name in comparison.counts)

@@ -1,0 +1,39 @@
+package import ResourceModel
+
+/// Events are stored as v1 and also served as events.k8s.io/v1, which names some fields differently.
+package enum EventVersions {
+    package static let groupedVersion: String = "events.k8s.io/v1"
+
+    private static let names: [(core: String, grouped: String)] = [
+        ("involvedObject", "regarding"), ("message", "note"), ("source", "deprecatedSource"),
+        ("reportingComponent", "reportingController"), ("count", "deprecatedCount"),
+        ("firstTimestamp", "deprecatedFirstTimestamp"),
+        ("lastTimestamp", "deprecatedLastTimestamp"),
+    ]
+
+    package static func isGrouped(_ object: JSON) -> Bool {
+        object["apiVersion"].stringValue == groupedVersion && object["kind"] == "Event"
+    }
+
+    package static func core(_ grouped: JSON) -> JSON {
+        converted(grouped, to: .coreEvent, names.map { ($0.grouped, $0.core) })
+    }
+
+    package static func grouped(_ core: JSON) -> JSON {
+        converted(core, to: .event, names.map { ($0.core, $0.grouped) })
+    }
+
+    private static func converted(
+        _ event: JSON, to kind: KindDefinition, _ names: [(String, String)]
+    ) -> JSON {
+        var result: JSON = event
+        result["apiVersion"] = .string(kind.apiVersion)
+        for (old, new) in names {
+            guard let value = event[old] else { continue }
+            result[old] = nil
+            result[new] = value
+        }
+        kind.strategy.setDefaults(&result)
+        return result
+    }
+}
