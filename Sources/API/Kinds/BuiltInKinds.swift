@@ -10,7 +10,7 @@ package enum BuiltInKinds {
         .endpointSlice, .event, .leaseResource, .role, .clusterRole, .roleBinding,
         .clusterRoleBinding,
         .customResourceDefinition.with(.frames, .condition("Established")), .model.with(.parts),
-        .servingRuntime.with(.parts), .modelDeployment.with(.rest, .condition("Ready")),
+        .servingRuntime.with(.parts), .modelDeployment.withModelTraits,
         .persistentVolume, .persistentVolumeClaim, .storageClass, .endpoints, .ingress,
         .ingressClass, .networkPolicy, .ipAddress, .serviceCIDR, .limitRange, .resourceQuota,
         .priorityClass, .podDisruptionBudget, .horizontalPodAutoscaler, .runtimeClass,
@@ -79,6 +79,15 @@ package struct VirtualKind: Sendable {
 }
 
 extension KindDefinition {
+    fileprivate var withModelTraits: KindDefinition {
+        var kind: KindDefinition = with(.rest, .condition("Ready"))
+        kind.traits.rolloutHistory = .status
+        kind.traits.replicaCounts = KindTraits.ReplicaCounts(
+            desired: ["spec.replicas", "status.replicas"], fallback: 0,
+            ready: "status.readyReplicas")
+        return kind
+    }
+
     /// The traits of a kind that is not from the catalog.
     fileprivate func with(
         _ rank: KindTraits.RestoreRank, _ readiness: KindTraits.Readiness = .exists

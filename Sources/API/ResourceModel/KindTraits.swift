@@ -32,6 +32,33 @@ public struct KindTraits: Sendable {
         case admission
     }
 
+    /// Where an object says how many pods it wants, and how many of them are ready or done.
+    public struct ReplicaCounts: Sendable {
+        /// The first of these paths that has a number counts; `fallback` if none has.
+        public var desired: [String]
+        public var fallback: Int64
+        public var ready: String
+
+        public init(desired: [String], fallback: Int64, ready: String) {
+            self.desired = desired
+            self.fallback = fallback
+            self.ready = ready
+        }
+    }
+
+    /// Where the revisions of a kind with rollouts are kept.
+    public enum RolloutHistory: Sendable {
+        case replicaSets
+        case controllerRevisions
+        /// In the object's status and the Deployments that it owns.
+        case status
+    }
+
+    public var replicaCounts: ReplicaCounts?
+    /// Nil for a kind without rollouts.
+    public var rolloutHistory: RolloutHistory?
+    /// Whether users run pods with it, so that an overview of the cluster lists it.
+    public var isWorkload: Bool = false
     /// The path of the PodSpec, as in `spec.template.spec`; nil for a kind without one.
     public var podSpecPath: String?
     public var readiness: Readiness = .exists

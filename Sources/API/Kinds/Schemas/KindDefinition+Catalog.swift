@@ -83,6 +83,7 @@ extension KindTraits {
         case "PersistentVolumeClaim": readiness = .phase("Bound")
         default: break
         }
+        setWorkloadTraits(of: kind)
         restoreRank =
             switch kind {
             case "Namespace": .frames
@@ -102,6 +103,25 @@ extension KindTraits {
             }
         countsGenerations = podSpecPath != nil || Self.otherKindsWithGeneration.contains(kind)
         notActedOn = Self.consequences[kind]
+    }
+
+    private mutating func setWorkloadTraits(of kind: String) {
+        switch kind {
+        case "Deployment", "StatefulSet", "ReplicaSet", "ReplicationController":
+            replicaCounts = ReplicaCounts(
+                desired: ["spec.replicas"], fallback: 1, ready: "status.readyReplicas")
+        case "DaemonSet":
+            replicaCounts = ReplicaCounts(
+                desired: ["status.desiredNumberScheduled"], fallback: 0, ready: "status.numberReady"
+            )
+        case "Job":
+            replicaCounts = ReplicaCounts(
+                desired: ["spec.completions"], fallback: 1, ready: "status.succeeded")
+        default: break
+        }
+        if kind == "Deployment" { rolloutHistory = .replicaSets }
+        if kind == "StatefulSet" || kind == "DaemonSet" { rolloutHistory = .controllerRevisions }
+        isWorkload = rolloutHistory != nil || kind == "Job" || kind == "CronJob"
     }
 
     private static let otherKindsWithGeneration: Set<String> = [

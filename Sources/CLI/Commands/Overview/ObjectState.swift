@@ -1,3 +1,4 @@
+internal import Kinds
 internal import ResourceModel
 
 /// How an object is, in a few words.
@@ -22,22 +23,9 @@ enum ObjectState {
 
     /// How many copies there are to be and are; nil for kinds without.
     static func copies(_ object: JSON) -> (desired: Int64, ready: Int64)? {
-        func number(_ path: String) -> Int64 { object.value(at: path).integerValue ?? 0 }
-        switch object["kind"].stringValue {
-        case "Deployment", "StatefulSet", "ReplicaSet":
-            return (object["spec"]["replicas"].integerValue ?? 1, number("status.readyReplicas"))
-        case "ModelDeployment":
-            return (
-                object["spec"]["replicas"].integerValue ?? number("status.replicas"),
-                number("status.readyReplicas")
-            )
-        case "DaemonSet":
-            return (number("status.desiredNumberScheduled"), number("status.numberReady"))
-        case "Job":
-            let desired = object["spec"]["completions"].integerValue ?? 1
-            return (desired, number("status.succeeded"))
-        default: return nil
-        }
+        guard let counts = BuiltInKinds.traits(of: object).replicaCounts else { return nil }
+        let desired: [Int64] = counts.desired.compactMap { object.value(at: $0).integerValue }
+        return (desired.first ?? counts.fallback, object.value(at: counts.ready).integerValue ?? 0)
     }
 
     /// Whether a pod has ended and will not come back.

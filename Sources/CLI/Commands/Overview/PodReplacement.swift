@@ -1,3 +1,4 @@
+internal import Kinds
 internal import ResourceModel
 
 /// Which pods of a workload its controller replaces after a change.
@@ -22,14 +23,11 @@ enum PodReplacement {
     /// How many of its pods a workload keeps to its template. Replica sets and jobs use theirs
     /// for new pods alone.
     private static func reach(of workload: JSON, among total: Int64) -> Int64 {
-        guard !Readiness.updatesOnDelete(workload) else { return 0 }
-        switch workload["kind"].stringValue {
-        case "Deployment": return workload["spec"]["paused"] == true ? 0 : total
-        case "DaemonSet": return total
-        case "StatefulSet":
-            let partition = workload.value(at: "spec.updateStrategy.rollingUpdate.partition")
-            return max(0, total - (partition.integerValue ?? 0))
-        default: return 0
-        }
+        let traits: KindTraits = BuiltInKinds.traits(of: workload)
+        guard traits.rolloutHistory != nil, traits.podSpecPath != nil,
+            !Readiness.updatesOnDelete(workload), workload["spec"]["paused"] != true
+        else { return 0 }
+        let partition = workload.value(at: "spec.updateStrategy.rollingUpdate.partition")
+        return max(0, total - (partition.integerValue ?? 0))
     }
 }

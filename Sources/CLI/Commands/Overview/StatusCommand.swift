@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import EtcdClient
 internal import FoundationEssentials
+internal import Kinds
 internal import Printing
 internal import ResourceModel
 
@@ -88,8 +89,9 @@ struct StatusCommand: ClusterCommand {
         var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
         overview.nodes = try list("nodes")
         overview.pods = try list("pods")
-        for name in ["deployments", "statefulsets", "daemonsets", "cronjobs"] {
-            overview.workloads += try list(name).filter { !isOwned($0) }
+        // Jobs come last, and also explain the CronJobs that own them.
+        for kind in BuiltInKinds.all where kind.traits.isWorkload && kind.kind != "Job" {
+            overview.workloads += try list(kind.resource).filter { !isOwned($0) }
         }
         overview.jobs = try list("jobs")
         overview.workloads += overview.jobs.filter { !isOwned($0) }

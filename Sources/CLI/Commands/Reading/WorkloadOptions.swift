@@ -1,10 +1,9 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import ResourceModel
 
 /// Which workloads a command about roll-outs means.
 struct WorkloadOptions: ParsableArguments {
-    private static let kinds = ["Deployment", "DaemonSet", "StatefulSet", ModelRollouts.kind]
-
     @Argument(
         help: "TYPE [NAME…] or TYPE/NAME….",
         completion: Completion.resources(behind: 2, of: Completion.rolledOut))
@@ -17,7 +16,7 @@ struct WorkloadOptions: ParsableArguments {
             throw CommandFailure("required resource not specified")
         }
         let places = try targets.places(resources, session, typeMeansAll: true)
-        if let other = places.first(where: { !Self.kinds.contains($0.kind.kind) }) {
+        if let other = places.first(where: { $0.kind.traits.rolloutHistory == nil }) {
             throw CommandFailure("cannot \(verb) \(other.printed): this kind has no rollouts")
         }
         if places.isEmpty {

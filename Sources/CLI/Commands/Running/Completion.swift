@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Kinds
 internal import ResourceModel
 
 /// What a shell offers behind a verb. The cluster is asked, but not for long: who waits for a
@@ -10,17 +11,21 @@ enum Completion {
     private static let namesMax = 500
 
     /// What rolls out, and what has copies.
-    static let rolledOut = ["deployments", "daemonsets", "statefulsets"]
-    static let scalable = ["deployments", "replicasets", "statefulsets"]
+    static var rolledOut: [String] {
+        BuiltInKinds.all.filter { $0.traits.rolloutHistory != nil }.map(\.resource)
+    }
+    static var scalable: [String] { BuiltInKinds.all.filter { $0.scale != nil }.map(\.resource) }
 
     /// `TYPE NAME…` or `TYPE/NAME…`.
     /// - Parameters:
     ///   - depth: how many words the verb has.
     ///   - kinds: the types that it takes; all if there are none.
-    static func resources(behind depth: Int, of kinds: [String] = []) -> CompletionKind {
+    static func resources(
+        behind depth: Int, of kinds: @autoclosure @escaping @Sendable () -> [String] = []
+    ) -> CompletionKind {
         .custom { words, index, _ in
             offer(words, index) { line, session in
-                try resources(line, behind: depth, of: kinds, session)
+                try resources(line, behind: depth, of: kinds(), session)
             }
         }
     }

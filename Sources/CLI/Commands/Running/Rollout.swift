@@ -23,7 +23,7 @@ enum Rollout {
     static func revisions(
         of object: JSON, _ place: ObjectPlace, _ session: Session
     ) throws -> [Revision] {
-        let isDeployment = place.kind.kind == "Deployment"
+        let isDeployment = place.kind.traits.rolloutHistory == .replicaSets
         let labels = try LabelSelector(object: object["spec"]["selector"] ?? .emptyObject)
         let kind = try session.directory.kind(
             named: isDeployment ? "replicasets.apps" : "controllerrevisions.apps")

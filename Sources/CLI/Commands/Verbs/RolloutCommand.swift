@@ -153,7 +153,7 @@ struct RolloutUndoCommand: ClusterCommand {
         let revisions = try Rollout.revisions(of: object, place, session)
         guard toRevision >= 0, revisions.count > (toRevision == 0 ? 1 : 0) else {
             throw CommandFailure(
-                place.kind.kind == "Deployment"
+                place.kind.traits.rolloutHistory == .replicaSets
                     ? "no rollout history found for deployment \(GoText.quoted(place.name))"
                     : "no last revision to roll back to")
         }
@@ -168,7 +168,7 @@ struct RolloutUndoCommand: ClusterCommand {
                     + " \(wanted.number))")
         }
         var steps: [JSON] = [["op": "replace", "path": "/spec/template", "value": wanted.template]]
-        if place.kind.kind == "Deployment" {
+        if place.kind.traits.rolloutHistory == .replicaSets {
             let annotations = Rollout.annotations(of: object, at: wanted)
             steps.append(["op": "add", "path": "/metadata/annotations", "value": annotations])
         }

@@ -26,7 +26,7 @@ import Testing
         ("describe configmaps bl", "blue"),
         ("delete configmaps bl", "blue"),
         ("rollout st", "status"),
-        ("rollout status ''", "daemonsets deployments statefulsets"),
+        ("rollout status ''", "daemonsets deployments modeldeployments statefulsets"),
         ("rollout status deployments ''", "web"),
         ("scale deployments/", "deployments/web"),
         ("exec ''", "idle"),

@@ -1,0 +1,10 @@
+internal import ClusterAccess
+internal import Kinds
+internal import ResourceModel
+
+extension ResourceKind {
+    /// The defaults for a custom resource.
+    var traits: KindTraits {
+        BuiltInKinds.traits(of: ["apiVersion": .string(apiVersion), "kind": .string(kind)])
+    }
+}
