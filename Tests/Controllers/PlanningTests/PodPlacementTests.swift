@@ -113,4 +113,26 @@ import Testing
         #expect(
             loop.log.contains { $0.contains("Pod a/c") && $0.contains("DisruptionTarget=True") })
     }
+
+    @Test(arguments: [(1, "a=n1 b=n1 x=n2"), (2, "c=n2 d=n2 x=n1")])
+    func `preemption takes no more pods than a budget allows if another node will do`(
+        allowed: Int, expected: String
+    ) throws {
+        let budget: JSON = [
+            "apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
+            "metadata": ["name": "db", "namespace": "a"],
+            "spec": ["selector": ["matchLabels": ["app": "db"]]],
+            "status": ["disruptionsAllowed": .integer(Int64(allowed))],
+        ]
+        let residents = [
+            pod("a", app: "db", on: "n1"), pod("b", app: "db", on: "n1"),
+            pod("c", on: "n2", ["priority": 1]), pod("d", on: "n2", ["priority": 1]),
+        ]
+        // It needs a node to itself.
+        let selector: JSON = ["matchExpressions": [["key": "app", "operator": "Exists"]]]
+        let term: JSON = ["topologyKey": "host", "labelSelector": selector]
+        let rules: JSON = ["requiredDuringSchedulingIgnoredDuringExecution": [term]]
+        let waiting = pod("x", ["priority": 9, "affinity": ["podAntiAffinity": rules]])
+        #expect(places(try settled([nodes[0], nodes[1], budget] + residents + [waiting])) == expected)
+    }
 }

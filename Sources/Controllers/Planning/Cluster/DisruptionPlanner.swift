@@ -99,11 +99,20 @@ package struct DisruptionPlanner: Planner {
 }
 
 enum DisruptionBudget {
-    static func forbidsEviction(of pod: Pod, in budgets: ObjectCache) -> Bool {
-        budgets.inNamespace(pod.namespace).contains {
-            $0.selector?.matches(pod.labels) == true
-                && $0.integer("status.disruptionsAllowed") ?? 0 <= 0
+    /// The UIDs of the pods that would break a budget if all were deleted in this order.
+    static func violators(among pods: [Pod], in budgets: ObjectCache) -> Set<String> {
+        var taken: [ObjectKey: Int] = [:]
+        var violators: Set<String> = []
+        for pod in pods where !pod.isTerminating {
+            for budget in budgets.inNamespace(pod.namespace)
+            where budget.selector?.matches(pod.labels) == true {
+                let count: Int = taken[budget.key, default: 0] + 1
+                taken[budget.key] = count
+                let allowed: Int = budget.integer("status.disruptionsAllowed") ?? 0
+                if count > allowed { violators.insert(pod.uid) }
+            }
         }
+        return violators
     }
 }
 

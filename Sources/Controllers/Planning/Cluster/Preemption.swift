@@ -17,15 +17,12 @@ extension Placement {
         let nominated: String? = pod.pod.json["status"]["nominatedNodeName"].stringValue
         var best: (place: Int, victims: [SchedulingPod], cost: [Int])?
         for place in nodes.indices where claims.problem(on: nodes[place].node) == nil {
-            let isProtected: (SchedulingPod) -> Bool = {
-                DisruptionBudget.forbidsEviction(of: $0.pod, in: budgets)
-            }
-            guard let found = victims(on: place, for: pod, isProtected) else { continue }
+            guard let found = victims(on: place, for: pod, budgets) else { continue }
             // Pods that are terminating already cost nothing: the pod waits for them.
             let victims: [SchedulingPod] = found.filter { !$0.pod.isTerminating }
             let cost: [Int] = [
-                victims.count(where: isProtected), victims.map(\.priority).max() ?? .min,
-                victims.count,
+                DisruptionBudget.violators(among: victims.map(\.pod), in: budgets).count,
+                victims.map(\.priority).max() ?? .min, victims.count,
                 nodes[place].node.name == nominated ? 0 : 1,
             ]
             if best.map({ cost.lexicographicallyPrecedes($0.cost) }) ?? true {
@@ -40,7 +37,7 @@ extension Placement {
     /// Takes all pods of lower priority off a node, then puts back those that still fit, the most
     /// important first. Nil if the pod does not fit even without them.
     private func victims(
-        on place: Int, for pod: SchedulingPod, _ isProtected: @escaping (SchedulingPod) -> Bool
+        on place: Int, for pod: SchedulingPod, _ budgets: ObjectCache
     ) -> [SchedulingPod]? {
         let state: NodeState = nodes[place]
         let lower: [SchedulingPod] = state.residents.filter { $0.priority < pod.priority }
@@ -55,14 +52,18 @@ extension Placement {
         var kept: NodeState = NodeState(
             state.node, residents: state.residents.filter { $0.priority >= pod.priority })
         guard fits(kept) else { return nil }
+        func rank(_ other: SchedulingPod) -> [Int] {
+            [-other.priority, Int(other.pod.creation.seconds)]
+        }
+        // The least important pods of a budget use up the disruptions that it allows.
+        let protected: Set<String> = DisruptionBudget.violators(
+            among: lower.sorted { rank($1).lexicographicallyPrecedes(rank($0)) }.map(\.pod),
+            in: budgets)
         let ranked: [(rank: [Int], pod: SchedulingPod)] = lower.map { other in
-            let age: Int = Int(other.pod.creation.seconds)
-            return (
-                [
-                    other.pod.isTerminating ? 1 : 0, isProtected(other) ? 0 : 1, -other.priority,
-                    age,
-                ], other
-            )
+            let standing: [Int] = [
+                other.pod.isTerminating ? 1 : 0, protected.contains(other.pod.uid) ? 0 : 1,
+            ]
+            return (standing + rank(other), other)
         }
         var victims: [SchedulingPod] = []
         for (_, other) in ranked.sorted(by: { $0.rank.lexicographicallyPrecedes($1.rank) }) {
