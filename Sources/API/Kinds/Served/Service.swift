@@ -41,7 +41,23 @@ extension KindDefinition {
                 ["spec.clusterIP", "spec.type"].map {
                     ($0, object.value(at: $0).stringValue ?? "")
                 }
-            }))
+            }
+        ).warningOfSCTP)
+}
+
+extension Strategy {
+    fileprivate var warningOfSCTP: Strategy {
+        var strategy: Strategy = self
+        strategy.warnings = { object, old in
+            let ports: [JSON] = object["spec"]["ports"].list
+            guard ports != old["spec"]["ports"].list else { return [] }
+            return ports.indices.filter { ports[$0]["protocol"] == "SCTP" }.map {
+                "spec.ports[\($0)].protocol: Keelson forwards SCTP only on the pod network, on "
+                    + "nodes whose kernel tracks SCTP connections, and is not tested with it"
+            }
+        }
+        return strategy
+    }
 }
 
 extension JSON {
