@@ -197,7 +197,8 @@ import Testing
             _ = try await server.send("GET", "\(Self.address)/none")
             _ = try await server.send("GET", "/apis/invented/v1/things")
             let text = try await server.send("GET", "/metrics").text
-            let labels = #"component="apiserver",dry_run="",group="",method="GET","#
+            let labels =
+                #"component="apiserver",dry_run="",group="",method="GET","#
                 + #"resource="configmaps",scope="#
             let list = labels + #""namespace",subresource="",verb="LIST",version="v1""#
             let get = labels + #""resource",subresource="",verb="GET",version="v1""#

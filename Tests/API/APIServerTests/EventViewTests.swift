@@ -27,7 +27,8 @@ import Testing
             #expect(seen["message"] == "placed")
             #expect(seen["involvedObject"] == Self.pod)
             #expect(seen["metadata"] == made["metadata"])
-            #expect(try await server.post(Self.core, "a", ["involvedObject": Self.pod]).status == 409)
+            #expect(
+                try await server.post(Self.core, "a", ["involvedObject": Self.pod]).status == 409)
             try await server.create(Self.core, "b", ["involvedObject": Self.pod, "count": 2])
             #expect(try await server.send("GET", Self.grouped + "/b").json["deprecatedCount"] == 2)
             // From the store, then from the cache.
@@ -37,7 +38,8 @@ import Testing
                     "GET", "\(Self.grouped)?fieldSelector=\(selector)\(version)")
                 #expect(list.json["items"] == [made], "\(list.text)")
             }
-            let watch = try await server.open("GET", Self.grouped + "?watch=1&fieldSelector=metadata.name=a")
+            let watch = try await server.open(
+                "GET", Self.grouped + "?watch=1&fieldSelector=metadata.name=a")
             var lines = watch.lines()
             let first = await lines.next()
             #expect(first["object"] == made)
@@ -45,7 +47,8 @@ import Testing
             let second = await lines.next()
             #expect(second["object"]["note"] == "moved")
             try await watch.hangUp()
-            let labelled = try await server.merge(Self.grouped + "/b", ["metadata": ["labels": ["a": "b"]]])
+            let labelled = try await server.merge(
+                Self.grouped + "/b", ["metadata": ["labels": ["a": "b"]]])
             #expect(labelled.status == 200, "\(labelled.text)")
             #expect(try await server.send("GET", Self.core + "/b").json["count"] == 2)
             #expect(try await server.send("DELETE", Self.grouped + "/b").status == 200)
@@ -55,7 +58,8 @@ import Testing
 
     @Test func `events that 495e27a stored apart are moved with their leases`() async throws {
         try await TestServer.run { server in
-            try await server.create(Self.core, "taken", ["involvedObject": Self.pod, "message": "own"])
+            try await server.create(
+                Self.core, "taken", ["involvedObject": Self.pod, "message": "own"])
             let lease = try await server.store.grantLease(ttlSeconds: 3_600)
             for name in ["old", "taken"] {
                 var event = Self.new

@@ -32,7 +32,8 @@ import Testing
         return samples
     }
 
-    @Test func `every name and label of 495e27a is served, and a request counts once`() async throws {
+    @Test func `every name and label of 495e27a is served, and a request counts once`() async throws
+    {
         try await TestServer.run { server in
             let maps = "/api/v1/namespaces/default/configmaps"
             let map: JSON = ["apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": "a"]]

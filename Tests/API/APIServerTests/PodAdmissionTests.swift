@@ -20,7 +20,8 @@ import Testing
         return ["apiVersion": "v1", "kind": "Pod", "metadata": ["name": "p"], "spec": spec]
     }
 
-    @Test func `a new pod gets a token, tolerations and a priority that nobody owns`() async throws {
+    @Test func `a new pod gets a token, tolerations and a priority that nobody owns`() async throws
+    {
         try await TestServer.run { server in
             let tried = try await server.create(Self.pods + "?dryRun=All", "p", Self.pod())
             let pod = try await server.create(Self.pods, "p", Self.pod())
@@ -67,7 +68,10 @@ import Testing
             #expect(bare.header("warning")?.contains("late") == true)
             #expect(TokenVolume.name(in: bare.json["spec"]) == nil)
             pod["metadata"]["ownerReferences"] = [
-                ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": true]
+                [
+                    "apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u",
+                    "controller": true,
+                ]
             ]
             let owned = try await server.post(Self.pods, "owned", pod)
             #expect(owned.status == 403)
@@ -95,7 +99,8 @@ import Testing
                 ("PATCH", "?fieldManager=m", "application/apply-patch+yaml"),
             ]
             for (method, query, type) in requests {
-                let again = try await server.send(method, Self.pods + "/p" + query, manifest, type: type)
+                let again = try await server.send(
+                    method, Self.pods + "/p" + query, manifest, type: type)
                 #expect(again.json["spec"] == pod["spec"], "\(type): \(again.text)")
                 #expect(again.json["metadata"]["generation"] == pod["metadata"]["generation"])
             }
@@ -108,13 +113,16 @@ import Testing
         try await TestServer.run { server in
             var old = try await server.create(
                 Self.pods + "?dryRun=All", "p", Self.pod(["automountServiceAccountToken": false]))
-            for field in ["automountServiceAccountToken", "tolerations", "priority", "preemptionPolicy"] {
+            for field in [
+                "automountServiceAccountToken", "tolerations", "priority", "preemptionPolicy",
+            ] {
                 old["spec"][field] = nil
             }
             let put = PutRequest(
                 key: Bytes("/registry/core/pods/default/p".utf8), value: VersionedObject(old).bytes)
             _ = try await server.store.transaction(TransactionRequest(success: [.put(put)]))
-            let labelled = try await server.merge(Self.pods + "/p", ["metadata": ["labels": ["a": "b"]]])
+            let labelled = try await server.merge(
+                Self.pods + "/p", ["metadata": ["labels": ["a": "b"]]])
             #expect(labelled.json["spec"] == old["spec"], "\(labelled.text)")
         }
     }

@@ -10,7 +10,8 @@ import Testing
 
     /// The pod `web` has the address of backend_server.py, and declares its HTTP port.
     private static func run(
-        _ body: @escaping @Sendable (TestServer, _ plain: Int64, _ secure: Int64) async throws -> Void
+        _ body:
+            @escaping @Sendable (TestServer, _ plain: Int64, _ secure: Int64) async throws -> Void
     ) async throws {
         try await TestServer.run { server in
             let backend = try ExtensionServer(script: "backend_server.py")
@@ -20,7 +21,8 @@ import Testing
             ]
             try await server.create(base + "/pods", "web", ["spec": ["containers": [container]]])
             #expect(try await server.send("GET", base + "/pods/web/proxy/").status == 400)
-            _ = try await server.merge(base + "/pods/web/status", ["status": ["podIP": "127.0.0.1"]])
+            _ = try await server.merge(
+                base + "/pods/web/status", ["status": ["podIP": "127.0.0.1"]])
             try await body(server, backend.ports[0], backend.ports[1])
         }
     }
@@ -31,20 +33,27 @@ import Testing
             for name in ["web", "web:\(plain)", "https:web:\(secure)"] {
                 let answer = try await server.send(
                     "PUT", "\(Self.base)/pods/\(name)/proxy\(path)", Bytes("text".utf8),
-                    headers: [("x-own", "1"), ("impersonate-user", "a"), ("impersonate-group", "system:masters")])
+                    headers: [
+                        ("x-own", "1"), ("impersonate-user", "a"),
+                        ("impersonate-group", "system:masters"),
+                    ])
                 #expect(answer.json["path"].stringValue == path, "\(answer.text)")
                 #expect(answer.json["method"] == "PUT")
                 #expect(answer.json["body"] == "text")
                 #expect(answer.json["headers"]["x-own"] == "1")
-                #expect(!answer.text.contains("admin-token") && !answer.text.contains("impersonate"))
+                #expect(
+                    !answer.text.contains("admin-token") && !answer.text.contains("impersonate"))
             }
             let root = Self.base + "/pods/web/proxy"
-            #expect(try await server.send("GET", root + "?a=b").header("location") == root + "/?a=b")
-            #expect(try await server.send("GET", root + "/moved").header("location") == root + "/there")
+            #expect(
+                try await server.send("GET", root + "?a=b").header("location") == root + "/?a=b")
+            #expect(
+                try await server.send("GET", root + "/moved").header("location") == root + "/there")
             #expect(try await server.send("GET", root + "/locked").status == 401)
             #expect(try await server.send("HEAD", root + "/").status == 200)
             for name in ["web:http", "web:0", "ftp:web:1", ":1", "a:b:c:d"] {
-                #expect(try await server.send("GET", "\(Self.base)/pods/\(name)/proxy/").status == 400)
+                #expect(
+                    try await server.send("GET", "\(Self.base)/pods/\(name)/proxy/").status == 400)
             }
         }
     }
@@ -64,12 +73,19 @@ import Testing
     @Test func `the method is the verb that RBAC must allow`() async throws {
         try await Self.run { server, _, _ in
             let rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default"
-            let rule: JSON = ["apiGroups": [""], "resources": ["pods/proxy"], "verbs": ["get", "update"]]
+            let rule: JSON = [
+                "apiGroups": [""], "resources": ["pods/proxy"], "verbs": ["get", "update"],
+            ]
             try await server.create(rbac + "/roles", "r", ["rules": [rule]])
             try await server.create(
                 rbac + "/rolebindings", "r",
-                ["roleRef": ["kind": "Role", "name": "r"], "subjects": [["kind": "User", "name": "jane"]]])
-            for (method, status) in ["GET": 200, "PUT": 200, "POST": 403, "PATCH": 403, "DELETE": 403] {
+                [
+                    "roleRef": ["kind": "Role", "name": "r"],
+                    "subjects": [["kind": "User", "name": "jane"]],
+                ])
+            for (method, status) in [
+                "GET": 200, "PUT": 200, "POST": 403, "PATCH": 403, "DELETE": 403,
+            ] {
                 let answer = try await server.send(
                     method, Self.base + "/pods/web/proxy/", token: "user-token")
                 #expect(answer.status == status, "\(method): \(answer.text)")
@@ -89,7 +105,8 @@ import Testing
             try await server.create(
                 slices, "s",
                 [
-                    "metadata": ["labels": ["kubernetes.io/service-name": "s"]], "addressType": "IPv4",
+                    "metadata": ["labels": ["kubernetes.io/service-name": "s"]],
+                    "addressType": "IPv4",
                     "ports": [["name": "http", "port": .integer(plain)]], "endpoints": [endpoint],
                 ])
             #expect(try await status("s:http") == 503)
@@ -108,11 +125,16 @@ import Testing
         try await Self.run { server, plain, secure in
             let nodes = "/api/v1/nodes"
             try await server.create(
-                nodes, "n", ["status": ["addresses": [["type": "InternalIP", "address": "127.0.0.1"]]]])
-            #expect(try await server.send("GET", nodes + "/n/proxy/a").message.contains("no kubelet API"))
-            #expect(try await server.send("GET", nodes + "/n:\(plain)/proxy/a").json["path"] == "/a")
+                nodes, "n",
+                ["status": ["addresses": [["type": "InternalIP", "address": "127.0.0.1"]]]])
+            #expect(
+                try await server.send("GET", nodes + "/n/proxy/a").message.contains(
+                    "no kubelet API"))
+            #expect(
+                try await server.send("GET", nodes + "/n:\(plain)/proxy/a").json["path"] == "/a")
             let endpoints: JSON = ["kubeletEndpoint": ["Port": .integer(secure)]]
-            _ = try await server.merge(nodes + "/n/status", ["status": ["daemonEndpoints": endpoints]])
+            _ = try await server.merge(
+                nodes + "/n/status", ["status": ["daemonEndpoints": endpoints]])
             #expect(try await server.send("GET", nodes + "/n/proxy/a").json["path"] == "/a")
         }
     }
@@ -137,7 +159,12 @@ import Testing
             let renewal = Timestamp.text(microseconds: server.clock.now * 1_000_000)
             try await server.create(
                 "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", "keelson-controllers",
-                ["spec": ["holderIdentity": "a", "leaseDurationSeconds": 15, "renewTime": .string(renewal)]])
+                [
+                    "spec": [
+                        "holderIdentity": "a", "leaseDurationSeconds": 15,
+                        "renewTime": .string(renewal),
+                    ]
+                ])
             #expect(try await healthy() == ["controller-manager", "etcd-0", "scheduler"])
             server.clock.now += 16
             #expect(try await healthy() == ["etcd-0"])

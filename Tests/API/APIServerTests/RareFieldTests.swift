@@ -26,7 +26,8 @@ import Testing
                 "POST", CustomResourceTests.definitions, CustomResourceTests.definition(schema))
             try #require(defined.status == 201, "\(defined.text)")
             let verdicts = [
-                "2025-01-15T11:00:00Z": 201, "2025-07-15T10:00:00Z": 201, "2025-07-15T11:00:00Z": 422,
+                "2025-01-15T11:00:00Z": 201, "2025-07-15T10:00:00Z": 201,
+                "2025-07-15T11:00:00Z": 422,
             ]
             for (time, status) in verdicts {
                 let widget = CustomResourceTests.widget(["size": 1, "noon": .string(time)])

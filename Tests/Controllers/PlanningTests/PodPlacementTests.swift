@@ -133,6 +133,7 @@ import Testing
         let term: JSON = ["topologyKey": "host", "labelSelector": selector]
         let rules: JSON = ["requiredDuringSchedulingIgnoredDuringExecution": [term]]
         let waiting = pod("x", ["priority": 9, "affinity": ["podAntiAffinity": rules]])
-        #expect(places(try settled([nodes[0], nodes[1], budget] + residents + [waiting])) == expected)
+        #expect(
+            places(try settled([nodes[0], nodes[1], budget] + residents + [waiting])) == expected)
     }
 }

@@ -7,7 +7,11 @@ import Testing
     private static let mounted: JSON = ["name": "a", "volumeMounts": [TokenVolume.mount(of: name)]]
 
     private func pod(_ containers: JSON...) -> JSON {
-        ["spec": ["containers": .array(containers), "volumes": [TokenVolume.volume(named: Self.name)]]]
+        [
+            "spec": [
+                "containers": .array(containers), "volumes": [TokenVolume.volume(named: Self.name)],
+            ]
+        ]
     }
 
     @Test func `the admitted volume becomes the node's own mount`() {
@@ -24,7 +28,9 @@ import Testing
         optedOut["spec"]["automountServiceAccountToken"] = false
         var other = pod(Self.mounted)
         other["spec"]["volumes"] = [["name": .string(Self.name), "emptyDir": [:]]]
-        let twice: JSON = ["name": "a", "volumeMounts": [TokenVolume.mount(of: Self.name), elsewhere]]
+        let twice: JSON = [
+            "name": "a", "volumeMounts": [TokenVolume.mount(of: Self.name), elsewhere],
+        ]
         for pod in [pod(Self.mounted, ["name": "without"]), pod(twice), optedOut, other] {
             #expect(InClusterAccess.replacingAdmittedVolume(in: pod) == pod)
         }
