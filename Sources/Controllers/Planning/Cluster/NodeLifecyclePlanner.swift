@@ -50,7 +50,7 @@ package struct NodeLifecyclePlanner: Planner {
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
         var plan = Plan()
-        let pods = observed[.pod].all { Pod($0).nodeName == reference.name }.map { Pod($0) }
+        let pods = observed[.pod].pods(on: reference.name)
         guard let node = observed.object(reference) else {
             forgetPods(pods, ifGoneFrom: observed[.node], &plan)
             return plan

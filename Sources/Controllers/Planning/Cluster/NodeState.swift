@@ -1,109 +1,159 @@
 import ResourceModel
 
 /// A pod with what the scheduler reads from it again and again.
-struct SchedulingPod {
+final class SchedulingPod: Sendable {
     let pod: Pod
+    let key: ObjectKey
     let requests: Amounts
+    /// With 100m of CPU and 200 MiB of memory where none is requested, as Kubernetes assumes.
+    let scored: (cpu: Int64, memory: Int64)
     let ports: Set<String>
     let terms: [AffinityTerm]
     let priority: Int
+    /// Whether it has a node selector or a node affinity.
+    let choosesNodes: Bool
     private let tolerations: [Toleration]
 
     /// - Parameter isPlaced: its tolerations are not needed.
     init(_ pod: Pod, isPlaced: Bool = false) {
+        let requests: Amounts = pod.requests
+        let spec: JSON? = pod.json["spec"]
         self.pod = pod
-        requests = pod.requests
+        self.requests = requests
+        key = pod.key
+        scored = (
+            requests.cpu == 0 ? 100 : requests.cpu,
+            requests.memory == 0 ? 200 << 20 : requests.memory
+        )
         ports = pod.hostPorts
         terms = AffinityTerm.all(of: pod)
         priority = pod.priority
+        choosesNodes = spec["nodeSelector"] != nil || spec["affinity"]["nodeAffinity"] != nil
         tolerations = isPlaced ? [] : Toleration.all(of: pod)
     }
 
     func tolerates(_ taint: Taint) -> Bool { tolerations.contains { $0.tolerates(taint) } }
 }
 
-/// A node and what is in use on it.
-struct NodeState {
+/// A node with what the scheduler reads from it again and again.
+final class SchedulingNode: Sendable {
     let node: Resource
-    private let taints: [Taint]
-    private let allocatable: Amounts
-    private(set) var residents: [SchedulingPod] = []
-    /// The affinity terms of all residents.
-    private(set) var terms: [AffinityTerm] = []
-    private var used: Amounts = Amounts()
-    /// With a default for pods that request nothing.
-    private var usedForScore: Amounts = Amounts()
-    private var ports: Set<String> = []
+    let name: String
+    let taints: [Taint]
+    let allocatable: Amounts
+    let isCordoned: Bool
 
-    init(_ node: Resource, residents: [SchedulingPod] = []) {
+    init(_ node: Resource) {
         self.node = node
+        name = node.name
         allocatable = Amounts(node.json["status"]["allocatable"] ?? node.json["status"]["capacity"])
         taints = Taint.all(of: node)
-        for resident in residents { add(resident) }
+        isCordoned = node.json["spec"]["unschedulable"] == true
+    }
+}
+
+/// What the pods of one node take together.
+final class NodeLoad: Sendable {
+    static let empty: NodeLoad = NodeLoad([])
+
+    let residents: [SchedulingPod]
+    /// The affinity terms of all residents.
+    let terms: [AffinityTerm]
+    let used: Amounts
+    let scored: (cpu: Int64, memory: Int64)
+    let ports: Set<String>
+    let priorityMin: Int
+
+    /// - Parameter base: the pods that are there already.
+    init(_ pods: [SchedulingPod], onTopOf base: NodeLoad? = nil) {
+        var terms: [AffinityTerm] = base?.terms ?? []
+        var used: Amounts = base?.used ?? Amounts()
+        var scored: (cpu: Int64, memory: Int64) = base?.scored ?? (0, 0)
+        var ports: Set<String> = base?.ports ?? []
+        var priorityMin: Int = base?.priorityMin ?? .max
+        for pod in pods {
+            used = used + pod.requests
+            scored = (scored.cpu &+ pod.scored.cpu, scored.memory &+ pod.scored.memory)
+            priorityMin = min(priorityMin, pod.priority)
+            if !pod.ports.isEmpty { ports.formUnion(pod.ports) }
+            if !pod.terms.isEmpty { terms += pod.terms }
+        }
+        residents = base.map { $0.residents + pods } ?? pods
+        self.terms = terms
+        self.used = used
+        self.scored = scored
+        self.ports = ports
+        self.priorityMin = priorityMin
+    }
+}
+
+/// A node and what is in use on it.
+struct NodeState {
+    private static let cordon: Taint = Taint(
+        key: "node.kubernetes.io/unschedulable", effect: "NoSchedule")
+
+    let traits: SchedulingNode
+    private(set) var load: NodeLoad
+
+    init(_ traits: SchedulingNode, _ load: NodeLoad) {
+        self.traits = traits
+        self.load = load
     }
 
-    mutating func add(_ pod: SchedulingPod) {
-        used = used + pod.requests
-        usedForScore = usedForScore + pod.requests.forScore
-        ports.formUnion(pod.ports)
-        terms += pod.terms
-        residents.append(pod)
-    }
+    var node: Resource { traits.node }
+    var residents: [SchedulingPod] { load.residents }
+    var terms: [AffinityTerm] { load.terms }
+
+    mutating func add(_ pod: SchedulingPod) { load = NodeLoad([pod], onTopOf: load) }
 
     func untoleratedTaint(for pod: SchedulingPod) -> Taint? {
-        taints.first {
+        traits.taints.first {
             ($0.effect == "NoSchedule" || $0.effect == "NoExecute") && !pod.tolerates($0)
         }
     }
 
     /// Why a pod cannot run here: the verdict of the first filter that rejects it.
     func problems(for pod: SchedulingPod) -> [String] {
-        let cordon: Taint = Taint(key: "node.kubernetes.io/unschedulable", effect: "NoSchedule")
-        if node.json.value(at: "spec.unschedulable") == true, !pod.tolerates(cordon) {
-            return ["node(s) were unschedulable"]
-        }
-        if let taint = untoleratedTaint(for: pod) {
+        if traits.isCordoned, !pod.tolerates(Self.cordon) { return ["node(s) were unschedulable"] }
+        if !traits.taints.isEmpty, let taint = untoleratedTaint(for: pod) {
             return ["node(s) had untolerated taint {\(taint.key): \(taint.value)}"]
         }
-        if !NodeChoice.allows(node, for: pod.pod) {
+        if pod.choosesNodes, !NodeChoice.allows(node, for: pod.pod) {
             return ["node(s) didn't match Pod's node affinity/selector"]
         }
-        if !ports.isDisjoint(with: pod.ports) {
+        if !pod.ports.isEmpty, !load.ports.isDisjoint(with: pod.ports) {
             return ["node(s) didn't have free ports for the requested pod ports"]
         }
-        var shortages: [String] =
-            Int64(residents.count) >= allocatable["pods"] ? ["Too many pods"] : []
-        for (name, amount) in pod.requests.values
-        where amount > 0 && amount > allocatable[name] - used[name] {
-            shortages.append("Insufficient \(name)")
+        var shortages: [String] = []
+        if Int64(load.residents.count) >= traits.allocatable.pods {
+            shortages.append("Too many pods")
+        }
+        if pod.requests.cpu > max(0, traits.allocatable.cpu &- load.used.cpu) {
+            shortages.append("Insufficient cpu")
+        }
+        if pod.requests.memory > max(0, traits.allocatable.memory &- load.used.memory) {
+            shortages.append("Insufficient memory")
+        }
+        guard !pod.requests.others.isEmpty else { return shortages }
+        for (name, amount) in pod.requests.others {
+            let free: Int64 =
+                traits.allocatable.others[name, default: 0] &- load.used.others[name, default: 0]
+            if amount > max(0, free) { shortages.append("Insufficient \(name)") }
         }
         return shortages
     }
 
     /// The number of PreferNoSchedule taints that a pod does not tolerate.
-    func reluctance(for pod: SchedulingPod) -> Int64 {
-        Int64(taints.count { $0.effect == "PreferNoSchedule" && !pod.tolerates($0) })
+    func reluctance(for pod: SchedulingPod) -> Int {
+        traits.taints.count { $0.effect == "PreferNoSchedule" && !pod.tolerates($0) }
     }
 
     /// The percentages of CPU and of memory that would stay free, added up.
     func freeShare(with pod: SchedulingPod) -> Int64 {
-        let used: Amounts = usedForScore + pod.requests.forScore
-        return ["cpu", "memory"].reduce(0) { sum, name in
-            let (have, need): (Int64, Int64) = (allocatable[name], used[name])
-            return sum + (have > need ? Int64(Double(have - need) * 100 / Double(have)) : 0)
+        func share(_ have: Int64, _ need: Int64) -> Int64 {
+            have > need && need >= 0 ? Int64(Double(have - need) * 100 / Double(have)) : 0
         }
+        return share(traits.allocatable.cpu, load.scored.cpu &+ pod.scored.cpu)
+            + share(traits.allocatable.memory, load.scored.memory &+ pod.scored.memory)
     }
-}
-
-extension Amounts {
-    /// With 100m of CPU and 200 MiB of memory where none is requested, as Kubernetes assumes.
-    fileprivate var forScore: Amounts {
-        var amounts: Amounts = self
-        if self["cpu"] == 0 { amounts = amounts + Self.assumedCPU }
-        if self["memory"] == 0 { amounts = amounts + Self.assumedMemory }
-        return amounts
-    }
-
-    private static let assumedCPU: Amounts = Amounts(["cpu": "100m"])
-    private static let assumedMemory: Amounts = Amounts(["memory": "200Mi"])
 }

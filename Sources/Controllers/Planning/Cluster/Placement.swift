@@ -13,17 +13,11 @@ struct Placement {
     /// No pod on a node has a lower priority.
     private(set) var priorityMin = Int.max
 
-    init(_ nodes: [Resource], pods: [Pod], namespaces: ObjectCache) {
-        self.nodes = nodes.filter { !$0.isTerminating }.map { NodeState($0) }
-        self.namespaces = namespaces
-        let places = Dictionary(
-            uniqueKeysWithValues: self.nodes.enumerated().map { ($1.node.name, $0) })
-        for pod in pods where !pod.isFinished {
-            guard let place = pod.nodeName.flatMap({ places[$0] }) else { continue }
-            let resident = SchedulingPod(pod, isPlaced: true)
-            priorityMin = min(priorityMin, resident.priority)
-            self.nodes[place].add(resident)
-        }
+    init(_ observed: Observed) {
+        let loads: [String: NodeLoad] = observed[.pod].scheduling.loads
+        nodes = observed[.node].scheduling.nodes.map { NodeState($0, loads[$0.name] ?? .empty) }
+        namespaces = observed[.coreNamespace]
+        priorityMin = nodes.reduce(.max) { min($0, $1.load.priorityMin) }
     }
 
     /// The node that suits a pod and its volumes best, which from then on runs it.
@@ -37,9 +31,12 @@ struct Placement {
         let topology = PodTopology(for: pod, among: nodes, namespaces: namespaces)
         var reasons: [String: Int] = [:]
         var feasible: [Int] = []
-        for (place, state) in nodes.enumerated() {
+        feasible.reserveCapacity(nodes.count)
+        let isConstrained: Bool = !claims.isEmpty || !topology.isEmpty
+        for place in nodes.indices {
+            let state: NodeState = nodes[place]
             var problems = state.problems(for: pod)
-            if problems.isEmpty,
+            if isConstrained, problems.isEmpty,
                 let problem = claims.problem(on: state.node) ?? topology.problem(on: state.node)
             {
                 problems = [problem]
@@ -63,15 +60,21 @@ struct Placement {
             { NodeChoice.preference(for: $0, of: pod.pod) }, topology.affinityScore,
             topology.spreadScore,
         ]
-        for preference in preferences {
+        for preference in preferences where pod.choosesNodes || !topology.isEmpty {
             let raw = feasible.map { preference(nodes[$0].node) }
             guard let low = raw.min(), let high = raw.max(), low < high else { continue }
             for index in raw.indices { scores[index] += 400 * (raw[index] - low) / (high - low) }
         }
-        let ranks: [(Int64, Int64, Int, Int)] = zip(feasible, scores).map { place, score in
-            (nodes[place].reluctance(for: pod), -score, nodes[place].residents.count, place)
+        var best: (Int, Int64, Int, Int)?
+        for (place, score) in zip(feasible, scores) {
+            let state: NodeState = nodes[place]
+            let rank: (Int, Int64, Int, Int) = (
+                state.reluctance(for: pod), -score, state.residents.count, place
+            )
+            if let known = best, known < rank { continue }
+            best = rank
         }
-        return ranks.min { $0 < $1 }?.3
+        return best?.3
     }
 }
 

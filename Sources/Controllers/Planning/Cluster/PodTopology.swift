@@ -106,7 +106,7 @@ struct PodTopology {
     init(for pod: SchedulingPod, among nodes: [NodeState], namespaces: ObjectCache) {
         let attractions: [AffinityTerm] = pod.terms.filter { $0.weight == nil && !$0.repels }
         attractionKeys = attractions.map(\.topologyKey)
-        for state in nodes {
+        for state in nodes where !pod.terms.isEmpty || !state.terms.isEmpty {
             for resident in pod.terms.isEmpty ? [] : state.residents {
                 for term in pod.terms where term.matches(resident.pod, namespaces) {
                     if let domain = note(term, on: state.node) { avoided.insert(domain) }
@@ -124,6 +124,9 @@ struct PodTopology {
         let constraints: [JSON] = pod.pod.json["spec"]["topologySpreadConstraints"].arrayValue ?? []
         spreads = constraints.map { Self.spread($0, among: constraints, of: pod, nodes) }
     }
+
+    /// Whether it rules out no node and prefers none.
+    var isEmpty: Bool { spreads.isEmpty && attractionKeys.isEmpty && keys.isEmpty }
 
     /// Counts a term that matched. Returns the domain that it forbids, if it does.
     private mutating func note(_ term: AffinityTerm, on node: Resource) -> Domain? {

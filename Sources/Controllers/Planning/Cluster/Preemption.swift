@@ -50,7 +50,7 @@ extension Placement {
         }
         guard !lower.isEmpty else { return nil }
         var kept: NodeState = NodeState(
-            state.node, residents: state.residents.filter { $0.priority >= pod.priority })
+            state.traits, NodeLoad(state.residents.filter { $0.priority >= pod.priority }))
         guard fits(kept) else { return nil }
         func rank(_ other: SchedulingPod) -> [Int] {
             [-other.priority, Int(other.pod.creation.seconds)]

@@ -29,11 +29,10 @@ package struct SchedulerPlanner: Planner {
     package func plan(
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
-        let inOrder = observed[.pod].all { isWaiting(Pod($0)) }.map { Pod($0) }
-            .sorted { left, right in
-                (-left.priority, left.creation, left.key)
-                    < (-right.priority, right.creation, right.key)
-            }
+        // The sort is stable, and the cache lists by key.
+        let inOrder: [Pod] = observed[.pod].pods(on: nil).filter(isWaiting)
+            .map { (pod: $0, priority: $0.priority, creation: $0.creation) }
+            .sorted { ($1.priority, $0.creation) < ($0.priority, $1.creation) }.map { $0.pod }
         guard !inOrder.isEmpty else { return Plan() }
         // A plan ends with the first write that is refused: such pods come behind all others.
         let isRefused = { (pod: Pod) in
@@ -41,9 +40,7 @@ package struct SchedulerPlanner: Planner {
         }
         let waiting = observed.refused.isEmpty
             ? inOrder : inOrder.filter { !isRefused($0) } + inOrder.filter(isRefused)
-        let placed = observed[.pod].all { Pod($0).nodeName != nil }.map { Pod($0) }
-        var placement = Placement(
-            observed[.node].all, pods: placed, namespaces: observed[.coreNamespace])
+        var placement = Placement(observed)
         var plan = Plan()
         var answers = 0
         for pod in waiting {

@@ -20,6 +20,9 @@ public struct ObjectCache: Sendable {
     private var keysByOwner = KeyIndex<String>()
     private var keysByLabel = KeyIndex<Label>()
     private var keyByUID: [String: ObjectKey] = [:]
+    /// Pods alone; those without a node are under the empty name.
+    private var keysByNode: KeyIndex<String> = KeyIndex()
+    private(set) var scheduling: SchedulingIndex = SchedulingIndex()
 
     private struct Label: Hashable {
         var namespace: String
@@ -75,7 +78,9 @@ public struct ObjectCache: Sendable {
     }
 
     private mutating func put(_ object: Resource) -> Change {
-        let old = remove(object.key)
+        let old = unlist(object.key)
+        scheduling.replace(old, with: object)
+        if let node = Self.node(of: object) { keysByNode.insert(object.key, under: node) }
         objects[object.key] = object
         keyByUID[object.uid] = object.key
         keysByNamespace.insert(object.key, under: object.namespace)
@@ -85,7 +90,18 @@ public struct ObjectCache: Sendable {
     }
 
     private mutating func remove(_ key: ObjectKey) -> Resource? {
+        let old: Resource? = unlist(key)
+        scheduling.replace(old, with: nil)
+        return old
+    }
+
+    private static func node(of object: Resource) -> String? {
+        object.json["kind"] == "Pod" && !object.name.isEmpty ? Pod(object).nodeName ?? "" : nil
+    }
+
+    private mutating func unlist(_ key: ObjectKey) -> Resource? {
         guard let object = objects.removeValue(forKey: key) else { return nil }
+        if let node = Self.node(of: object) { keysByNode.remove(key, under: node) }
         keyByUID[object.uid] = nil
         keysByNamespace.remove(key, under: object.namespace)
         for owner in object.owners { keysByOwner.remove(key, under: owner.uid) }
@@ -126,6 +142,9 @@ extension ObjectCache {
     public func inNamespace(_ namespace: String) -> [Resource] {
         list(keysByNamespace[namespace].sorted())
     }
+
+    /// The pods of a node; for nil, those that have none.
+    func pods(on node: String?) -> [Pod] { list(keysByNode[node ?? ""].sorted()).map { Pod($0) } }
 
     /// The objects that name an owner.
     public func owned(by uid: String) -> [Resource] { list(keysByOwner[uid].sorted()) }

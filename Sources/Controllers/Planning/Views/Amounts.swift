@@ -2,7 +2,11 @@ import ResourceModel
 
 /// Amounts of resources by name: processors in thousandths, all else in units.
 struct Amounts {
-    private(set) var values: [String: Int64] = [:]
+    /// The scheduler reads these for each node and pod, so they need no look-up.
+    private(set) var cpu: Int64 = 0
+    private(set) var memory: Int64 = 0
+    private(set) var pods: Int64 = 0
+    private(set) var others: [String: Int64] = [:]
 
     init() {}
 
@@ -12,24 +16,29 @@ struct Amounts {
         for member in list.objectValue?.members ?? [] {
             // See above.
             guard let quantity = try? Quantity(member.value) else { continue }
-            values[member.name] =
-                member.name == "cpu" ? quantity.thousandthsRoundedUp : quantity.roundedUp
+            switch member.name {
+            case "cpu": cpu = quantity.thousandthsRoundedUp
+            case "memory": memory = quantity.roundedUp
+            case "pods": pods = quantity.roundedUp
+            default: others[member.name] = quantity.roundedUp
+            }
         }
     }
 
-    subscript(name: String) -> Int64 { values[name] ?? 0 }
-
-    static func + (left: Amounts, right: Amounts) -> Amounts {
-        var sum = left
-        sum.values.merge(right.values) { $0.addingReportingOverflow($1).0 }
-        return sum
-    }
+    static func + (left: Amounts, right: Amounts) -> Amounts { left.merging(right) { $0 &+ $1 } }
 
     /// The larger amount of each resource.
     static func larger(_ left: Amounts, _ right: Amounts) -> Amounts {
-        var larger = left
-        larger.values.merge(right.values, uniquingKeysWith: max)
-        return larger
+        left.merging(right) { max($0, $1) }
+    }
+
+    private func merging(_ other: Amounts, _ combine: (Int64, Int64) -> Int64) -> Amounts {
+        var result: Amounts = self
+        result.cpu = combine(cpu, other.cpu)
+        result.memory = combine(memory, other.memory)
+        result.pods = combine(pods, other.pods)
+        if !other.others.isEmpty { result.others.merge(other.others, uniquingKeysWith: combine) }
+        return result
     }
 }
 

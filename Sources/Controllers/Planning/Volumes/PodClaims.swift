@@ -45,6 +45,9 @@ struct PodClaims {
         }
     }
 
+    /// Whether every node does.
+    var isEmpty: Bool { volumes.isEmpty && waiting.isEmpty }
+
     /// Why a node does not do; nil if it does.
     mutating func problem(on node: Resource) -> String? {
         if !volumes.allSatisfy({ $0.isReachable(from: node) }) {

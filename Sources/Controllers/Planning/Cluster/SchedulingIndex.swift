@@ -1,0 +1,55 @@
+import ResourceModel
+
+/// What a cache of pods or of nodes keeps parsed for the scheduler. It follows each change, so that
+/// a plan reads no pod that is already placed.
+struct SchedulingIndex: Sendable {
+    /// The nodes that are not terminating, ordered by name.
+    private(set) var nodes: [SchedulingNode] = []
+    /// The pods that have not finished, by node name, each list ordered by key.
+    private(set) var loads: [String: NodeLoad] = [:]
+
+    /// - Parameters:
+    ///   - old: nil for an object that was added.
+    ///   - new: nil for one that was removed.
+    mutating func replace(_ old: Resource?, with new: Resource?) {
+        guard let object = new ?? old, !object.name.isEmpty else { return }
+        switch object.json["kind"].stringValue {
+        case "Node": setNode(new, named: object.name)
+        case "Pod":
+            let (from, to): (String?, String?) = (Self.host(of: old), Self.host(of: new))
+            if let from, from != to { setPod(nil, at: object.key, on: from) }
+            if let to { setPod(new, at: object.key, on: to) }
+        default: break
+        }
+    }
+
+    private static func host(of object: Resource?) -> String? {
+        object.flatMap { Pod($0).isFinished ? nil : Pod($0).nodeName }
+    }
+
+    private mutating func setNode(_ node: Resource?, named name: String) {
+        let place: Int = nodes.firstPlace { $0.name >= name }
+        if place < nodes.count, nodes[place].name == name { nodes.remove(at: place) }
+        if let node, !node.isTerminating { nodes.insert(SchedulingNode(node), at: place) }
+    }
+
+    private mutating func setPod(_ pod: Resource?, at key: ObjectKey, on node: String) {
+        var pods: [SchedulingPod] = loads[node]?.residents ?? []
+        let place: Int = pods.firstPlace { $0.key >= key }
+        if place < pods.count, pods[place].key == key { pods.remove(at: place) }
+        if let pod { pods.insert(SchedulingPod(Pod(pod), isPlaced: true), at: place) }
+        loads[node] = pods.isEmpty ? nil : NodeLoad(pods)
+    }
+}
+
+extension Array {
+    /// Binary search: the first index from which on a condition holds.
+    fileprivate func firstPlace(where holds: (Element) -> Bool) -> Int {
+        var (low, high): (Int, Int) = (0, count)
+        while low < high {
+            let middle: Int = (low + high) / 2
+            if holds(self[middle]) { high = middle } else { low = middle + 1 }
+        }
+        return low
+    }
+}
