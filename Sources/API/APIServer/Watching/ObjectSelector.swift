@@ -69,6 +69,15 @@ final class ObjectSelector: Sendable {
         isCustom = resource.isCustom
     }
 
+    /// A field value that all selected objects have, such as the node of a node's pods.
+    var requiredField: WatchIndex.Field? {
+        guard !isCustom else { return nil }
+        let found: Condition? = fields.first {
+            $0.requirement.relation == .equals && $0.requirement.values != [""]
+        }
+        return found.map { WatchIndex.Field(key: $0.key, value: Bytes($0.requirement.values[0].utf8)) }
+    }
+
     func matches(_ object: VersionedObject) -> Bool {
         guard object.isReadable else { return false }
         if !labels.isEmpty {

@@ -43,6 +43,7 @@ final class ResourceCache {
     /// The number of the first event in the window, counted since the beginning.
     private(set) var firstNumber = 0
     private var sessions: [ObjectIdentifier: WatchSession] = [:]
+    private var index: WatchIndex = WatchIndex()
     private var waiting: [Waiter] = []
     private var waiterCount = 0
     /// Asks the store for news.
@@ -151,11 +152,13 @@ final class ResourceCache {
     /// Adds a watcher.
     func add(_ session: WatchSession) {
         sessions[ObjectIdentifier(session)] = session
+        index.add(session)
     }
 
     /// Lets a watcher go.
     func remove(_ session: WatchSession) {
         sessions[ObjectIdentifier(session)] = nil
+        index.remove(session)
     }
 
     /// Ends the watches that show objects in other versions than these.
@@ -223,7 +226,10 @@ extension ResourceCache {
             }
             if isMended { emptyWindow() }
             trim(latest: batch.events.count)
-            for session in Array(sessions.values) { session.pump() }
+            let concerned: [WatchSession] = index.sessions(for: events.suffix(batch.events.count))
+            // All of them first: sending to one may make another pump.
+            for session in concerned { session.resume(at: nextNumber - batch.events.count) }
+            for session in concerned { session.pump() }
             for event in events.suffix(batch.events.count) { event.wasPublished() }
         } else {
             isAskedForProgress = false

@@ -35,6 +35,10 @@ final class WatchSession: StreamReceiver {
     private var next: Int
     /// The cache's events up to this revision are left out.
     private let after: Revision
+    /// By which the cache finds it; nil if any event may concern it.
+    let requiredField: WatchIndex.Field?
+    /// It has seen all events that concern it. `next` is not kept current meanwhile.
+    private var isIdle: Bool = false
     private var hasSentRow = false
     /// The view of every event but the first.
     private let laterView: ObjectView
@@ -56,6 +60,7 @@ final class WatchSession: StreamReceiver {
         history = start.history
         next = start.number
         after = start.after
+        requiredField = wish.filter.selector?.requiredField
         initialRevision = cache.revision
         isMarkDue = wish.marksEndOfInitial
         laterView = wish.view.asShown(first: false)
@@ -87,10 +92,16 @@ final class WatchSession: StreamReceiver {
         pump()
     }
 
+    /// Events from this number on may concern it.
+    func resume(at number: Int) {
+        if isIdle { next = number }
+        isIdle = false
+    }
+
     /// Sends what there is, as far as there is room.
     func pump() {
         defer { flush() }
-        while !isOver, stream.isWritable {
+        while !isOver, !isIdle, stream.isWritable {
             if let entry = initial.next() {
                 if matches(entry) { send(.added, entry.object, shared: nil) }
             } else if isMarkDue {
@@ -109,6 +120,7 @@ final class WatchSession: StreamReceiver {
             } else {
                 // A slice holds all that it was cut from, also when nothing is left of it.
                 history = []
+                isIdle = true
                 return
             }
         }
@@ -197,7 +209,7 @@ final class WatchSession: StreamReceiver {
 
     /// The cache knows how far the store is.
     func progressed() {
-        let isCurrent = next == cache.nextNumber && initial.isEmpty && history.isEmpty
+        let isCurrent = isIdle || next == cache.nextNumber && initial.isEmpty && history.isEmpty
         guard isBookmarkDue, isCurrent, cache.revision >= after, stream.isWritable else { return }
         isBookmarkDue = false
         stream.send(wish.view.bookmark(cache.revision, endsInitial: false))

@@ -1,0 +1,55 @@
+internal import Primitives
+
+/// Finds the watches that events may concern. Each node watches its own pods; without this, each
+/// change of a pod would be tested against the watches of all nodes. Belongs to the event loop.
+struct WatchIndex {
+    /// A field with its value, as `SelectorValues` has them.
+    struct Field {
+        var key: Bytes
+        var value: Bytes
+    }
+
+    private typealias Sessions = [ObjectIdentifier: WatchSession]
+
+    /// Those that require no field value.
+    private var general: Sessions = [:]
+    /// The others, by key and value.
+    private var byField: [Bytes: [Bytes: Sessions]] = [:]
+
+    mutating func add(_ session: WatchSession) {
+        guard let field = session.requiredField else {
+            general[ObjectIdentifier(session)] = session
+            return
+        }
+        byField[field.key, default: [:]][field.value, default: [:]][ObjectIdentifier(session)] =
+            session
+    }
+
+    mutating func remove(_ session: WatchSession) {
+        guard let field = session.requiredField else {
+            general[ObjectIdentifier(session)] = nil
+            return
+        }
+        byField[field.key]?[field.value]?[ObjectIdentifier(session)] = nil
+        if byField[field.key]?[field.value]?.isEmpty == true { byField[field.key]?[field.value] = nil }
+        if byField[field.key]?.isEmpty == true { byField[field.key] = nil }
+    }
+
+    func sessions(for events: ArraySlice<CacheEvent>) -> [WatchSession] {
+        var found: Sessions = [:]
+        for (key, byValue) in byField {
+            for object in events.lazy.flatMap({ [$0.object, $0.previous] }) {
+                guard let object else { continue }
+                guard let values = object.selectorValues, values.hasFields else {
+                    for sessions in byValue.values { found.merge(sessions) { $1 } }
+                    break
+                }
+                guard let range = values.range(of: key),
+                    let sessions = byValue[Bytes(values.bytes[range])]
+                else { continue }
+                found.merge(sessions) { $1 }
+            }
+        }
+        return Array(general.values) + found.values
+    }
+}
