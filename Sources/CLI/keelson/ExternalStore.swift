@@ -19,6 +19,7 @@ enum ExternalStore {
         guard !list.isEmpty else { return nil }
         var settings: RemoteSettings = RemoteSettings(
             endpoints: try list.map { try EtcdEndpoint($0) })
+        settings.checksProgress = true
         let values: [String: String]
         (values, arguments) = try OwnFlags.take(Array(files.joined()), from: arguments)
         let paths: [String?] = files.map { names in names.compactMap { values[$0] }.first }
@@ -40,10 +41,21 @@ enum ExternalStore {
         return settings
     }
 
+    static let backupAdvice: String = "back up the external store with: etcdctl snapshot save"
+
     /// - Parameter flags: the store's flags that were given.
     static func refuseMemberFlags(_ flags: Set<String>) throws {
         guard let flag = flags.subtracting(serverFlags).min() else { return }
         throw FlagError(
-            "--\(flag) configures the embedded store, which --store-endpoints replaces")
+            "--\(flag) configures the embedded store, which --store-endpoints replaces"
+                + (flag.hasPrefix("backup-") ? "; \(backupAdvice)" : ""))
+    }
+
+    /// What to say of the store's flags that are set by `ETCD_` variables. They are not refused:
+    /// they may be meant for an etcd on the same machine.
+    static func warnings(aboutVariablesFor flags: Set<String>) -> [String] {
+        flags.subtracting(serverFlags).sorted().map {
+            "ETCD_\($0.uppercased().replacing("-", with: "_")) has no effect with --store-endpoints"
+        }
     }
 }

@@ -49,6 +49,7 @@ struct ServerCommand: ParsableCommand {
     private static func serve(
         _ given: ServerOptions, until signals: TerminationSignals, _ log: Logger
     ) async throws {
+        for warning in given.warnings { log.warning("\(warning)") }
         var hooks = ClusterHooks()
         hooks.audit = try given.security.openAuditLog(log)
         hooks.encryptionKey = given.security.encryption.writeKeyID ?? ""
@@ -62,7 +63,7 @@ struct ServerCommand: ParsableCommand {
         if let external = options.external {
             try PrivateFiles.makeDirectory(options.api.dataDirectory)
             let client = RemoteClient(external)
-            try await serve(options, on: client, hooks, until: signals, log)
+            try await serve(options, on: RetryingClient(client), hooks, until: signals, log)
             return await client.close()
         }
         let node = StoreNode(settings: options.store, disk: PosixDisk(), log: log) { ending in

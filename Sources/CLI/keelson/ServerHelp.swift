@@ -53,6 +53,7 @@ enum ServerHelp {
 
         Backups:
           --backup-dir LOCATION        A directory or s3://BUCKET/PREFIX (default: no backups)
+          --default-backup-dir DIR     Stands in for --backup-dir, except with --store-endpoints
           --backup-interval DURATION   Time between snapshots (default 1h)
           --backup-continuous          Also archive every change, for point-in-time restore
           --encryption-key-file FILE   Encrypt backups with this key

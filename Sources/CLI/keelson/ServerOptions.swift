@@ -20,6 +20,8 @@ struct ServerOptions: Sendable {
     let hasPeerFlags: Bool
     let hasAPIAddress: Bool
     let hasName: Bool
+    /// Settings that have no effect, for the log.
+    private(set) var warnings: [String] = []
 
     private static let peerFlags: Set<String> = [
         "listen-peer-urls", "peer-cert-file", "peer-auto-tls",
@@ -34,7 +36,8 @@ struct ServerOptions: Sendable {
         let join: JoinClient? = try JoinFlags.client(taking: &arguments)
         var machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
-            ["api-listen", "advertise-address", "token-auth-file", "roles"], from: arguments)
+            ["api-listen", "advertise-address", "token-auth-file", "roles", "default-backup-dir"],
+            from: arguments)
         let environment: [String: String] = ProcessInfo.processInfo.environment
         guard case .run(var store) = try StoreFlags.parse(rest, environment: environment) else {
             return nil
@@ -59,6 +62,9 @@ struct ServerOptions: Sendable {
         api.tokenFile = values["token-auth-file"] ?? ""
         if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
         api.dataDirectory = store.dataDirectory
+        if let location = values["default-backup-dir"], external == nil, !names.contains("backup-dir") {
+            store.backups.location = location
+        }
         store.recoversQuota = true
         store.localSocketPath = store.dataDirectory + "/store.sock"
         if !names.contains("listen-client-urls") { store.listenClientURLs = [] }
@@ -83,6 +89,11 @@ struct ServerOptions: Sendable {
         hasPeerFlags = !names.isDisjoint(with: Self.peerFlags)
         hasAPIAddress = values["api-listen"] != nil
         hasName = names.contains("name")
+        guard external != nil else { return }
+        warnings = ExternalStore.warnings(aboutVariablesFor: OwnFlags.names([], environment))
+        if values["default-backup-dir"] != nil {
+            warnings.append("this server takes no backups; \(ExternalStore.backupAdvice)")
+        }
     }
 
     /// Derives the addresses and names that depend on the store's, once those are final.

@@ -53,8 +53,7 @@ struct UpCommand: ParsableCommand {
 
         let given: Set<String> = OwnFlags.names(rest, ProcessInfo.processInfo.environment)
         var flags: [String] = ["--data-dir", directory.path, "--pods-on-exit", "stop"]
-        if !given.contains("backup-dir") { flags += ["--backup-dir", directory.backups] }
-        flags += rest
+        flags += ["--default-backup-dir", directory.backups] + rest
         var usesContainerd: Bool =
             given.contains("container-runtime-endpoint")
             || (try? OwnFlags.take(["runtime"], from: rest))?.values["runtime"] == "containerd"
@@ -84,6 +83,10 @@ struct UpCommand: ParsableCommand {
         case .ready(let url):
             for warning in usesContainerd ? PodNetworkHost.firewallWarnings() : [] {
                 StandardStream.error.offer("warning: \(warning)\n")
+            }
+            if given.contains("store-endpoints") {
+                StandardStream.error.offer(
+                    "warning: this server takes no backups; \(ExternalStore.backupAdvice)\n")
             }
             print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
             print("kubeconfig: \(directory.path)/kubeconfig")

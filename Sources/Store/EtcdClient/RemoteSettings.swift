@@ -14,6 +14,8 @@ package struct RemoteSettings: Sendable {
     package var callTimeout = TimeAmount.seconds(10)
     /// Ask for an error as soon as there is no leader, instead of waiting for one.
     package var requiresLeader = true
+    /// The store may be an etcd whose progress notifications overtake events (`ProgressCheck`).
+    package var checksProgress: Bool = false
 
     /// The user to authenticate as; nil for none, or for the certificate's.
     package var login: (user: String, password: String)?

@@ -62,6 +62,8 @@ final class WatchSession: @unchecked Sendable {
     private(set) var awaitsRoom = false
     /// The question for progress is about to be repeated.
     private var repeatsQuestion = false
+    /// Of the present stream, where the settings ask for it.
+    private var check: ProgressCheck?
     private var isOver = false
     private var pause = TimeAmount.milliseconds(20)
 
@@ -147,7 +149,9 @@ final class WatchSession: @unchecked Sendable {
         wantsProgress = true
         guard isConfirmed, let call, !isOver else { return }
         // Answers would pile up before a reader who is behind.
-        if !mailbox.isFull { send(.progress, on: call) }
+        if !mailbox.isFull, check?.mayAsk(now: NIODeadline.now().uptimeNanoseconds) != false {
+            send(.progress, on: call)
+        }
         guard !repeatsQuestion else { return }
         repeatsQuestion = true
         link.loop.assumeIsolated().scheduleTask(in: Self.progressPause) { [self] in
@@ -234,6 +238,10 @@ extension WatchSession {
 
     private func confirm(_ revision: Revision) {
         isConfirmed = true
+        if link.settings.checksProgress {
+            check = ProgressCheck(
+                start: next, current: revision, now: NIODeadline.now().uptimeNanoseconds)
+        }
         pause = .milliseconds(20)
         if !hasOpened {
             hasOpened = true
@@ -242,7 +250,10 @@ extension WatchSession {
         if wantsProgress { askForProgress() }
     }
 
-    private func progress(_ revision: Revision) {
+    private func progress(_ told: Revision) {
+        let believed: Revision? =
+            check == nil ? told : check?.noteProgress(told, now: NIODeadline.now().uptimeNanoseconds)
+        guard let revision = believed else { return askForProgress() }
         wantsProgress = false
         // Not a step back: a member that lags may say less than was delivered.
         guard revision >= next.previous else { return }
@@ -252,6 +263,12 @@ extension WatchSession {
 
     /// Delivers whole revisions; the last one waits while it may go on.
     private func take(_ events: [Event], hasMoreFragments: Bool) {
+        if let floor = check?.nextEvent, let last = events.last?.keyValue.modRevision {
+            // A progress notification has overtaken these after all: the reader must list again.
+            guard !events.contains(where: { floor <= $0.keyValue.modRevision && $0.keyValue.modRevision < next })
+            else { return end(.watchCompacted(floor: next)) }
+            check?.noteEvents(through: last)
+        }
         // What was delivered before the stream was opened again does not come twice.
         fragments += events.filter { $0.keyValue.modRevision >= next }
         guard let last = fragments.last?.keyValue.modRevision else { return }

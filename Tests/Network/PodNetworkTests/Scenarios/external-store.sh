@@ -16,6 +16,7 @@ endpoints=https://$host:1379,https://$host:2379,https://$host:3379
 tls="--cacert $T/cert --cert $T/cert --key $T/key"
 
 refused 'configures the embedded store' s1 server --store-endpoints $endpoints --quota-backend-bytes 9
+refused 'backup-dir.*etcdctl snapshot save' s1 server --store-endpoints $endpoints --backup-dir "$T/backups"
 for n in 1 2; do launch s$n server --api-listen 10.9.0.$n:6443 --store-endpoints $endpoints $tls; done
 await s1; await s2
 must not test -e "$T/s1/member"
@@ -32,4 +33,10 @@ kill -9 "${ETCD[$(cat "$T/said")]}"
 eventually k scale deployment nap --replicas 5
 eventually says '^5$' field deployment/nap .status.readyReplicas
 eventually k status
+
+step "keelson up"
+must says 'takes no backups' k up --store-endpoints $endpoints $tls --roles api --api-listen $host:6443
+must grep 'keelson is up' "$T/heard"
+must says 'takes no backups' cat "$DATA/server.log"
+must not test -e "$DATA-backups"
 passed
