@@ -97,7 +97,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy drill faults mutants
+PARTS ?= test-heavy test-etcd drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # Those whose tests start the keelson binary.
@@ -251,6 +251,15 @@ test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pa
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
 	@$(call build_only,EndToEndTests keelson copier websites)
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
+
+# The suites of the API and the controllers; the others are about the embedded store or the CLI.
+ETCD_SUITES := Watch|LastingWatch|Version|Rights|Transcript|Python|Example|Prune|Roles|Workload|$\
+	CronJob|DaemonSet|StatefulSet|Volume|Lifecycle|NodeLoss|Elsewhere|Model|OwnController
+KILL_SECONDS ?= 20
+test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is killed (KILL_SECONDS=period)
+	@$(call build_only,EndToEndTests keelson copier)
+	KEELSON_TEST_ETCD=$(KILL_SECONDS) $(TEST) --experimental-maximum-parallelization-width 4 \
+	    --filter '^EndToEndTests\.($(ETCD_SUITES))Tests/$(if $(FILTER),.*$(FILTER))'
 
 test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)

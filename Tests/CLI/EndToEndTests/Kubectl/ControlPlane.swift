@@ -11,6 +11,7 @@ final class ControlPlane {
     /// The store behind it, for tests that do to it what time would do.
     let storeAddress: String
     private let flags: [String]
+    private let etcd: ExternalEtcd?
     /// What the server is started by.
     private var starter: [String] = []
     private var process: ChildProcess?
@@ -60,26 +61,33 @@ final class ControlPlane {
     static func three(roles: String? = "store,api") throws -> [ControlPlane] {
         let peers = try (0..<3).map { _ in "http://127.0.0.1:\(try Ports.free())" }
         let initial = peers.enumerated().map { "m\($0.offset)=\($0.element)" }
+        let etcd = try ExternalEtcd.ifWanted()
         let planes = try peers.enumerated().map { index, peer in
-            try ControlPlane(
-                Programs.kubectls.last!,
-                flags: StoreCluster.calm + (roles.map { ["--roles", $0] } ?? []) + [
-                    "--node-name", "m\(index)", "--name", "m\(index)", "--listen-peer-urls", peer,
-                    "--initial-advertise-peer-urls", peer,
-                    "--initial-cluster", initial.joined(separator: ","),
-                ])
+            let own = ["--node-name", "m\(index)", "--name", "m\(index)"]
+                + (roles.map { ["--roles", $0] } ?? [])
+            let member = StoreCluster.calm + [
+                "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+                "--initial-cluster", initial.joined(separator: ","),
+            ]
+            return try ControlPlane(
+                Programs.kubectls.last!, flags: etcd == nil ? own + member : own, etcd: etcd,
+                member: index)
         }
         for plane in planes { try plane.launch() }
         for plane in planes { try plane.waitUntilReady() }
         return planes
     }
 
-    private init(_ kubectl: Programs.Tool, flags: [String]) throws {
+    private init(
+        _ kubectl: Programs.Tool, flags: [String], etcd shared: ExternalEtcd? = nil, member: Int = 0
+    ) throws {
+        let etcd = try shared ?? ExternalEtcd.ifWanted()
+        self.etcd = etcd
         self.kubectl = kubectl
         self.flags = flags + (Self.runtime.map { ["--runtime", $0] } ?? [])
         scratch = try Scratch()
         apiPort = try Ports.free()
-        storeAddress = "http://127.0.0.1:\(try Ports.free())"
+        storeAddress = try etcd?.endpoints[member] ?? "http://127.0.0.1:\(try Ports.free())"
         let tokens = """
             \(Self.token),admin,1,"system:masters"
             \(Self.strangersToken),jane,2,"readers"
@@ -120,13 +128,14 @@ final class ControlPlane {
 
     private func launch() throws {
         let log = scratch.path + "/log"
+        let store = etcd.map { ["--store-endpoints", $0.endpoints.joined(separator: ",")] }
+            ?? ["--listen-client-urls", storeAddress, "--advertise-client-urls", storeAddress]
         process = try ChildProcess(
             starter + [
                 Programs.keelson, "server", "--data-dir", scratch.path + "/data",
                 "--api-listen", "127.0.0.1:\(apiPort)",
                 "--token-auth-file", scratch.path + "/tokens",
-                "--listen-client-urls", storeAddress, "--advertise-client-urls", storeAddress,
-            ] + flags, voice: .file(log))
+            ] + store + flags, voice: .file(log))
     }
 
     private func waitUntilReady() throws {
@@ -134,7 +143,7 @@ final class ControlPlane {
             guard process?.isRunning == true else {
                 throw TooLate(description: "it ended: \(scratch.text("log"))")
             }
-            return try request("GET", "/readyz").output == "ok" ? true : nil
+            return try ChildProcess.run(curl("GET", "/readyz")).output == "ok" ? true : nil
         }
     }
 
@@ -162,6 +171,7 @@ final class ControlPlane {
     func shell(_ line: String, keelson verbs: String = "''", but exceptions: String = "''") throws
         -> Answer
     {
+        try etcd?.disturb()
         let prelude = """
             exec 2>&1
             cd '\(scratch.path)/home'
@@ -201,6 +211,7 @@ final class ControlPlane {
     func callAsFunction(
         within duration: Duration = .patience, _ words: String..., input: String = ""
     ) throws -> String {
+        try etcd?.disturb()
         let answer = try ChildProcess.run(
             [kubectl.path] + words, variables: variables, input: input, within: duration)
         guard answer.exitCode == 0 else {
@@ -224,7 +235,8 @@ final class ControlPlane {
 
     /// One request by curl.
     func request(_ method: String, _ path: String, _ options: String...) throws -> Answer {
-        try ChildProcess.run(curl(method, path) + options)
+        try etcd?.disturb()
+        return try ChildProcess.run(curl(method, path) + options)
     }
 
     /// Starts a request whose answer goes on.
