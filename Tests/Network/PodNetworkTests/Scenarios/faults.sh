@@ -84,12 +84,13 @@ replace() {
     eventually on "s$1" $CURL --max-time 2 "$web"; touch "$T/serves$1"
 }
 kinds=(crash pause partition one_way full_disk slow_disk replace crash pause partition)
-count=0 end=$((SECONDS + DURATION))
-while [ $SECONDS -lt $end ] || [ $count -lt 7 ]; do
+# A long run has at least ten faults for each minute, however slow the machine is.
+count=0 began=$SECONDS least=$((DURATION > 60 ? DURATION / 6 : 7))
+while [ $((SECONDS - began)) -lt "$DURATION" ] || [ $count -lt $least ]; do
     eventually leader; leads=$(cat "$T/said")
     kind=${kinds[count < 7 ? count : RANDOM % 10]}
     n=$((RANDOM % 2 ? leads : RANDOM % 3 + 1)); other=$((n % 3 + 1)); count=$((count + 1))
-    step "$count: $kind of s$n (s$leads leads)"
+    step "$count: $kind of s$n (s$leads leads)"; echo "$kind" >> "$T/kinds"
     at 10.9.0.$other delete pod "unique-$((RANDOM % 3))" --wait=false --request-timeout 2s > /dev/null 2>&1
     $kind $n
     if is_down s$n; then launch s$n server $(flags $n) 8>&-; fi
@@ -97,8 +98,11 @@ while [ $SECONDS -lt $end ] || [ $count -lt 7 ]; do
 done
 
 exec 8>&-; kill $traffic
+echo "$count faults in $((SECONDS - began)) s:" $(sort "$T/kinds" | uniq -c)
 wait $recorder; verdict=$?
-echo "$count faults, $(wc -l < "$T/responses") Service requests"; cat "$T/verdict"
+echo "$(wc -l < "$T/responses") Service requests"; cat "$T/verdict"
+# Reported, not asserted: it depends on the machine's load. The election timeout is the default, 1 s.
+awk '/^first write/ { printf "p99 of the first write: %.2f election timeouts (goal: at most 2)\n", $(NF - 1) / 1000 }' "$T/verdict"
 must test $verdict = 0
 must not cat "$T/duplicates"
 must not cat "$T/unserved"
@@ -108,7 +112,10 @@ must k delete statefulset/unique pod/web service/web
 eventually says 'No resources' k get pods
 leftovers() {
     ps -e -o args= | grep -E '^(sleep 99999|python3 .*peer.py)'
-    for name in s1 s2 s3 a1; do ls "$T/$name/node/pods"; on $name ip -o link show master kbr0; done 2> /dev/null
+    for name in s1 s2 s3 a1; do
+        ls "$T/$name/node/pods"; on $name ip -o link show master kbr0
+        on $name nft list table ip keelson | grep -wF "${web#http://}"
+    done 2> /dev/null
 }
 eventually not says . leftovers
 must test "$(ctl --endpoints 10.9.0.1:2379 member list | wc -l)" = 3

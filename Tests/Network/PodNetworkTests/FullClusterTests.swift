@@ -1,0 +1,18 @@
+import TestSupport
+import TestThreads
+import Testing
+
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullClusterTests {
+    @Test func `running servers and agents renew their certificates`() throws {
+        try Scenario.run("renewal")
+    }
+
+    @Test func `problems show in status, metrics and Events`() throws {
+        try Scenario.run("problems")
+    }
+
+    @Test func `policies, models and Ingress work across nodes`() throws {
+        try Scenario.run("across")
+    }
+}
