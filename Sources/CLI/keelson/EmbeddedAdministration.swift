@@ -38,6 +38,7 @@ actor EmbeddedAdministration: StoreAdministration {
         status.appliedIndex = answer.body.appliedIndex
         status.sizeBytes = answer.body.dbSizeBytes
         status.errors = answer.body.errors
+        status.followerLags = (try? await node.followerLags()) ?? [:]
         return status
     }
 

@@ -68,6 +68,17 @@ extension MemberService {
         member.store.attributes(of: peer)
     }
 
+    /// As leader, how many committed entries each other voter lacks, by member name.
+    package var followerLags: [String: UInt64] {
+        let committed: UInt64 = member.raft.commitIndex.rawValue
+        var lags: [String: UInt64] = [:]
+        for peer in membership.voters where peer != member.id {
+            guard let match = member.raft.progress(of: peer)?.match.rawValue else { continue }
+            lags[attributes(of: peer)?.name ?? ""] = committed - min(committed, match)
+        }
+        return lags
+    }
+
     /// The alarms raised, sorted.
     package var alarms: [Alarm] { member.store.alarms }
 

@@ -33,7 +33,8 @@ extension APIService {
     func maintainCluster() async {
         guard let cluster = facts.cluster else { return }
         var isPublished: Bool = !cluster.settings.hasOtherServers
-        var announced: Set<ClusterProblem.Reason> = []
+        // A full store, or one without a leader, takes its Event only when the problem is over.
+        var unrecorded: [ClusterProblem] = []
         while !Task.isCancelled {
             // A store that takes no writes is asked until it does.
             if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
@@ -47,10 +48,12 @@ extension APIService {
                 defer { state.problems = found.map(\.reason.rawValue) }
                 return state.problems
             }
-            announced.formIntersection(found.map(\.reason))
-            for problem in found where !announced.contains(problem.reason) {
-                if !before.contains(problem.reason.rawValue) { log.warning("\(problem.message)") }
-                if await record(problem, cluster) { announced.insert(problem.reason) }
+            let new: [ClusterProblem] = found.filter { !before.contains($0.reason.rawValue) }
+            for problem in new { log.warning("\(problem.message)") }
+            unrecorded.removeAll { old in new.contains { $0.reason == old.reason } }
+            unrecorded += new
+            while let problem = unrecorded.first, await record(problem, cluster) {
+                unrecorded.removeFirst()
             }
         }
     }
@@ -120,6 +123,14 @@ extension APIService {
                     .memberBehind,
                     "the member is \(status.commitIndex - status.appliedIndex) entries behind: "
                         + "check its disk and load with: keelson check perf")
+            }
+            // A member that receives no entries does not know that it lacks them.
+            for (name, lag) in status.followerLags.sorted(by: { $0.key < $1.key })
+            where lag > Self.entriesBehindMax {
+                add(
+                    .memberBehind,
+                    "member \(name) is \(lag) entries behind: check its disk and network, or "
+                        + "run: keelson node remove \(name)")
             }
         }
         let expiry: Int64 = await authorityExpiry(cluster)

@@ -41,6 +41,8 @@ package struct MemberStatus: Sendable {
     package var sizeBytes: Int64 = 0
     /// Alarms and other faults, in the store's words.
     package var errors: [String] = []
+    /// On the leader, the committed entries that each other voter lacks, by member name.
+    package var followerLags: [String: UInt64] = [:]
 
     package init() {}
 

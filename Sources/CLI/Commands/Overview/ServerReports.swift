@@ -3,8 +3,6 @@ internal import ResourceModel
 
 /// What each server of a Keelson cluster says of itself and of its store member.
 struct ServerReports {
-    private static let entriesBehindMax: Int64 = 5_000
-
     /// 0 if the API does not respond, or is not Keelson's.
     private(set) var count: Int = 0
     private(set) var store: StoreOverview = StoreOverview()
@@ -16,7 +14,6 @@ struct ServerReports {
         options.requestTimeout = given.requestTimeout ?? "10s"
         let servers: [JSON] = Self.get("servers", options)["items"].arrayValue ?? []
         count = servers.count
-        var applied: [String: Int64] = [:]
         for (index, server) in servers.enumerated() {
             let url: String = server["url"].stringValue ?? ""
             let name: String = server["node"].stringValue ?? url
@@ -38,7 +35,6 @@ struct ServerReports {
                 }
             }
             guard let member = report["member"] else { continue }
-            applied[name] = member["appliedIndex"].integerValue
             store.rows.append([
                 name, member["isLeader"] == true ? "leader" : "follower", url,
                 StoreOverview.size(member["sizeBytes"].integerValue ?? 0),
@@ -46,11 +42,6 @@ struct ServerReports {
             ])
         }
         store.rows.sort { $0[0] < $1[0] }
-        let latest: Int64 = applied.values.max() ?? 0
-        for (name, index) in applied where latest - index > Self.entriesBehindMax {
-            problems.append(
-                "server \(name): \(latest - index) entries behind. Check its disk and network")
-        }
     }
 
     private static func get(_ route: String, _ options: ClusterOptions) -> JSON? {
