@@ -62,7 +62,9 @@ struct ServerOptions: Sendable {
         api.tokenFile = values["token-auth-file"] ?? ""
         if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
         api.dataDirectory = store.dataDirectory
-        if let location = values["default-backup-dir"], external == nil, !names.contains("backup-dir") {
+        if let location = values["default-backup-dir"], external == nil,
+            !names.contains("backup-dir")
+        {
             store.backups.location = location
         }
         store.recoversQuota = true

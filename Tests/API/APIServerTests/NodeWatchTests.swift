@@ -7,13 +7,14 @@ import Testing
 @Suite(.timeLimit(.minutes(15))) struct NodeWatchTests {
     private static let pods = "/api/v1/namespaces/default/pods"
 
-    @Test func `a watch gets the changes of its own node, and no others`() async throws
-    {
+    @Test func `a watch gets the changes of its own node, and no others`() async throws {
         try await TestServer.run { server in
             func create(_ name: String, on node: String) async throws {
                 let pod: JSON = [
                     "metadata": ["name": .string(name)],
-                    "spec": ["nodeName": .string(node), "containers": [["name": "c", "image": "i"]]],
+                    "spec": [
+                        "nodeName": .string(node), "containers": [["name": "c", "image": "i"]],
+                    ],
                 ]
                 #expect(try await server.send("POST", Self.pods, pod).status == 201)
             }

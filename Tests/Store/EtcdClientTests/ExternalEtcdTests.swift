@@ -108,7 +108,9 @@ private final class LossyClient: KeyValueClient {
 
     func watch(_ request: WatchRequest) -> any KeyValueWatch { store.watch(request) }
     func compact(_ revision: Revision) throws(KeyValueFailure) { throw .refused("unused") }
-    func grantLease(ttlSeconds: Int64) throws(KeyValueFailure) -> LeaseID { throw .refused("unused") }
+    func grantLease(ttlSeconds: Int64) throws(KeyValueFailure) -> LeaseID {
+        throw .refused("unused")
+    }
     func keepAlive(_ lease: LeaseID) throws(KeyValueFailure) -> Int64 { throw .refused("unused") }
     func revokeLease(_ lease: LeaseID) throws(KeyValueFailure) { throw .refused("unused") }
 }

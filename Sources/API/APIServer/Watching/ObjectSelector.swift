@@ -75,7 +75,9 @@ final class ObjectSelector: Sendable {
         let found: Condition? = fields.first {
             $0.requirement.relation == .equals && $0.requirement.values != [""]
         }
-        return found.map { WatchIndex.Field(key: $0.key, value: Bytes($0.requirement.values[0].utf8)) }
+        return found.map {
+            WatchIndex.Field(key: $0.key, value: Bytes($0.requirement.values[0].utf8))
+        }
     }
 
     func matches(_ object: VersionedObject) -> Bool {

@@ -31,7 +31,9 @@ struct WatchIndex {
             return
         }
         byField[field.key]?[field.value]?[ObjectIdentifier(session)] = nil
-        if byField[field.key]?[field.value]?.isEmpty == true { byField[field.key]?[field.value] = nil }
+        if byField[field.key]?[field.value]?.isEmpty == true {
+            byField[field.key]?[field.value] = nil
+        }
         if byField[field.key]?.isEmpty == true { byField[field.key] = nil }
     }
 
