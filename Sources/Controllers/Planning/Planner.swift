@@ -54,6 +54,18 @@ public struct Observed: Sendable {
         caches.keys.sorted { ($0.group, $0.kind, $0.version) < ($1.group, $1.kind, $1.version) }
     }
 
+    /// The objects of all kinds that name an owner, in the order of `kinds`.
+    func owned(by uid: String) -> [Resource] {
+        var found: [(kind: GroupVersionKind, objects: [Resource])] = []
+        for index in caches.indices where caches.values[index].hasObjects(ownedBy: uid) {
+            found.append((caches.keys[index], caches.values[index].owned(by: uid)))
+        }
+        return found.sorted {
+            ($0.kind.group, $0.kind.kind, $0.kind.version)
+                < ($1.kind.group, $1.kind.kind, $1.kind.version)
+        }.flatMap { $0.objects }
+    }
+
     /// An object; nil if there is none.
     public func object(_ reference: ObjectReference) -> Resource? {
         caches[reference.kind]?[reference.key]

@@ -159,9 +159,10 @@ extension ControllerLoop {
     func enqueue(_ object: Resource) {
         // Nothing can be done about what cannot be read.
         guard !object.name.isEmpty else { return }
+        let kind: GroupVersionKind = object.kind
         for (index, planner) in planners.enumerated() {
             let reads = type(of: planner).reads
-            guard reads.isEmpty || reads.contains(object.kind) else { continue }
+            guard reads.isEmpty || reads.contains(kind) else { continue }
             for key in planner.keys(affectedBy: object, in: observed) {
                 queue.add(Work(planner: index, key: key))
             }

@@ -196,7 +196,7 @@ extension Resource {
 extension Observed {
     /// All objects that name an object as an owner.
     fileprivate func dependents(of object: Resource) -> [Resource] {
-        kinds.flatMap { self[$0].owned(by: object.uid) }
+        owned(by: object.uid)
     }
 
     /// The kinds of which an object may have had dependents, when it became what it is, that are

@@ -149,6 +149,8 @@ extension ObjectCache {
     /// The objects that name an owner.
     public func owned(by uid: String) -> [Resource] { list(keysByOwner[uid].sorted()) }
 
+    func hasObjects(ownedBy uid: String) -> Bool { !keysByOwner[uid].isEmpty }
+
     /// The objects of a namespace that a selector selects.
     package func matching(_ selector: LabelSelector, in namespace: String) -> [Resource] {
         list(candidates(for: selector, in: namespace).sorted()).filter {
