@@ -29,6 +29,8 @@ extension APIService {
         }
         let request: AdmissionRequest = bareRequest(
             old == nil ? .create : .update, call, object, old: old)
+        var ticket: WriteQueues.Ticket?
+        defer { writeQueues.release(ticket) }
         for _ in 0..<Self.quotaRoundsMax {
             let (charged, frees) = try await charge(request)
             if isDryRun { return nil }
@@ -47,6 +49,9 @@ extension APIService {
                 try await store.objects(charged.map(\.key)).map({ $0?.revision })
                     != charged.map({ $0.revision })
             else { return outcome }
+            if ticket == nil {
+                ticket = await writeQueues.acquire(.quota(namespace: namespace), on: loop)
+            }
         }
         throw .busy
     }

@@ -15,14 +15,8 @@ extension APIService {
     func giveAddress(
         to service: inout JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) async throws(APIFailure) -> [Compare] {
-        guard Self.isService(call.resource), part == .main,
-            service["metadata"]["deletionTimestamp"] == nil,
-            service["spec"]["type"].stringValue != "ExternalName"
-        else { return [] }
+        let (needsAddress, needsPorts): (Bool, Bool) = Self.needs(service, old: old, call, part)
         let wanted = service["spec"]["clusterIP"].stringValue ?? ""
-        let isKept = !wanted.isEmpty && wanted == old["spec"]["clusterIP"].stringValue
-        let needsAddress: Bool = wanted != "None" && !isKept
-        let needsPorts: Bool = NodePorts.needAllocation(service["spec"], old: old["spec"])
         guard needsAddress || needsPorts else { return [] }
         let keys = call.resource.keys
         let name = service["metadata"]["name"].stringValue ?? ""
@@ -49,6 +43,28 @@ extension APIService {
             service["spec"]["clusterIPs"] = [.string(wanted)]
         }
         return [Compare(keys.range(namespace: nil), .less, .mod(revision.next))]
+    }
+
+    /// A ticket to hold from `giveAddress` until the write; nil if nothing is to be allocated.
+    func queueForAllocation(
+        _ service: JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
+    ) async -> WriteQueues.Ticket? {
+        guard Self.needs(service, old: old, call, part) != (false, false) else { return nil }
+        return await writeQueues.acquire(.serviceAllocation, on: loop)
+    }
+
+    private static func needs(
+        _ service: JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
+    ) -> (address: Bool, ports: Bool) {
+        guard isService(call.resource), part == .main,
+            service["metadata"]["deletionTimestamp"] == nil,
+            service["spec"]["type"].stringValue != "ExternalName"
+        else { return (false, false) }
+        let wanted: String = service["spec"]["clusterIP"].stringValue ?? ""
+        let isKept: Bool = !wanted.isEmpty && wanted == old["spec"]["clusterIP"].stringValue
+        return (
+            wanted != "None" && !isKept, NodePorts.needAllocation(service["spec"], old: old["spec"])
+        )
     }
 
     /// Attempts at a write. Of services that are given addresses at once, one succeeds at a time.

@@ -114,6 +114,8 @@ extension APIService {
             conditions += try await checkDefinition(of: call.resource)
             object = try await completed(object, old: nil, call)
             object = try recording(object, given: sent, call, record)
+            let ticket: WriteQueues.Ticket? = await queueForAllocation(object, old: nil, call, .main)
+            defer { writeQueues.release(ticket) }
             conditions += try await giveAddress(to: &object, old: nil, call, .main)
             try await validate(object, old: nil, call, isDryRun: options.isDryRun)
             let name = object["metadata"]["name"].stringValue ?? ""
@@ -189,6 +191,8 @@ extension APIService {
             object = try prepared(object, old: old, call, part)
             object = try await completed(object, old: old, call)
             if !isApply { object = recorded(call, object, old: old, options, part) }
+            let ticket: WriteQueues.Ticket? = await queueForAllocation(object, old: old, call, part)
+            defer { writeQueues.release(ticket) }
             let others = try await giveAddress(to: &object, old: old, call, part)
             try await validate(object, old: old, call, isDryRun: options.isDryRun)
             guard Self.differs(object, from: bare) else { return (present, false) }

@@ -27,6 +27,7 @@ struct APIService: Sendable {
     let admission: AdmissionState = AdmissionState()
     let aggregator: Aggregator = Aggregator()
     let nodePods: NodePods = NodePods()
+    let writeQueues: WriteQueues = WriteQueues()
 
     /// Answers a request, whatever becomes of it.
     func answer(_ exchange: Exchange) async {
