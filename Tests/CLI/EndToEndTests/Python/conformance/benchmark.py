@@ -68,6 +68,7 @@ def fetch(server, query, accept="application/json"):
 def watch_delivery(server):
     """Seconds from the first of many creates until every watcher has seen them all."""
     path = "/api/v1/namespaces/default/configmaps"
+    server.connection.close()
     version = server.get(path + "?limit=1")["metadata"]["resourceVersion"]
     context, selector = ssl._create_unverified_context(), selectors.DefaultSelector()
     for _ in range(WATCHERS):
@@ -113,6 +114,8 @@ def measure(server, sizes):
         Load(server, PODS, pod("few"), count // 100).wait()
         yield (size, "create, µs a pod"), (time.monotonic() - start) / count * 1e6
         present = size
+        # kube-apiserver has closed the connection if the creates took long.
+        server.connection.close()
         selections = {"label": "labelSelector=group%3Dfew",
                       "field": "fieldSelector=spec.nodeName%3Dfew"}
         for name, query in selections.items():
