@@ -74,7 +74,8 @@ let base: [Module] = [
     module(.base, "ObjectStorage", .library, "CCrypto HTTPClient Primitives"),
     module(
         .base, "Transport", .library,
-        "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire"),
+        "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire",
+        release: "-enforce-exclusivity=unchecked"),
     module(.base, "CDescriptors", .testC),
     module(.base, "TestThreads", .testSupport),
     module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
@@ -111,7 +112,7 @@ let store: [Module] = [
         AccessControl Environment Leasing MVCC Primitives Raft Storage StoreModel Watching
         WriteAheadLog
         """,
-        hot: true),
+        release: "-enforce-exclusivity=unchecked", hot: true),
     module(
         .store, "EtcdClient", .library,
         "EtcdAPI NIOCore NIOPosix Primitives StoreModel Transport Wire"),
@@ -120,7 +121,8 @@ let store: [Module] = [
         """
         AccessControl CCredentials CMalloc CYAML Certificates Environment EtcdAPI EtcdGateway
         Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel Transport Wire
-        """),
+        """,
+        release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
     module(.store, "StoreModelTests", .tests, "Primitives StoreModel"),
     module(
