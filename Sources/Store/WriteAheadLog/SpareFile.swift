@@ -5,6 +5,8 @@ package import Environment
 package enum SpareFile {
     /// A file in the making. No log looks at it before it is whole.
     static let name = "next"
+    /// Synced at a time: the log's own sync waits behind whatever the disk has been given.
+    private static let stepBytes: Int = 2 << 20
 
     /// Makes a file of zeros in a log's folder, which `SegmentedLog.adoptSpare` may then take over.
     /// - Parameter sizeBytes: what `SegmentedLog.missingSpareBytes` has said.
@@ -15,8 +17,10 @@ package enum SpareFile {
         do {
             let file = try disk.open(path, .createIfMissing)
             defer { file.close() }
-            try file.preallocate(size: sizeBytes)
-            try file.sync()
+            for start in stride(from: 0, to: sizeBytes, by: stepBytes) {
+                try file.preallocate(size: min(start + stepBytes, sizeBytes))
+                try file.sync()
+            }
             return true
         } catch {
             // The next start takes away what cannot be removed now.
