@@ -8,7 +8,7 @@ import Testing
 /// Clusters of several machines, each a network namespace.
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
-    @Test(arguments: ["cluster", "joining", "certificates", "guards", "external-store", "pressure"])
+    @Test(arguments: ["cluster", "joining", "certificates", "guards"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test func `a minute of faults loses nothing`() throws {
@@ -19,4 +19,10 @@ struct ClusterScenarioTests {
         let numbering = Numbering(revisions: [Revision(7), Revision(9)])
         #expect([6, 7, 8, 9, 10].map { numbering[Revision($0)].rawValue } == [1, 2, 2, 3, 3])
     }
+}
+
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullClusterScenarioTests {
+    @Test(arguments: ["external-store", "pressure"])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 }

@@ -22,9 +22,9 @@ for kind in rsa:2048 'ec -pkeyopt ec_paramgen_curve:secp384r1'; do
     must k get namespace default
     for name in api.example 203.0.113.9; do must k get namespace default --tls-server-name $name; done
     must not k get namespace default --tls-server-name other.example
-    must says 'the CA expires at .*--replace-cluster-ca' k status
+    eventually says 'the CA expires at .*--replace-cluster-ca' k status
     [ "$kind" = rsa:2048 ] || eventually says CertificateExpiring k get events
-    [ "$kind" = rsa:2048 ] || must says 'keelson_problem.*CertificateExpiring.* 1' k get --raw /metrics
+    [ "$kind" = rsa:2048 ] || eventually says 'keelson_problem.*CertificateExpiring.* 1' k get --raw /metrics
     stop s1
 done
 
@@ -43,9 +43,9 @@ await s1; await s2
 kubectl=$(find "$ROOT/.build/tools/kubectl/" -type f -name kubectl | head -n 1)
 for client in "$KEELSON" "$kubectl"; do
     for n in 1 2; do
-        must "$client" get namespace default --kubeconfig "$T/old$n"
+        eventually "$client" get namespace default --kubeconfig "$T/old$n"
         for m in 1 2; do
-            must "$client" get namespace default --kubeconfig "$T/s$n/kubeconfig" --server https://10.9.0.$m:6443
+            eventually "$client" get namespace default --kubeconfig "$T/s$n/kubeconfig" --server https://10.9.0.$m:6443
         done
     done
 done

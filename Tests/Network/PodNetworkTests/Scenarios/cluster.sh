@@ -1,6 +1,7 @@
 # Three servers on one link and an agent on another form a cluster, with one command each.
 . "$(dirname "$0")/machines.sh"
 plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 1 1
+export ETCD_ELECTION_TIMEOUT=3000
 
 step "one command each"
 start s1 server --api-listen 0.0.0.0:6443 --runtime containerd
@@ -11,7 +12,7 @@ server=$(invitation server) agent=$(invitation agent)
 launch s2 $server; launch s3 $server; launch a1 $agent
 await s2; await s3; await a1
 eventually ready_nodes 4
-for n in 1 2 3; do must at 10.9.0.$n get namespace default; done
+for n in 1 2 3; do eventually at 10.9.0.$n get namespace default; done
 members() { k status | grep -E ' (leader|follower) +https' | cut -c3-4 | tr -d '\n' | grep -x "$1"; }
 eventually members s1s2s3
 
@@ -46,7 +47,7 @@ declare -A POD SERVICE
 for node in s1 s2 a1; do
     POD[$node]=$(field pod/on-$node .status.podIP) SERVICE[$node]=$(field service/on-$node .spec.clusterIP)
 done
-must says 'via 10.9.0.2 dev eth0' on s1 ip route get "${POD[s2]}"
+eventually says 'via 10.9.0.2 dev eth0' on s1 ip route get "${POD[s2]}"
 eventually says 'dev kvx0' on s1 ip route get "${POD[a1]}"
 for pair in s1:s2 s1:a1 a1:s2; do
     from=${pair%:*} to=${pair#*:}
@@ -60,13 +61,17 @@ eventually says '^ok' k exec on-a1 -- $CURL --max-time 5 \
 
 step "logs and exec at any server"
 for n in 1 3; do
-    must says 'started on a1' at 10.9.0.$n logs on-a1
-    must says 'started on s2' at 10.9.0.$n logs on-s2
+    eventually says 'started on a1' at 10.9.0.$n logs on-a1
+    eventually says 'started on s2' at 10.9.0.$n logs on-s2
 done
 must says '^secret-of-a1$' k exec --server https://10.9.0.3:6443 on-a1 -- printenv WORD
 must says '^401$' curl -sk -o /dev/null -w '%{http_code}' https://10.9.1.1:10250/api/v1/namespaces/default/pods/on-a1/log
 
 step "the agent fails over"
+for from in s1 s3 a1; do
+    for to in s2 a1; do eventually says "^$to " on $from $CURL --max-time 5 "http://${SERVICE[$to]}"; done
+done
+eventually says "^${SERVICE[a1]}$" on s3 dig +short @10.96.0.10 on-a1.default.svc.cluster.local
 eventually says '10.9.0.2.*10.9.0.3|10.9.0.3.*10.9.0.2' cat "$T/a1/agent.json"
 stop s1 -KILL
 sed -i 's/10.9.0.1:6443/10.9.0.3:6443/' "$KUBECONFIG"
@@ -74,7 +79,7 @@ eventually k label --overwrite namespace default written=yes
 must k create -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: late}, spec: {nodeName: a1,
     restartPolicy: Never, containers: [{name: c, image: host, command: [echo, done]}]}}'
 eventually says Succeeded field pod/late .status.phase
-must says 'server s1: does not answer.*keelson node remove s1' k status
+eventually says 'server s1: does not answer.*keelson node remove s1' k status
 
 step "traffic without a quorum"
 stop s2 -KILL

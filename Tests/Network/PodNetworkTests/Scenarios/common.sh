@@ -57,3 +57,5 @@ neighbour() {
 }
 CURL='curl --silent --show-error --fail --max-time 30'
 server_pid() { k up | sed -n 's/.*running as process \([0-9]*\).*/\1/p'; }
+# A killed process keeps its lock and its ports until its disk writes have returned.
+crash_server() { local pid; pid=$(server_pid); must kill -9 "$pid"; eventually test ! -e "/proc/$pid"; }

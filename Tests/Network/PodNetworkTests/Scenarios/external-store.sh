@@ -27,7 +27,7 @@ must k create deployment nap --server https://10.9.0.2:6443 --image host --repli
 must k rollout status deployment/nap --timeout="${PATIENCE}s"
 
 step "the leader is killed"
-leader() { ETCDCTL_API=3 etcdctl --endpoints $endpoints $tls endpoint status | sed -n 's/.*:\(.\)379,.*B, true.*/\1/p' | grep .; }
+leader() { ETCDCTL_API=3 etcdctl --endpoints $endpoints $tls endpoint status 2> /dev/null | sed -n 's/.*:\(.\)379,.*B, true.*/\1/p' | grep .; }
 eventually leader
 kill -9 "${ETCD[$(cat "$T/said")]}"
 eventually k scale deployment nap --replicas 5

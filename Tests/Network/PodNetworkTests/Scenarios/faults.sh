@@ -8,7 +8,7 @@ disk() { mkdir -p "$T/s$1/member" && mount -t tmpfs -o size=400m,mode=700 tmpfs 
 trap 'umount -l "$T"/s?/member; finish' EXIT
 ctl() { ETCDCTL_API=3 etcdctl --dial-timeout 1s --command-timeout 2s "$@"; }
 ENDPOINTS="http://10.9.0.1:2379 http://10.9.0.2:2379 http://10.9.0.3:2379"
-leader() { ctl --endpoints "${ENDPOINTS// /,}" endpoint status | sed -n 's/.*0\.\(.\):2379,.*B, true.*/\1/p' | grep -m1 .; }
+leader() { ctl --endpoints "${ENDPOINTS// /,}" endpoint status 2> /dev/null | sed -n 's/.*0\.\(.\):2379,.*B, true.*/\1/p' | grep -m1 .; }
 healthy() { for m in 1 2 3; do $CURL --max-time 3 --cacert "$T/ca" "https://10.9.0.$m:6443/readyz" || return 1; done; }
 
 disk 1; start s1 server $(flags 1)
@@ -65,7 +65,7 @@ cut_off() {
     on "s$1" nft "add table ip cut; add chain ip cut c { type filter hook input priority 0; }; add rule ip cut c ip saddr 10.9.0.1-10.9.0.3 iif eth0 $2 drop"
     hold "$1" "${3:-}"; on "s$1" nft delete table ip cut
 }
-crash() { kill -9 "${PIDS[s$1]}"; hold "$1" timed; }
+crash() { kill -9 "${PIDS[s$1]}"; hold "$1" timed; eventually is_down "s$1"; }
 pause() { kill -STOP "${PIDS[s$1]}"; hold "$1" timed; kill -CONT "${PIDS[s$1]}"; }
 partition() { cut_off "$1" '' timed; }
 # A member speaks on the connections that it opened, so this one hears nothing and is still heard.
@@ -118,5 +118,6 @@ leftovers() {
     done 2> /dev/null
 }
 eventually not says . leftovers
-must test "$(ctl --endpoints 10.9.0.1:2379 member list | wc -l)" = 3
+has_three_members() { [ "$(ctl --endpoints 10.9.0.1:2379 member list | wc -l)" = 3 ]; }
+eventually has_three_members
 passed

@@ -1,7 +1,9 @@
 # What joining refuses, and what an agent may touch.
 . "$(dirname "$0")/machines.sh"
 plug s1 0 1; plug s2 0 2; plug a1 0 3; plug a2 0 4
+export ETCD_ELECTION_TIMEOUT=3000
 start s1 server --api-listen 10.9.0.1:6443
+eventually ready_nodes 1
 url=https://10.9.0.1:6443
 token() { invitation "$@" | cut -d' ' -f5; }
 good=$(token agent) brief=$(token agent --ttl 1s) revoked=$(token server)
@@ -38,7 +40,7 @@ NOTIFY_SOCKET=$T/notify start a1 agent --join $url --token "$good"
 eventually grep -q READY=1 "$T/notified"
 refused 'already has a node ..a1' a2 agent --join $url --token "$good" --node-name a1
 eventually ready_nodes 2
-must says 'Warning: in loopback mode' k status
+eventually says 'Warning: in loopback mode' k status
 for node in a1 s1; do
     must k create secret generic of-$node --from-literal a=b
     must k create -f - <<< "{apiVersion: v1, kind: Pod, metadata: {name: on-$node}, spec: {nodeName: $node,

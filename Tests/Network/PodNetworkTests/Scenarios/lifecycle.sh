@@ -1,6 +1,7 @@
 # keelson up and down, and the move of a loopback-mode cluster to the pod network.
 . "$(dirname "$0")/common.sh"
 neighbour
+export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
 web_answers() { $CURL --max-time 5 --output /dev/null "http://$(field service/web .spec.clusterIP)/"; }
 leftovers() {
     ps -e -o pid=,stat=,comm= | awk '$1 != 1 && $2 !~ /Z/ && $3 !~ /^(ps|awk|bash|grep)$/'
@@ -55,12 +56,12 @@ eventually $CURL --cacert "$DATA/pki/ca.crt" https://127.64.0.1/readyz
 eventually k get serviceaccount/default configmap/kube-root-ca.crt -n kube-public
 eventually says ' leader ' k status
 must says 'started, default' k member list
-must k endpoint health --command-timeout 60s
-must k snapshot save "$T/loopback.snapshot" --command-timeout 60s
+must k endpoint health
+must k snapshot save "$T/loopback.snapshot"
 node_port=$(field service/outer '.spec.ports[0].nodePort')
 
 step "down ends the pods of a server that crashed"
-kill -9 "$(server_pid)"
+crash_server
 must k down
 eventually not says . leftovers
 

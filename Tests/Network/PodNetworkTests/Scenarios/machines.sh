@@ -2,6 +2,8 @@
 # host name, the data directory $T/NAME and the log $T/NAME.log. This namespace routes between them.
 . "$(dirname "$0")/common.sh"
 declare -A PIDS
+# On one busy disk, all members would stall together and hold elections that no scenario asked for.
+mount -t tmpfs -o mode=700 tmpfs "$T"
 export KUBECONFIG=$T/s1/kubeconfig
 sysctl -qw net.ipv4.ip_forward=1
 
@@ -16,7 +18,7 @@ finish() {
     for name in "${!PIDS[@]}"; do kill -9 "${PIDS[$name]}"; done 2> /dev/null
     for name in "${!PIDS[@]}"; do on "$name" "$KEELSON" down --purge --data-dir "$T/$name" & done > /dev/null 2>&1
     for job in $(jobs -p | tail -n "${#PIDS[@]}"); do wait "$job"; done 2> /dev/null
-    rm -rf --one-file-system "$T"
+    umount --lazy "$T"; rmdir "$T"
 }
 
 # plug NAME LINK HOST: a machine with the address 10.9.LINK.HOST.
@@ -43,7 +45,9 @@ stop() { kill "${2:--TERM}" "${PIDS[$1]}"; eventually is_down "$1"; }
 # refused PATTERN NAME VERB FLAGS...: the command ends with this message.
 refused() { launch "${@:2}"; eventually ready_or_down "$2"; must says "$1" cat "$T/$2.log"; eventually is_down "$2"; }
 # invitation ROLE FLAGS...: the printed command, without the program's name.
-invitation() { k token create --role "$@" 2> /dev/null | cut -d' ' -f2-; }
+# A server may have just joined or left, and the store be without a leader.
+create_token() { k token create --role "$@" > "$T/invitation"; }
+invitation() { eventually create_token "$@" >&2; cut -d' ' -f2- "$T/invitation"; }
 ready_nodes() { [ "$(k get nodes --no-headers | grep -c ' Ready')" = "$1" ]; }
 # at ADDRESS COMMAND...: with the first server's kubeconfig, at another server.
 at() { k "${@:2}" --server "https://$1:6443"; }

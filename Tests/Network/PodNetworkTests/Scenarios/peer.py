@@ -1,4 +1,4 @@
-"""A stand-in for pods and clients: `serve NAME`, `udp HOST PORT SOURCE_PORT` or `dns`."""
+"""A stand-in for pods and clients: `serve NAME`, `udp HOST PORT SOURCE_PORT [SECONDS]` or `dns`."""
 import contextlib
 import socket
 import sys
@@ -29,10 +29,10 @@ def serve(name):
         threading.Thread(target=respond, args=server.accept(), daemon=True).start()
 
 
-def udp(host, port, source_port):
+def udp(host, port, source_port, seconds=60):
     client = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     client.bind(("0.0.0.0", int(source_port)))
-    client.settimeout(5)
+    client.settimeout(int(seconds))
     client.sendto(b"?", (host, int(port)))
     print(client.recv(2048).decode(), end="")
 

@@ -55,7 +55,7 @@ must $CURL "http://$A:8080"
 step "pod selector and named port"
 policy allow 'podSelector: {matchLabels: {app: a}}, ingress: [{from: [{podSelector: {matchLabels: {app: b}}}], ports: [{port: web}]}]'
 open b "$SERVICE" 80; shut c "$A"
-must says 'timed out' from b $PEER udp "$A" 8080 40000
+must says 'timed out' from b $PEER udp "$A" 8080 40000 5
 
 step "namespace selector, ipBlock and port range"
 policy allow 'podSelector: {}, ingress: [{from: [{namespaceSelector: {matchLabels: {team: blue}}}, {ipBlock: {cidr: 0.0.0.0/0, except: [10.0.0.0/8]}}], ports: [{port: 8000, endPort: 9000}]}]'
@@ -77,7 +77,7 @@ eventually says '^10\.' address d
 D=$(address d)
 eventually $CURL "http://$D:8080"
 shut c "$D"; open d "$C"
-kill -9 "$(server_pid)"
+crash_server
 shut c "$D"
 up
 must k delete networkpolicy --all

@@ -60,8 +60,8 @@ WEB=$(field service/web .spec.clusterIP)
 reached() { on c $CURL "http://$WEB/[1-40]" | cut -d' ' -f1 | sort -u | paste -sd ' '; }
 
 step "a Service without endpoints refuses"
-must says 'Couldn.t connect|refused' on c $CURL "http://$WEB"
-must says 'Couldn.t connect|refused' $CURL "http://$WEB"
+eventually says 'Couldn.t connect|refused' on c $CURL "http://$WEB"
+eventually says 'Couldn.t connect|refused' $CURL "http://$WEB"
 
 step "ClusterIP"
 endpoints 10.244.0.201 10.244.0.202
@@ -88,8 +88,7 @@ must says '^a ' on a $CURL "http://$WEB"
 must says '^a ' on c $PEER udp "$WEB" 80 4000
 endpoints 10.244.0.202
 eventually says '^b$' reached
-for try in 1 2 3 4 5 6 7 8 9 10; do says '^b ' on c $PEER udp "$WEB" 80 4000 > /dev/null && break; sleep 1; done
-must says '^b ' on c $PEER udp "$WEB" 80 4000
+eventually says '^b ' on c $PEER udp "$WEB" 80 4000
 
 step "DNS"
 ask() { on c dig +short +tries=1 +time=20 @10.96.0.10 "$@"; }
@@ -120,7 +119,7 @@ endpoints 10.244.0.201 10.244.0.202
 eventually says 'clients-.*201' nft list table ip keelson
 chosen=$(reached)
 must says '^[ab]$' echo "$chosen"
-kill -9 "$(server_pid)"
+crash_server
 must says "^$chosen\$" reached
 must says '^[ab] ' on outside $CURL http://192.0.2.2:30080
 eventually says 'no server' k down

@@ -24,8 +24,10 @@ class Files(http.server.SimpleHTTPRequestHandler):
 
 def publish(path, text):
     os.makedirs(os.path.dirname(f"{WEB}/{path}"), exist_ok=True)
-    with open(f"{WEB}/{path}", "w") as file:
+    # A download that is being retried must not find the file empty.
+    with open(f"{SCRATCH}/draft-{threading.get_ident()}", "w") as file:
         file.write(text)
+    os.rename(file.name, f"{WEB}/{path}")
     return f"{SITE}/{path}"
 
 
@@ -103,7 +105,7 @@ def no_request_is_lost_while_a_model_wakes():
     model = Served("idle", "one", replicas=0, minReplicas=0, maxReplicas=3, scaleDownDelaySeconds=2)
     for _ in range(2):
         model.reaches("modelStatus.states.activeModelState", "Standby")
-        assert "Scaled to zero" in json.dumps(model.status("conditions"))
+        until(lambda: "Scaled to zero" in json.dumps(model.status("conditions")))
         until(lambda: model.ask("GET", "/-/metrics")[0] == 200 and not model.pods())
         with concurrent.futures.ThreadPoolExecutor(20) as pool:
             same(list(pool.map(lambda _: model.ask(), range(20))), [(200, "1")] * 20)

@@ -113,6 +113,6 @@ ingress("main", "a.test", ("/", "Prefix", backend("web", 8000)), ("/model", "Pre
         ("/model/exact", "Exact", backend("web", "plain")), tls=[{"hosts": ["a.test"], "secretName": "a"}])
 ADDRESS = "192.0.2.2" if HAS_POD_NETWORK else until(lambda: get("service", "ingress", "-n", "kube-system")["spec"]["clusterIP"])
 until(lambda: same(at(get("ingress", "main"), "status.loadBalancer.ingress"), [{"ip": ADDRESS}]))
-same(get("ingressclass", "keelson")["metadata"]["annotations"]["ingressclass.kubernetes.io/is-default-class"], "true")
+same(until(lambda: get("ingressclass", "keelson"))["metadata"]["annotations"]["ingressclass.kubernetes.io/is-default-class"], "true")
 run([hosts_and_paths_choose_the_backend, a_model_keeps_its_canary_behind_an_ingress, certificates_come_from_secrets_and_are_renewed],
     [what_cannot_be_served_is_said], [it_serves_without_the_server_and_gives_up_its_ports_with_the_last_ingress])

@@ -85,7 +85,9 @@ def node():
 def server_down(stop=signal.SIGTERM):
     def has_ended():
         try:
-            return open(f"/proc/{pid}/stat").read().rsplit(")", 1)[1].split()[0] == "Z"
+            # Its lock is held until the last thread has gone.
+            is_zombie = open(f"/proc/{pid}/stat").read().rsplit(")", 1)[1].split()[0] == "Z"
+            return is_zombie and len(os.listdir(f"/proc/{pid}/task")) == 1
         except (FileNotFoundError, ProcessLookupError):
             return True
 
