@@ -91,7 +91,7 @@ let base: [Module] = [
     module(.base, "ObjectStorageTests", .liveTests, "HTTPClient MockS3 ObjectStorage Primitives"),
     module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
-    module(.base, "TestSupport", .testSupport),
+    module(.base, "TestSupport", .testSupport, exclude: ["free_ports.py"]),
 ]
 
 let store: [Module] = [

@@ -3,6 +3,7 @@ import Foundation
 import HTTPClient
 import Primitives
 import ResourceModel
+import TestSupport
 import TestThreads
 import Testing
 
@@ -20,7 +21,6 @@ import Testing
 
     private func write(_ text: String, to name: String) throws {
         try text.write(toFile: directory + "/" + name, atomically: true, encoding: .utf8)
-        chmod(directory + "/" + name, 0o700)
     }
 
     private func endpoint(user: String, server: String = "https://s") throws -> ClusterEndpoint {
@@ -37,13 +37,13 @@ import Testing
 
     /// Its token counts its runs.
     private func plugin(status: String = "") throws -> ClusterEndpoint {
-        try write(
+        try Spawning.writeExecutable(
             """
             #!/bin/sh
             echo "$KUBERNETES_EXEC_INFO" >> "$0.runs"
             printf '{"kind": "ExecCredential", "apiVersion": "\(Self.version)",
               "status": {\(status) "token": "%s"}}' "$1$NAME$(wc -l < "$0.runs")"
-            """, to: "plugin")
+            """, to: directory + "/plugin")
         return try endpoint(
             user: Self.exec
                 + "command: ./plugin, args: [a], env: [{name: NAME, value: b}],"

@@ -5,7 +5,7 @@ import Logging
 import Primitives
 import StoreModel
 import Storage
-import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdServer
@@ -36,10 +36,11 @@ func makeNode(
 /// Starts a member on ports that another one had until now. A process that some test starts at that
 /// moment has what listened, too, until its exec.
 func startAgain(_ make: () -> StoreNode) async throws -> StoreNode {
-    for _ in 0..<100 {
+    for _ in 0..<1_200 {
         let node = make()
         // What is wrong for longer is told below.
         if (try? await node.start()) != nil { return node }
+        try await Task.sleep(for: .milliseconds(50))
     }
     let node = make()
     try await node.start()
@@ -112,42 +113,7 @@ enum Etcd {
 /// Ports that nobody listens on at the moment, below those that the kernel gives to clients: a
 /// store that comes back must find its own free.
 func freePorts(_ count: Int) throws -> [Int] {
-    var ports: [Int] = []
-    for _ in 0..<10_000 where ports.count < count {
-        let port = Ports.next()
-        if Ports.isFree(port) { ports.append(port) }
-    }
-    try #require(ports.count == count, "no free port")
-    return ports
-}
-
-private enum Ports {
-    private static let last = Mutex(10_000 + Int(getpid()) * 89 % 20_000)
-
-    static func next() -> Int {
-        last.withLock { last in
-            last = last >= 32_000 ? 10_000 : last + 1
-            return last
-        }
-    }
-
-    static func isFree(_ port: Int) -> Bool {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-        guard descriptor >= 0 else { return false }
-        defer { close(descriptor) }
-        // Nobody is to be in the way of a server because this one was here a moment ago.
-        var isOn: Int32 = 1
-        setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, 4)
-        var address = sockaddr_in()
-        address.sin_family = sa_family_t(AF_INET)
-        address.sin_port = in_port_t(port).bigEndian
-        address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-        return withUnsafePointer(to: &address) { pointer in
-            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
-            }
-        }
-    }
+    try (0..<count).map { _ in try TestPorts.free() }
 }
 
 extension Logger {

@@ -99,7 +99,7 @@ func checkRestorePoints(_ count: Int, _ bucket: [String: String]) throws {
     let scratch = try Scratch()
     let script = Programs.root + "/Tests/CLI/EndToEndTests/Python/restore_points.py"
     let python = try ChildProcess(
-        ["/usr/bin/env", "-C", scratch.path, "python3", script, Programs.keelson, "\(count)"],
+        ["/usr/bin/env", "-C", scratch.path, "python3", "-B", script, Programs.keelson, "\(count)"],
         variables: bucket.merging(["HOME": scratch.path, "TMPDIR": scratch.path]) { $1 })
     let answer = try python.finish(within: .seconds(1_800))
     #expect(answer.output == "\(count) revisions equal the model\n", "\(answer.errors)")
@@ -249,6 +249,7 @@ final class BackupSite {
             --api-listen 127.0.0.1:\(apiPorts[index]) --initial-cluster \(initial)
             --listen-client-urls \(stores[index]) --advertise-client-urls \(stores[index])
             --listen-peer-urls \(peers[index]) --initial-advertise-peer-urls \(peers[index])
+            --election-timeout 3000
             --backup-dir s3://bucket/site --backup-continuous --encryption-key-file \(scratch.path)/key
             """
         servers[index] = try ChildProcess(

@@ -14,14 +14,17 @@ import os
 import random
 import re
 import shutil
-import socket
 import subprocess
 import sys
 import time
 import urllib.request
 
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport")
+from free_ports import free_port
+
 KEELSON, COUNT = sys.argv[1], int(sys.argv[2])
 LOCATION, KEY = "s3://bucket/points", "--encryption-key-file=key"
+CLIENT_URL, PEER_URL = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
 rng = random.Random(22)
 
 
@@ -63,17 +66,9 @@ def b64(text):
     return base64.b64encode(text.encode()).decode()
 
 
-def free_url():
-    """Below the ephemeral ports, so that no outgoing connection takes it meanwhile."""
-    while True:
-        port = random.randrange(10_000, 32_000)
-        with socket.socket() as probe:
-            if probe.connect_ex(("127.0.0.1", port)):
-                return f"http://127.0.0.1:{port}"
-
-
 class Store:
     def __init__(self, directory, *flags):
+        self.url = CLIENT_URL
         self.command = [
             "setpriv", "--pdeathsig", "KILL", KEELSON, "store", "--data-dir", directory,
             "--wal-segment-bytes=1048576", *flags]
@@ -82,19 +77,15 @@ class Store:
         def is_ready():
             with open("store.log") as log:
                 text = log.read()
-            assert self.process.poll() is None or "in use" in text, text
-            return self.process.poll() is not None or "ready to serve" in text
+            assert self.process.poll() is None, text
+            return "ready to serve" in text
 
-        # Another test may take a port first.
-        while True:
-            self.url = free_url()
-            with open("store.log", "w") as log:
-                self.process = subprocess.Popen(self.command + [
-                    "--listen-client-urls", self.url, "--advertise-client-urls", self.url,
-                    "--listen-peer-urls", free_url()], stderr=log, stdout=log)
-            until("the store", is_ready)
-            if self.process.poll() is None:
-                return self
+        with open("store.log", "w") as log:
+            self.process = subprocess.Popen(self.command + [
+                "--listen-client-urls", self.url, "--advertise-client-urls", self.url,
+                "--listen-peer-urls", PEER_URL], stderr=log, stdout=log)
+        until("the store", is_ready)
+        return self
 
     def __exit__(self, *_):
         self.process.terminate()

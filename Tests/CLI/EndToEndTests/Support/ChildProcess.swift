@@ -1,4 +1,5 @@
 import Glibc
+import TestSupport
 
 /// What a program said and how it ended.
 struct Answer {
@@ -210,6 +211,7 @@ final class ChildProcess {
                 posix_spawn_file_actions_adddup2(&actions, end, Int32(number))
             }
         }
+        Spawning.closeOtherDescriptors(&actions)
         let arguments = command.map { strdup($0) } + [nil]
         let environment = variables.map { strdup($0) } + [nil]
         defer { for text in arguments + environment { free(text) } }

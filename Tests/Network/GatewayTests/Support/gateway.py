@@ -8,12 +8,16 @@ import json
 import os
 import socket
 import subprocess
+import sys
 import tempfile
 import threading
 import time
 import unittest
 
 import grpc
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport")
+from free_ports import free_port
 
 socket.setdefaulttimeout(120)
 
@@ -26,9 +30,9 @@ def until(condition):
     return value
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
+def is_listening(port):
+    with open("/proc/net/tcp") as table:
+        return " 0100007F:%04X 00000000:0000 0A " % port in table.read()
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -160,6 +164,11 @@ class Case(unittest.TestCase):
         }
         self.control.sendall(json.dumps({"apply": {"_0": self.configuration}}).encode() + b"\n")
         until(lambda: self.stored() == self.configuration)
+        self.await_listeners()
+
+    def await_listeners(self):
+        for listener in self.configuration["listeners"]:
+            until(lambda: is_listening(listener["port"]))
 
     def stored(self):
         try:
@@ -376,6 +385,7 @@ class Lifecycle(Case):
         self.process.kill()
         self.process.wait()
         self.start()
+        self.await_listeners()
         self.assertEqual(self.ask(), (200, "a"))
 
     def test_a_replica_that_left_is_in_use_until_its_request_ends(self):

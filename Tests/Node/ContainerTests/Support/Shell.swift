@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 struct Failure: Error, CustomStringConvertible {
     let description: String
@@ -22,6 +23,7 @@ enum Shell {
         posix_spawn_file_actions_addopen(&actions, 0, input, O_RDONLY, 0)
         posix_spawn_file_actions_addopen(&actions, 1, output, O_WRONLY | O_CREAT | O_APPEND, 0o600)
         posix_spawn_file_actions_adddup2(&actions, 1, 2)
+        Spawning.closeOtherDescriptors(&actions)
         // Threads of dispatch block all signals, which a child would inherit.
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)

@@ -5,11 +5,14 @@ import http.client
 import json
 import os
 import pathlib
-import socket
 import ssl
 import subprocess
+import sys
 import tempfile
 import time
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../../Base/TestSupport")
+from free_ports import free_port
 
 ROOT = pathlib.Path(__file__).resolve().parents[5]
 TOOLS = pathlib.Path(os.environ.get("KEELSON_TOOLS_DIR", ROOT / ".build/tools"))
@@ -68,12 +71,6 @@ class Server:
 
 def prefix(group_version):
     return ("/apis/" if "/" in group_version else "/api/") + group_version
-
-
-def free_port():
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        return listener.getsockname()[1]
 
 
 @contextlib.contextmanager
