@@ -14,9 +14,6 @@ package final class BackupService: Sendable {
     package typealias StoreOpener =
         @Sendable (_ isStopped: @escaping () -> Bool) throws -> any BackupStore
 
-    /// How long `stop` lets the last segment take.
-    private static let graceSeconds: Int = 3
-
     let settings: BackupSettings
     let member: String
     let keys: BackupKeys
@@ -82,14 +79,15 @@ package final class BackupService: Sendable {
 
     /// Archives the last changes and cancels a snapshot under way. Blocks; call it before the node
     /// stops.
-    package func stop() {
+    /// - Parameter graceSeconds: how long the last segment may take.
+    package func stop(graceSeconds: Int = 3) {
         guard phase.compareExchange(expected: 0, desired: 1, ordering: .relaxed).exchanged else {
             return
         }
         stopping.leave()
-        _ = running.wait(timeout: .now() + .seconds(Self.graceSeconds))
+        _ = running.wait(timeout: .now() + .seconds(graceSeconds))
         phase.store(2, ordering: .relaxed)
-        _ = running.wait(timeout: .now() + .seconds(Self.graceSeconds))
+        _ = running.wait(timeout: .now() + .seconds(graceSeconds))
     }
 
     static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }

@@ -60,6 +60,12 @@ final class SnapshotTaker {
         let cluster: String = try service.identity(source)
         var own: [SnapshotName] = try store.scheduledSnapshots().filter { isOwn($0, cluster) }
         if try service.forksIfBehind(own.map(\.revision).max() ?? .zero, source) { return }
+        // The archiver asks for the first snapshot. An earlier one would be followed by a gap.
+        if service.settings.isContinuous, own.isEmpty, wanted == nil,
+            service.report.withLock({ $0.archivedMilliseconds == nil })
+        {
+            return
+        }
         note(own)
         if try isDue(own, wanted, store) {
             let name: SnapshotName = try take(cluster, store)

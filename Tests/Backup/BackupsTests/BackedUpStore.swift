@@ -39,7 +39,7 @@ final class BackedUpStore: Sendable {
         } catch {
             Issue.record(error)
         }
-        service.stop()
+        service.stop(graceSeconds: 120)
         await node.stop()
     }
 

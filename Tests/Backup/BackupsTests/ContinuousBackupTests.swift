@@ -223,6 +223,7 @@ private struct Model: Equatable {
         }
         try await BackedUpStore(folder / "data", to: location, continuous).run { store in
             try await store.waitForSnapshots()
+            try await store.wait(for: "the gap") { $0.notices["BackupGap"] != nil }
             #expect(
                 store.report.notices["BackupGap"]?.message.hasPrefix("revisions 7 to 8") == true)
             try await store.waitForArchive(through: try await store.put("after"))
