@@ -28,7 +28,7 @@ struct History {
         let start: Revision = try await any.range(
             RangeRequest(Recorder.keys, isCountOnly: true), isSerializable: false
         ).revision.next
-        try await withThrowingTaskGroup(of: Void.self) { watchers in
+        let last: Revision? = try await withThrowingTaskGroup(of: Void.self) { watchers in
             for index in endpoints.indices {
                 let store: RemoteClient = client(
                     Array(endpoints[index...] + endpoints[..<index]), timeout: .seconds(10))
@@ -41,8 +41,9 @@ struct History {
                 try await Task.sleep(for: .milliseconds(100))
             }
             watchers.cancelAll()
+            return last
         }
-        exit(await recorder.judge() ? 0 : 1)
+        exit(await recorder.judge(through: last) ? 0 : 1)
     }
 
     private static func write(

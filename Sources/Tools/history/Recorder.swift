@@ -66,7 +66,16 @@ actor Recorder {
     }
 
     /// Prints the verdicts and the figures; returns whether all is well.
-    func judge() -> Bool {
+    /// - Parameter last: an abandoned write may commit after it, and reach only some watchers.
+    func judge(through last: Revision?) -> Bool {
+        let batches: [Int: [WatchBatch]] = self.batches.mapValues { seen in
+            seen.map { batch in
+                WatchBatch(
+                    revision: batch.revision,
+                    events: batch.events.filter { $0.keyValue.modRevision <= last ?? Revision(.max) }
+                )
+            }.filter { !$0.events.isEmpty }
+        }
         let events: [Event] = (batches[0] ?? []).flatMap(\.events)
         let numbering: Numbering = Numbering(revisions: events.map(\.keyValue.modRevision))
         let log: EventLog = EventLog(
