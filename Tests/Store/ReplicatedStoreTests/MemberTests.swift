@@ -1,4 +1,5 @@
 import Environment
+import Glibc
 import Primitives
 import Raft
 import ReplicatedStore
@@ -315,10 +316,15 @@ import Testing
         #expect(names.allSatisfy { cluster.answers[$0] != nil })
     }
 
-    // Each was looked for among all that waited. The limit leaves room for `make test`, which gives
-    // this only what others leave of the processor, and the count makes up for it.
-    @Test(.timeLimit(.minutes(15)))
-    func `clients that give up together are forgotten at once`() throws {
+    // Each was looked for among all that waited. The limit is on this thread's processor time:
+    // `make test` keeps it waiting for as long as other tests run.
+    @Test func `clients that give up together are forgotten at once`() throws {
+        func processorSeconds() -> Int {
+            var time = timespec()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+            return time.tv_sec
+        }
+        let start = processorSeconds()
         let count: UInt64 = 200_000
         let cluster = try TestCluster(voters: 3) { $0.requestsMax = Int(count) }
         var member = try #require(cluster.member(PeerID(1)))
@@ -328,5 +334,6 @@ import Testing
         // There is room again, also before the turn ends.
         member.receive(.request(RequestID(count + 1), read))
         #expect(member.finishTurn().responses.isEmpty)
+        #expect(processorSeconds() - start < 60)
     }
 }
