@@ -72,7 +72,9 @@ actor Recorder {
             seen.map { batch in
                 WatchBatch(
                     revision: batch.revision,
-                    events: batch.events.filter { $0.keyValue.modRevision <= last ?? Revision(.max) }
+                    events: batch.events.filter {
+                        $0.keyValue.modRevision <= last ?? Revision(.max)
+                    }
                 )
             }.filter { !$0.events.isEmpty }
         }

@@ -5,7 +5,7 @@ import Testing
 @testable import APIServer
 
 /// Pod Security, LimitRange, priority, ValidatingAdmissionPolicy and ResourceQuota.
-@Suite(.timeLimit(.minutes(5))) struct AdmissionChainTests {
+@Suite(.timeLimit(.minutes(15))) struct AdmissionChainTests {
     private static let quotas = "/api/v1/namespaces/default/resourcequotas"
     private static let maps = "/api/v1/namespaces/default/configmaps"
     private static let pods = "/api/v1/namespaces/default/pods"

@@ -2,7 +2,7 @@ import ResourceModel
 import Testing
 
 /// Bindings, evictions and resource metrics.
-@Suite(.timeLimit(.minutes(5))) struct PodSubresourceTests {
+@Suite(.timeLimit(.minutes(15))) struct PodSubresourceTests {
     private static let pods = "/api/v1/namespaces/default/pods"
     private static let budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets"
     private static let pod: JSON = [

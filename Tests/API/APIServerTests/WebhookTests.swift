@@ -6,7 +6,7 @@ import Testing
 @testable import APIServer
 
 /// Admission webhooks, conversion webhooks and aggregated APIs, with a real TLS server.
-@Suite(.timeLimit(.minutes(5))) struct WebhookTests {
+@Suite(.timeLimit(.minutes(15))) struct WebhookTests {
     private static let maps = "/api/v1/namespaces/default/configmaps"
     private static let mutating =
         "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"

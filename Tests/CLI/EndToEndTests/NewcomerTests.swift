@@ -91,6 +91,7 @@ private final class Newcomer {
             """
             exec 2>&1
             ip link set lo up
+            export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
             export PATH='\(Self.builds ? "" : built + ":")\(path)'
             if [ -d '\(NSHomeDirectory())/\(cache)' ]; then
                 ln -s '\(NSHomeDirectory())/\(cache)' ~/\(cache)

@@ -53,7 +53,11 @@ struct PodTests {
                         """),
                 pod(
                     "hungry",
-                    script("exec tail /dev/zero") + ", resources: {limits: {memory: 24Mi}}"),
+                    script("until [ -e /host/eat ]; do sleep 0.2; done; exec tail /dev/zero")
+                        + ", resources: {limits: {memory: 24Mi}}"
+                        + ", volumeMounts: [{name: host, mountPath: /host}]",
+                    spec: "restartPolicy: Never, volumes: [{name: host, hostPath:"
+                        + " {path: \(cluster.directory)/signals, type: DirectoryOrCreate}}]"),
                 pod(
                     "link",
                     script("ls /out") + ", volumeMounts: [{name: v, mountPath: /out, subPath: up}]",
@@ -80,6 +84,9 @@ struct PodTests {
             let status = try cluster.status(of: "locked") { _ in true }
             #expect(status.first["state"]["terminated"]["message"] == "bye")
             #expect(status.first["containerID"].stringValue?.hasPrefix("containerd://") == true)
+            // containerd listens for OOM kills only once the container has started.
+            try cluster.ready("hungry")
+            try cluster.write("", to: "signals/eat")
             try cluster.status(of: "hungry") {
                 $0.first["state"]["terminated"]["reason"] == "OOMKilled"
             }

@@ -99,7 +99,10 @@ func checkRestorePoints(_ count: Int, _ bucket: [String: String]) throws {
     let scratch = try Scratch()
     let script = Programs.root + "/Tests/CLI/EndToEndTests/Python/restore_points.py"
     let python = try ChildProcess(
-        ["/usr/bin/env", "-C", scratch.path, "python3", "-B", script, Programs.keelson, "\(count)"],
+        [
+            "/usr/bin/env", "-C", scratch.path, "python3", "-B", script, Programs.keelson,
+            "\(count)",
+        ],
         variables: bucket.merging(["HOME": scratch.path, "TMPDIR": scratch.path]) { $1 })
     let answer = try python.finish(within: .seconds(1_800))
     #expect(answer.output == "\(count) revisions equal the model\n", "\(answer.errors)")

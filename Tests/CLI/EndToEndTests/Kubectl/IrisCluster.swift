@@ -116,7 +116,7 @@ final class IrisCluster {
     /// - Returns: the statuses of their answers.
     func underLoad(_ body: () throws -> Void) throws -> [String] {
         // The address is opened a moment after the status tells of the copies.
-        try eventually("an answer") { try infer().isEmpty ? nil : true }
+        try eventually("an answer") { try infer().contains("model_version") ? true : nil }
         let mark = plane.scratch.path + "/enough"
         let script = """
             until [ -e '\(mark)' ]; do

@@ -210,7 +210,7 @@ struct ModelTests {
             answer=
             until [ "$answer" ]; do
                 address=$(dig +short +tries=3 +time=20 @127.64.0.10 $name A)
-                answer=$(curl --silent --resolve $name:80:$address $url/v2/models/iris/infer \
+                answer=$(curl -s --fail --resolve $name:80:$address $url/v2/models/iris/infer \
                     --data @'\(Programs.root)/manifests/iris-request.json')
             done
             printf %s "$answer"

@@ -71,7 +71,7 @@ struct WorkloadTests {
         let request = Programs.root + "/manifests/iris-request.json"
         let first = try eventually("an answer") {
             let answer = try ChildProcess.run(
-                ["/usr/bin/curl", "--silent", address, "--data", "@" + request])
+                ["/usr/bin/curl", "--silent", "--fail", address, "--data", "@" + request])
             return answer.exitCode == 0 ? answer : nil
         }
         #expect(first.output.contains(#"["setosa", "versicolor"]"#))

@@ -110,7 +110,7 @@ struct WebsiteStory {
             let answer = try ChildProcess.run(
                 [
                     Programs.etcdctls.last!.path, "--endpoints=" + plane.storeAddress, "compact",
-                    revision,
+                    revision, "--dial-timeout=60s", "--command-timeout=60s",
                 ],
                 variables: ["ETCDCTL_API": "3"])
             try #require(answer.exitCode == 0, "\(answer.errors)")

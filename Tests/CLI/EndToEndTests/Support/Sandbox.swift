@@ -18,6 +18,7 @@ enum Sandbox {
                 cat "$HOME/retry"
             }
             PATH=$PATH:/usr/sbin:/sbin
+            export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
             ip link set lo up
             cd "$HOME"
 

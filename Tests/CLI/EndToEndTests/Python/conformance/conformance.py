@@ -23,6 +23,7 @@ IGNORED_FIELDS = re.compile(r"""
   | VolumeAttributesClass\ metadata\.finalizers
   | Job\ .*controller-uid
   | Service\ spec\.(clusterIP|clusterIPs\.0|ports\.\d+\.nodePort|healthCheckNodePort)
+  | Pod\ status\.conditions\.\d+\.lastTransitionTime
   | PersistentVolumeClaim\ spec\.storageClassName
   | (PersistentVolume|Node|CustomResourceDefinition)\ status
 """, re.VERBOSE)

@@ -75,7 +75,8 @@ def main(program):
         for name, *flags in commands:
             stack.enter_context(servers.process(
                 [servers.KUBE_APISERVER.with_name(name), f"--kubeconfig={kubeconfig}",
-                 "--secure-port=0", *flags], directory))
+                 "--secure-port=0", "--leader-elect-lease-duration=300s",
+                 "--leader-elect-renew-deadline=240s", *flags], directory))
         run_deployment(server, log)
         complaints = [line for line in log.read_text().splitlines() if MISSING.search(line)]
         if complaints:
