@@ -5,7 +5,6 @@ import socket
 
 # Apart from TestPorts.swift, node ports and the kernel's ephemeral ports.
 PORTS = range(21_000, 30_000)
-_claims = []
 
 
 def free_port():
@@ -21,6 +20,6 @@ def free_port():
         except OSError:
             claim.close()
             continue
-        _claims.append(claim)
+        claim.detach()
         return port
     raise OSError("no free port")

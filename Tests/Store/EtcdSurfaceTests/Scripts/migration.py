@@ -1,5 +1,6 @@
 """Moves a store from etcd to Keelson and back."""
 
+import gzip
 import json
 import os
 import random
@@ -100,11 +101,9 @@ class Migration(Case):
         self.assertFalse(os.path.exists(self.root + "/new"))
 
     def test_damage_is_refused_with_an_offset_and_never_crashes(self):
-        old = Store(self, "old", program=ETCD).start("--bcrypt-cost=4")
-        for words in ["put k%d %s" % (number, "v" * 900) for number in range(8)] + [
-                "del k1", "lease grant 900", "user add a:b", "role add r", "snapshot save " + self.root + "/good"]:
-            old.must(*words.split())
-        with open(self.root + "/good", "rb") as file:
+        # Saved from etcd 3.5.1 after eight puts of 900 bytes, a deletion, a lease, a user and a role.
+        # A new one would have other IDs and salts, so that each run would try other mutants.
+        with gzip.open(os.path.dirname(os.path.abspath(__file__)) + "/etcd.snapshot.gz") as file:
             good = file.read()
         for bad in good[:9000], good[:-40] + b"x" + good[-39:]:
             code, text = run(KEELSON, "snapshot", "restore", self.write("bad", bad), "--data-dir", self.root + "/new")

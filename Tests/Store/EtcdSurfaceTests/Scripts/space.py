@@ -46,12 +46,16 @@ class Space(Case):
         def keelson(*words):
             return run(KEELSON, *words)
         os.environ["KUBECONFIG"] = self.root + "/d/kubeconfig"
-        port, value = free_port(), self.write("value", "x" * 700_000)
+        port, value = free_port(), self.write("value", "x" * 900_000)
         server = start()
-        names = [f"big{number}" for number in range(9)]
-        for name in names:
-            keelson("create", "configmap", name, "--from-file", value)
-        until("/readyz to fail", lambda: "NOSPACE" in keelson("get", "--raw", "/readyz")[1])
+        names = []
+
+        def is_full():
+            if keelson("create", "configmap", f"big{len(names)}", "--from-file", value)[0] == 0:
+                names.append(f"big{len(names)}")
+            # With less than 90 % of the quota in use, the server clears the alarm by itself.
+            return len(names) >= 6 and "NOSPACE" in keelson("get", "--raw", "/readyz")[1]
+        until("/readyz to fail", is_full)
         self.assertIn("the store is full", keelson("create", "configmap", "small")[1])
         server.terminate()
         server.wait(PATIENCE)
