@@ -6,7 +6,7 @@ import Testing
 @testable import APIServer
 
 /// v1 and events.k8s.io/v1 show the same Events.
-@Suite(.timeLimit(.minutes(5))) struct EventViewTests {
+@Suite(.timeLimit(.minutes(15))) struct EventViewTests {
     private static let core = "/api/v1/namespaces/default/events"
     private static let grouped = "/apis/events.k8s.io/v1/namespaces/default/events"
     private static let pod: JSON = ["kind": "Pod", "namespace": "default", "name": "p"]

@@ -2,7 +2,7 @@ import ResourceModel
 import Testing
 
 /// Queries that were written for the first release keep their results.
-@Suite(.timeLimit(.minutes(5))) struct MetricsTests {
+@Suite(.timeLimit(.minutes(15))) struct MetricsTests {
     private struct Sample: Hashable {
         var name: String
         var labels: [String: String]

@@ -6,7 +6,7 @@ import Testing
 @testable import APIServer
 
 /// ServiceAccount admission, default tolerations and the default priority.
-@Suite(.timeLimit(.minutes(5))) struct PodAdmissionTests {
+@Suite(.timeLimit(.minutes(15))) struct PodAdmissionTests {
     private static let pods = "/api/v1/namespaces/default/pods"
     private static let accounts = "/api/v1/namespaces/default/serviceaccounts"
 

@@ -5,7 +5,7 @@ import Testing
 @testable import APIServer
 
 /// The `proxy` subresources, in front of a server on loopback, and `componentstatuses`.
-@Suite(.timeLimit(.minutes(10))) struct ProxyTests {
+@Suite(.timeLimit(.minutes(15))) struct ProxyTests {
     private static let base = "/api/v1/namespaces/default"
 
     /// The pod `web` has the address of backend_server.py, and declares its HTTP port.

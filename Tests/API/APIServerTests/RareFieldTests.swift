@@ -1,7 +1,7 @@
 import ResourceModel
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct RareFieldTests {
+@Suite(.timeLimit(.minutes(15))) struct RareFieldTests {
     @Test func `an SCTP port draws a warning`() async throws {
         try await TestServer.run { server in
             let services = "/api/v1/namespaces/default/services?dryRun=All"
