@@ -6,24 +6,28 @@ import Testing
 
 @testable import APIServer
 
+private final class Counter: Sendable {
+    let value = Mutex(0)
+}
+
 @Suite(.ownThreads) struct WriteQueuesTests {
     private let loop = MultiThreadedEventLoopGroup.singleton.next()
 
     @Test func `writers of one queue do not overlap`() async {
         let queues = WriteQueues(holdMax: .hours(1))
-        let counter = Mutex(0)
+        let counter = Counter()
         await withDiscardingTaskGroup { group in
             for _ in 0..<50 {
                 group.addTask {
                     let ticket = await queues.acquire(.serviceAllocation, on: loop)
-                    let read = counter.withLock { $0 }
+                    let read = counter.value.withLock { $0 }
                     await Task.yield()
-                    counter.withLock { $0 = read + 1 }
+                    counter.value.withLock { $0 = read + 1 }
                     queues.release(ticket)
                 }
             }
         }
-        #expect(counter.withLock { $0 } == 50)
+        #expect(counter.value.withLock { $0 } == 50)
     }
 
     @Test func `a holder that hangs is passed`() async {
