@@ -33,6 +33,8 @@ enum TranscriptNames {
                 .replacing(#/(^| )(\d\ds|\ds ?)(?= |$|\^M)/#) { $0.1 + "AGE" }
                 .replacing(#/ deleted from \S+ namespace/#, with: " deleted")
                 .replacing(#/(over|back-off) (\d+[smh])+/#) { $0.1 + " AGE" }
+                // Older kubectls describe a projected ConfigMap in other words.
+                .replacing("ConfigMapOptional:       <nil>", with: "Optional:                false")
                 .replacing(#/(LIVE|MERGED)-\d+/#) { $0.1 + "-N" }
         }
         while lines.last == "" { lines.removeLast() }
