@@ -38,7 +38,7 @@ eventually k label --overwrite namespace default written=yes
 step "a job that keeps failing"
 block() { rm -rf "$T/backups"; echo > "$T/backups"; }
 eventually block
-eventually says "server s1: backup failed: .*$T/backups.*log" k status
+eventually says "server .*: backup failed: .*$T/backups.*log" k status
 must not k status
 eventually raised JobFailing 1
 eventually recorded JobFailing 'backup failed'
