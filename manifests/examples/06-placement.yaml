@@ -23,6 +23,10 @@ spec:
       operator: Exists
       effect: NoExecute
       tolerationSeconds: 30
+    - key: node.kubernetes.io/not-ready
+      operator: Exists
+      effect: NoExecute
+      tolerationSeconds: 30
   terminationGracePeriodSeconds: 1
   containers:
     - {name: sleep, image: host, command: [sleep, infinity]}
