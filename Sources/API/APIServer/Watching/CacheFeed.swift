@@ -55,7 +55,9 @@ struct CacheFeed: Sendable {
             let values = news.events.map { event in
                 event.kind == .put ? SelectorValues(of: event.keyValue.value, fields: fields) : nil
             }
-            try await loop.submit { [cache] in cache.value.apply(news, values: values) }.get()
+            try await loop.submit { [cache, loop] in
+                cache.value.apply(news, values: values, on: loop)
+            }.get()
         }
         return try await loop.submit { [cache] in cache.value.isClosed }.get()
     }

@@ -44,6 +44,7 @@ final class ResourceCache {
     private(set) var firstNumber = 0
     private var sessions: [ObjectIdentifier: WatchSession] = [:]
     private var index: WatchIndex = WatchIndex()
+    private let fanOut: WatchFanOut = WatchFanOut()
     private var waiting: [Waiter] = []
     private var waiterCount = 0
     /// Asks the store for news.
@@ -163,6 +164,7 @@ final class ResourceCache {
 
     /// Ends the watches that show objects in other versions than these.
     func endWatches(except versions: Set<String>) {
+        fanOut.flush()
         for session in Array(sessions.values) where !versions.contains(session.version) {
             session.finish()
         }
@@ -172,6 +174,7 @@ final class ResourceCache {
     func close() {
         isClosed = true
         closeFeed()
+        fanOut.flush()
         for session in Array(sessions.values) { session.finish() }
         sessions = [:]
         let waiting = waiting
@@ -193,6 +196,7 @@ struct CacheBehind: Error {}
 extension ResourceCache {
     /// Everything there is at a revision. Watchers of an earlier filling have lost their place.
     func fill(_ entries: [Entry], at revision: Revision) {
+        fanOut.flush()
         sorted = SortedEntries(entries)
         unreadableCount = entries.count(where: { !$0.object.isReadable })
         unreadableChange = revision
@@ -213,7 +217,10 @@ extension ResourceCache {
 
     /// The next changes, whole revisions.
     /// - Parameter values: those of each event's object, if the feed has extracted them.
-    func apply(_ batch: WatchBatch, values: [SelectorValues?] = []) {
+    /// - Parameter loop: on which sends to many watches may be delayed.
+    func apply(
+        _ batch: WatchBatch, values: [SelectorValues?] = [], on loop: (any EventLoop)? = nil
+    ) {
         for (index, event) in batch.events.enumerated() {
             append(event, index < values.count ? values[index] : nil)
         }
@@ -225,13 +232,13 @@ extension ResourceCache {
                 event.previous?.isReadable == false
             }
             if isMended { emptyWindow() }
-            trim(latest: batch.events.count)
+            trim(latest: fanOut.pendingCount + batch.events.count)
             let concerned: [WatchSession] = index.sessions(for: events.suffix(batch.events.count))
             // All of them first: sending to one may make another pump.
             for session in concerned { session.resume(at: nextNumber - batch.events.count) }
-            for session in concerned { session.pump() }
-            for event in events.suffix(batch.events.count) { event.wasPublished() }
+            fanOut.publish(events.suffix(batch.events.count), to: concerned, on: loop)
         } else {
+            fanOut.flush()
             isAskedForProgress = false
             for session in sessions.values { session.progressed() }
         }
