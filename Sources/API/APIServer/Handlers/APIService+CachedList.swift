@@ -76,7 +76,8 @@ extension ListPage {
         func isChosen(_ entry: ResourceCache.Entry) -> Bool {
             named?.covers(entry.place) != false && selector?.matches(entry.object) != false
         }
-        while let entry = entries.next(where: isChosen) {
+        let mask: SelectorValues.Mask = selector?.mask ?? SelectorValues.Mask()
+        while let entry = entries.next(mask: mask, where: isChosen) {
             objects.append(entry.object)
             guard Int64(objects.count) == limit, !entries.isEmpty else { continue }
             continueToken = ContinueToken(revision: revision, after: entry.place).text

@@ -17,6 +17,15 @@ final class ObjectSelector: Sendable {
             set = values.count > 16 ? Set(values) : nil
         }
 
+        /// Zero unless it asks for one value that is not empty.
+        var requiredBits: UInt64 {
+            guard values.count == 1, !values[0].isEmpty else { return 0 }
+            switch requirement.relation {
+            case .equals, .doubleEquals, .isIn: return SelectorValues.bits(key, values[0])
+            default: return 0
+            }
+        }
+
         func holds(for object: SelectorValues, absent: Range<Int>? = nil) -> Bool {
             guard let range = object.range(of: key) ?? absent else {
                 return requirement.matches(nil)
@@ -78,6 +87,12 @@ final class ObjectSelector: Sendable {
         return found.map {
             WatchIndex.Field(key: $0.key, value: Bytes($0.requirement.values[0].utf8))
         }
+    }
+
+    var mask: SelectorValues.Mask {
+        SelectorValues.Mask(
+            labels: labels.reduce(0) { $0 | $1.requiredBits },
+            fields: fields.reduce(0) { $0 | $1.requiredBits })
     }
 
     func matches(_ object: VersionedObject) -> Bool {

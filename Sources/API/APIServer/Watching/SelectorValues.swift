@@ -10,7 +10,15 @@ internal import ResourceModel
 struct SelectorValues: Sendable, Equatable {
     typealias Fields = @Sendable (JSON) -> [(name: String, value: String)]
 
+    /// Bits that the fingerprint of an object must have for a selector to match it.
+    struct Mask {
+        var labels: UInt64 = 0
+        var fields: UInt64 = 0
+    }
+
     private(set) var bytes: Bytes = []
+    /// A Bloom filter of the keys with their values, so that a scan need not fetch most `bytes`.
+    private var fingerprint: UInt64 = 0
     private(set) var hasFields: Bool = false
 
     /// The built-in resources that have selectable fields, by key prefix. Those of a custom
@@ -33,14 +41,31 @@ struct SelectorValues: Sendable, Equatable {
         for label in StoredObject(stored)?.labels() ?? [] {
             append(label.name.utf8)
             append(label.value.utf8)
+            fingerprint |= Self.bits(label.name.utf8, label.value.utf8)
         }
         if let fields, let object = try? JSON(parsing: stored) {
             hasFields = true
             for (position, field) in fields(object).enumerated() where !field.value.isEmpty {
                 append(Self.key(ofField: position))
                 append(field.value.utf8)
+                fingerprint |= Self.bits(Self.key(ofField: position), field.value.utf8)
             }
         }
+    }
+
+    /// Three bits, chosen by FNV-1a with a final multiplication that mixes in the last byte.
+    static func bits(_ key: some Sequence<UInt8>, _ value: some Sequence<UInt8>) -> UInt64 {
+        var hash: UInt64 = 0xcbf2_9ce4_8422_2325
+        for byte in key { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+        for byte in value { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+        hash &*= 0x9e37_79b9_7f4a_7c15
+        let one: UInt64 = 1
+        return (one &<< (hash >> 58)) | (one &<< (hash >> 52)) | (one &<< (hash >> 46))
+    }
+
+    func mayMatch(_ mask: Mask) -> Bool {
+        let wanted: UInt64 = hasFields ? mask.labels | mask.fields : mask.labels
+        return fingerprint & wanted == wanted
     }
 
     private mutating func append(_ text: some Collection<UInt8>) {

@@ -23,10 +23,16 @@ struct SortedEntries: Sendable {
         }
 
         /// Advances to the next entry that `isChosen` accepts, without copying the others.
-        mutating func next(where isChosen: (Entry) -> Bool) -> Entry? {
+        /// - Parameter mask: entries that cannot match it are not offered.
+        mutating func next(
+            mask: SelectorValues.Mask = SelectorValues.Mask(), where isChosen: (Entry) -> Bool
+        ) -> Entry? {
             while !runs.isEmpty {
                 let last: Int = runs.count - 1
-                if let index = runs[last].firstIndex(where: isChosen) {
+                let found: Int? = runs[last].firstIndex {
+                    $0.object.selectorValues?.mayMatch(mask) != false && isChosen($0)
+                }
+                if let index = found {
                     runs[last].removeFirst(index - runs[last].startIndex)
                     return next()
                 }
