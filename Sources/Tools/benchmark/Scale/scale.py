@@ -61,10 +61,13 @@ class Connection:
             self.latencies.append(time.monotonic() - began)
         if status >= 300:
             raise RuntimeError(f"{method} {path}: {status} {text[:300]}")
+        return text
 
     async def watch(self, path):
         """Yields None when the watch is open, then events. Resumes a watch that the server ends."""
-        version = "0"
+        # As a kubelet does. On an old etcd, kube-apiserver refuses a watch without a version.
+        listed = await self.call("GET", f"{path}&resourceVersion=0")
+        version = json.loads(listed)["metadata"]["resourceVersion"]
         while True:
             status, head = await self.send("GET", f"{path}&watch=true&resourceVersion={version}")
             assert status == 200, status
@@ -73,7 +76,9 @@ class Connection:
             async for piece in self.pieces(head):
                 *lines, rest = (rest + piece).split(b"\n")
                 for event in map(json.loads, lines):
-                    version = event["object"]["metadata"].get("resourceVersion", "0")
+                    if event["type"] == "ERROR":
+                        raise RuntimeError(event["object"]["message"])
+                    version = event["object"]["metadata"]["resourceVersion"]
                     yield event
             await asyncio.sleep(0.5)
 
