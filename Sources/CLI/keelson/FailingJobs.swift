@@ -13,6 +13,8 @@ enum FailingJobs {
     private static let failures: Mutex<[String: Failure]> = Mutex([:])
 
     static func note(_ message: String, reason: String) {
+        // Alarms are reported by themselves, and for just as long as they are raised.
+        guard message.firstRange(of: " alarm of member ") == nil else { return }
         failures.withLock { failures in
             failures = failures.filter { .now - $0.value.last < window }
             guard failures.count < 100 || failures[message] != nil else { return }

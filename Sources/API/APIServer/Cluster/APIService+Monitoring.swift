@@ -21,6 +21,11 @@ struct ClusterProblem: Sendable {
 
     var reason: Reason
     var message: String
+
+    /// What stays the same while the problem lasts. A job's message begins with what failed.
+    var identity: String {
+        reason == .jobFailing ? String(message.prefix { $0 != ":" }) : reason.rawValue
+    }
 }
 
 /// Renews certificates, and reports problems in `keelson status`, as Events and as metrics.
@@ -35,6 +40,7 @@ extension APIService {
         var isPublished: Bool = !cluster.settings.hasOtherServers
         // A full store, or one without a leader, takes its Event only when the problem is over.
         var unrecorded: [ClusterProblem] = []
+        var known: Set<String> = []
         while !Task.isCancelled {
             // A store that takes no writes is asked until it does.
             if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
@@ -44,13 +50,11 @@ extension APIService {
             await cluster.certificates.renewIfDue()
             let status: MemberStatus? = try? await cluster.hooks.administration?.status()
             let found: [ClusterProblem] = await problems(cluster, status)
-            let before: [String] = cluster.changing.withLock { state in
-                defer { state.problems = found.map(\.reason.rawValue) }
-                return state.problems
-            }
-            let new: [ClusterProblem] = found.filter { !before.contains($0.reason.rawValue) }
+            cluster.changing.withLock { $0.problems = found.map(\.reason.rawValue) }
+            let new: [ClusterProblem] = found.filter { !known.contains($0.identity) }
+            known = Set(found.map(\.identity))
             for problem in new { log.warning("\(problem.message)") }
-            unrecorded.removeAll { old in new.contains { $0.reason == old.reason } }
+            unrecorded.removeAll { old in new.contains { $0.identity == old.identity } }
             unrecorded += new
             while let problem = unrecorded.first, await record(problem, cluster) {
                 unrecorded.removeFirst()

@@ -34,6 +34,7 @@ for n in $(seq $made); do eventually k delete configmap "big-$n" --ignore-not-fo
 eventually recorded StoreAlarm NOSPACE
 eventually not raised StoreAlarm 1 2 3
 eventually k label --overwrite namespace default written=yes
+must not recorded JobFailing 'alarm of member'
 
 step "a job that keeps failing"
 block() { rm -rf "$T/backups"; echo > "$T/backups"; }
