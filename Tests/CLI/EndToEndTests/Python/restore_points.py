@@ -185,9 +185,10 @@ def check(model, revision):
 
 def segments():
     """Key, first and last revision of each."""
-    query, found = "list-type=2&prefix=points%2Fsegments%2F&start-after=", []
+    query, found = "list-type=2&prefix=points%2Fsegments%2F", []
     while page := re.findall(r"<Key>([^<]*/(\d+)-from-(\d+)-\d+\.segment)<", s3(
-            "GET", query=query + (found[-1][0].replace("/", "%2F") if found else "a")).decode()):
+            "GET", query=query + ("&start-after=" + found[-1][0].replace("/", "%2F") if found else "")
+            ).decode()):
         found += [(key, int(first), int(last)) for key, last, first in page]
     return found
 
