@@ -253,13 +253,14 @@ test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (F
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
 
 # The suites of the API and the controllers; the others are about the embedded store or the CLI.
+# So is the test that applies a backup: an external etcd is backed up with etcd's tools.
 ETCD_SUITES := Watch|LastingWatch|Version|Rights|Transcript|Python|Example|Prune|Roles|Workload|$\
 	CronJob|DaemonSet|StatefulSet|Volume|Lifecycle|NodeLoss|Elsewhere|Model|OwnController
 KILL_SECONDS ?= 20
 test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is killed (KILL_SECONDS=period)
 	@$(call build_only,EndToEndTests keelson copier)
 	KEELSON_TEST_ETCD=$(KILL_SECONDS) $(TEST) --experimental-maximum-parallelization-width 4 \
-	    --filter '^EndToEndTests\.($(ETCD_SUITES))Tests/$(if $(FILTER),.*$(FILTER))'
+	    --filter '^EndToEndTests\.($(ETCD_SUITES))Tests/$(if $(FILTER),.*$(FILTER))' --skip 'from a backup'
 
 test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
