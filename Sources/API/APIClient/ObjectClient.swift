@@ -99,7 +99,7 @@ public struct ObjectClient: Sendable {
             token = page["metadata"]["continue"].stringValue ?? ""
             guard token.isEmpty else { continue }
             guard let version = Int64(page["metadata"]["resourceVersion"].stringValue ?? "") else {
-                throw .serviceUnavailable("a list of \(kind) names no version")
+                throw .serviceUnavailable("a list of \(kind) has no resourceVersion")
             }
             return (objects, version)
         }
@@ -181,7 +181,7 @@ public struct ObjectClient: Sendable {
 
     /// What a server says of a failure; it may be a proxy that says something else.
     static func failure(_ status: Int, _ json: JSON) -> APIFailure {
-        APIFailure(status: json) ?? APIFailure(status, .unknown, "the server answered \(status)")
+        APIFailure(status: json) ?? APIFailure(status, .unknown, "the server returned HTTP \(status)")
     }
 
     private static func json(_ answer: any APIAnswer) async throws(APIFailure) -> JSON {
@@ -191,7 +191,7 @@ public struct ObjectClient: Sendable {
         } catch {
             // A proxy, or a server that is about to stop, may say something else than a Status.
             guard (200..<300).contains(answer.status) else { return .null }
-            throw .serviceUnavailable("the answer (\(answer.status)) is no JSON")
+            throw .serviceUnavailable("the response (HTTP \(answer.status)) is not JSON")
         }
     }
 

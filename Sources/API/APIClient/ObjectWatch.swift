@@ -56,7 +56,7 @@ package final class ObjectWatch: Sendable {
             let version = object["metadata"]["resourceVersion"].stringValue ?? ""
             return .bookmark(resourceVersion: Int64(version) ?? 0)
         case "ERROR": throw ObjectClient.failure(500, object)
-        default: throw .serviceUnavailable("an event is of no known type")
+        default: throw .serviceUnavailable("unknown watch event type")
         }
     }
 }

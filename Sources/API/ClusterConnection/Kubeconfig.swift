@@ -36,7 +36,7 @@ package struct Kubeconfig: Sendable {
         }
         guard let document = documents.first?.value else { return }
         guard document.objectValue != nil else {
-            throw Failure(description: "error loading config file \"\(path)\": it is no mapping")
+            throw Failure(description: "error loading config file \"\(path)\": it is not a YAML mapping")
         }
         let hasPlugin: Bool = (document["users"].arrayValue ?? []).contains {
             $0["user"]["exec"].objectValue != nil
@@ -140,7 +140,7 @@ package struct Kubeconfig: Sendable {
         let user = try Self.entry(overrides.user ?? context["user"].stringValue, users, "auth info")
         guard let server = overrides.server ?? cluster["server"].stringValue, !server.isEmpty else {
             throw Failure(
-                description: "no server is configured: name a file with --kubeconfig or KUBECONFIG,"
+                description: "no server is configured: pass a file with --kubeconfig or KUBECONFIG,"
                     + " or a server with --server")
         }
         guard (user["auth-provider"] ?? .null) == .null else {
@@ -298,7 +298,7 @@ package struct Kubeconfig: Sendable {
     ) throws -> Bytes? {
         if let text = entry["\(field)-data"].stringValue, !text.isEmpty {
             guard let bytes = Base64.decode(text) else {
-                throw Failure(description: "\(field)-data is no base64")
+                throw Failure(description: "\(field)-data is not valid base64")
             }
             return bytes
         }

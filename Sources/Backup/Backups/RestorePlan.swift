@@ -219,7 +219,7 @@ package struct RestorePlan {
         }
         guard !Self.isLeaving(present) else {
             throw BackupError(
-                description: "the namespace \(namespace) is being deleted, and \(name) would go"
+                description: "the namespace \(namespace) is being deleted, and \(name) would be deleted"
                     + " with it")
         }
     }

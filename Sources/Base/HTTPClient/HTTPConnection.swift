@@ -105,7 +105,7 @@ package final class HTTPConnection: @unchecked Sendable {
         var runningCount: CInt = 0
         while true {
             guard unsafe curl_multi_perform(multi, &runningCount) == CURLM_OK else {
-                throw .lost("libcurl gives up")
+                throw .lost("libcurl failed")
             }
             if unsafe keelson_curl_take_result(multi, &code) == 1 { return code }
             guard !isStopped() else { throw .stopped }
@@ -295,7 +295,7 @@ package final class HTTPConnection: @unchecked Sendable {
             return number == ECONNREFUSED ? .refused(place) : .unreachable(place, why)
         case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_ISSUER_ERROR: return .untrusted(why)
         case CURLE_SSL_CERTPROBLEM: return .invalid("the client's certificate: \(why)")
-        case CURLE_SSL_CACERT_BADFILE: return .invalid("the trusted authorities: \(why)")
+        case CURLE_SSL_CACERT_BADFILE: return .invalid("the CA bundle: \(why)")
         case CURLE_OPERATION_TIMEDOUT: return .timedOut
         case CURLE_TOO_MANY_REDIRECTS: return .tooManyRedirects
         default: return .lost(why)

@@ -134,7 +134,7 @@ package final class UpgradedConnection {
         while true {
             try flush()
             if let bytes = try receive() {
-                guard !bytes.isEmpty || head.status != 0 else { throw .lost("no answer") }
+                guard !bytes.isEmpty || head.status != 0 else { throw .lost("no response") }
                 return bytes
             }
             let rest = ContinuousClock().now.duration(to: deadline)

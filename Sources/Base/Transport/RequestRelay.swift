@@ -180,7 +180,7 @@ extension RequestRelay {
 
     func begin(_ status: Int, _ headers: HTTPHeaders) {
         // Of this server's token, and nothing that the client could mend.
-        guard status != 401 || backend != nil else { return fail("it does not know this server") }
+        guard status != 401 || backend != nil else { return fail("it rejected this server's credentials") }
         guard status != 101 || stream.head.headers.contains(where: { $0.name == "upgrade" }) else {
             return fail("it switched protocols unasked")
         }
@@ -215,7 +215,7 @@ extension RequestRelay {
     /// The connection has ended, as it does behind a complete answer too.
     func lost() {
         if isTunnel || stream.isFinished { return finish() }
-        guard stream.isStarted else { return fail("no answer") }
+        guard stream.isStarted else { return fail("no response") }
         // A part of an answer must not pass for all of it.
         giveUp()
     }

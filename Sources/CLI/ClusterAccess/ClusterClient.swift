@@ -213,7 +213,7 @@ package final class ClusterClient {
             return failure
         }
         let text = String(decoding: body.prefix(2_000), as: UTF8.self)
-        let said = text.isEmpty ? "the server answered \(status)" : text
+        let said = text.isEmpty ? "the server returned HTTP \(status)" : text
         return APIFailure(status, status == 404 ? .notFound : .unknown, said)
     }
 }

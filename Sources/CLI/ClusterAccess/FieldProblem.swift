@@ -35,7 +35,7 @@ package struct FieldProblem: Sendable, Equatable {
         }
         let wrongType = /cannot unmarshal (.+) into Go struct field \w+\.(\S+) of type (\S+)/
         return named + message.matches(of: wrongType).map {
-            FieldProblem(field: String($0.2), text: "\($0.1) where \($0.3) is wanted")
+            FieldProblem(field: String($0.2), text: "\($0.1) where \($0.3) is expected")
         }
     }
 

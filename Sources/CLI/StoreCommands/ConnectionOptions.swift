@@ -63,7 +63,7 @@ struct ConnectionOptions: ParsableArguments, Sendable {
         files.skipsVerification =
             insecureSkipTlsVerify || environment["ETCDCTL_INSECURE_SKIP_TLS_VERIFY"] == "true"
         guard (files.certificate == nil) == (files.key == nil) else {
-            throw CommandFailure.badArguments("--cert and --key go together")
+            throw CommandFailure.badArguments("--cert and --key must be set together")
         }
         for path in [files.trustedAuthorities, files.certificate, files.key] {
             guard let path, !FileManager.default.isReadableFile(atPath: path) else { continue }

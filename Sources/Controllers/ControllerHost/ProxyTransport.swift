@@ -62,7 +62,7 @@ public struct ProxyTransport: APITransport {
             channel.write(HTTPClientRequestPart.body(.byteBuffer(body)), promise: nil)
             channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
             guard case .head(let head) = try await AnswerParts.next(parts, channel) else {
-                throw APIFailure.serviceUnavailable("the proxy hung up")
+                throw APIFailure.serviceUnavailable("the proxy closed the connection")
             }
             return ProxyAnswer(channel: channel, parts: parts, status: Int(head.status.code))
         } onCancel: {

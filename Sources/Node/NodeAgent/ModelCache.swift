@@ -192,7 +192,7 @@ package actor ModelCache {
             guard shelf.isWanted(volume) else { return .unwanted }
             let present = shelf.receivedBytes(of: volume)
             if present == before, !draft.isBusy {
-                return .unavailable("nothing came for \(Self.stallMilliseconds / 1_000) seconds")
+                return .unavailable("no data received for \(Self.stallMilliseconds / 1_000) seconds")
             }
             before = present
         }

@@ -268,7 +268,7 @@ package actor NodeService {
         guard node != settings.name else { return }
         throw .serviceUnavailable(
             "pod \(GoText.quoted(pod.name)) runs on node \(GoText.quoted(node)), which this "
-                + "server, that of node \(GoText.quoted(settings.name)), has no way to")
+                + "server (node \(GoText.quoted(settings.name))) cannot reach")
     }
 
     private func passOnChanges() async {

@@ -77,7 +77,7 @@ extension PodWorker {
             if before != nil {
                 await tell(.normal, "FetchedModel", "Fetched model \(uri): \(facts)")
             } else if ModelReport(of: pod)?.isFetched != true {
-                let message = "Model \(uri) is on this node already: \(facts)"
+                let message = "Model \(uri) is already cached on this node: \(facts)"
                 await tell(.normal, "FetchedModel", message)
             }
         }

@@ -132,7 +132,7 @@ struct LMDBFileCheck {
         guard summary.transaction == earlier.transaction else {
             throw .corrupted(
                 path: path, offset: nil,
-                reason: "a meta page tells of transaction \(earlier.transaction), "
+                reason: "a meta page names transaction \(earlier.transaction), "
                     + "its content of \(summary.transaction)")
         }
     }

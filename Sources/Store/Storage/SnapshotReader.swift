@@ -188,14 +188,14 @@ struct SnapshotReader {
         guard rest > 0, missing > 0,
             try file.read(at: offset, count: min(rest, paddingBytes)).allSatisfy({ $0 == 0 })
         else { return }
-        throw damaged(sizeBytes, "the file is cut off: it ends \(missing) bytes early, in its sum")
+        throw damaged(sizeBytes, "the file is cut off: it ends \(missing) bytes early, in its checksum")
     }
 
     /// Zeros up to a whole block, and the SHA-256 of all bytes before it.
     private mutating func readSum() throws {
         guard hasSizeOfBackup else {
             throw damaged(
-                sizeBytes, "no sum at the end: \(sizeBytes) bytes are no whole blocks and 32")
+                sizeBytes, "no trailing checksum: \(sizeBytes) bytes is not whole blocks plus 32")
         }
         let start = offset
         let padding = try read(paddingBytes)

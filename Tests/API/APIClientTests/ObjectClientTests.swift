@@ -107,7 +107,7 @@ import Testing
         ])
         let address = ObjectClient.Address(Self.pod, namespace: "x", name: "a")
         for code in [502, 403, 429] {
-            let failure = APIFailure(code, .unknown, "the server answered \(code)")
+            let failure = APIFailure(code, .unknown, "the server returned HTTP \(code)")
             await #expect(throws: failure) { try await client.get(address) }
         }
     }

@@ -343,7 +343,7 @@ import Testing
         }
         #expect(
             refusals == [
-                "the namespace shop is being deleted, and configmaps shop/a would go with it"
+                "the namespace shop is being deleted, and configmaps shop/a would be deleted with it"
             ])
     }
 }

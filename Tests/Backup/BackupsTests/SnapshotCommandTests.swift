@@ -62,7 +62,7 @@ import Testing
         ("save nowhere/new", "the directory nowhere does not exist"),
         ("save new --endpoints nowhere.invalid:99 --dial-timeout 1s", "context deadline exceeded"),
         ("save new --endpoints http://a:b", "http://a:b"),
-        ("save new --cert missing", "--cert and --key go together"),
+        ("save new --cert missing", "--cert and --key must be set together"),
         ("save new --cacert missing", "open missing"),
         ("status", "Missing expected argument '<file>'"),
         ("status missing", "missing does not exist"),
@@ -89,7 +89,7 @@ import Testing
         ("restore missing --data-dir d", "missing does not exist"),
         ("restore flipped --data-dir d", "flipped is damaged at offset"),
         ("restore cut --data-dir d", "cut"),
-        ("restore image --data-dir d", "no sum at the end"),
+        ("restore image --data-dir d", "no trailing checksum"),
         ("restore text --data-dir d", "text"),
         ("restore good --data-dir full", "data-dir \"full\" not empty"),
         ("restore good --data-dir good", "data-dir \"good\" exists and is not a directory"),
@@ -191,7 +191,7 @@ import Testing
     // It called a backup good that was cut there, and which restore refuses.
     @Test func `verify tells of a sum that is not there`() throws {
         let lines = try keelson(["verify", "good", "image"]).output.split(separator: "\n")
-        #expect(lines.map { $0.contains("without a sum at its end") } == [false, true])
+        #expect(lines.map { $0.contains("without a trailing checksum") } == [false, true])
     }
 
     // It ended with 1, as if all differences had been told.

@@ -73,7 +73,7 @@ import Testing
                 + " Go struct field BoatSpec.spec.length of type int32")
         #expect(
             FieldProblem.all(in: wrong)
-                == [FieldProblem(field: "spec.length", text: "string where int32 is wanted")])
+                == [FieldProblem(field: "spec.length", text: "string where int32 is expected")])
         var conflict = APIFailure(409, .conflict, "Apply failed with 1 conflict")
         conflict.details = APIFailure.Details()
         conflict.details?.causes = [

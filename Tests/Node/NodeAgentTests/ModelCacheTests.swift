@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("/absent", "the server answers 404 Not Found"), ("/redirect/9", "too many redirects"),
+        ("/absent", "the server returned 404 Not Found"), ("/redirect/9", "too many redirects"),
         ("/local", "file"), ("/cut", "connection lost"), ("/large", "larger than 10000 bytes"),
         ("/endless", "larger than 10000 bytes"),
     ])
@@ -171,7 +171,7 @@ import Testing
                 switch state {
                 case .fetching(1..., _, _): hasBegun = true
                 case .failed(let failure, _):
-                    #expect(failure == .unavailable("nothing came for 60 seconds"))
+                    #expect(failure == .unavailable("no data received for 60 seconds"))
                     _ = await outcome
                     return
                 default: break

@@ -57,7 +57,7 @@ import Testing
         ("hf://o/m", "", "secret", "config.json={} onnx/a b.onnx=weights"),
         ("hf://o/m:main", "*.onnx", "secret", "onnx/a b.onnx=weights"),
         ("hf://o/m", "*.gguf", "secret", "failed: no file matches \"*.gguf\""),
-        ("hf://o/m", "", "wrong", "failed: the server answers 401"),
+        ("hf://o/m", "", "wrong", "failed: the server returned 401"),
         ("hf://o/forged", "", "secret", "failed: config.json does not have the hub's hash"),
     ])
     func `a repository is downloaded at one commit and checked`(

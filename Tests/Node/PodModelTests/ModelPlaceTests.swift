@@ -86,7 +86,7 @@ import Testing
         (.fetching(receivedBytes: 5, totalBytes: 9, after: nil),
             "FetchingModel", "http://m/a: 55% of 9 bytes", "False"),
         (.fetching(receivedBytes: 5, totalBytes: 9, after: .answer(status: 404)),
-            "ModelFetchBackOff", "http://m/a: the server answers 404 Not Found", "False"),
+            "ModelFetchBackOff", "http://m/a: the server returned 404 Not Found", "False"),
         (.failed(.mismatch(expected: "a", found: "b"), retryAt: .zero),
             "ModelFetchBackOff", "http://m/a: sha256 mismatch: expected a, found b", "False"),
         (.present(StoredModel(sha256: "ab", sizeBytes: 7)), "ContainerCreating", "", "True"),

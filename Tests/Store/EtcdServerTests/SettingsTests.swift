@@ -150,7 +150,7 @@ import Transport
         (["--auto-compaction-mode=daily"], "expected periodic or revision"),
         (["--auto-compaction-retention=-1"], "expected hours"),
         (["--listen-client-urls=https://h:1"], "needs --cert-file and --key-file"),
-        (["--peer-cert-file=a"], "--peer-cert-file and --peer-key-file go together"),
+        (["--peer-cert-file=a"], "--peer-cert-file and --peer-key-file must be set together"),
         (["--client-cert-auth"], "needs --trusted-ca-file"),
         (["--config-file=/nonexistent"], "cannot read --config-file /nonexistent"),
         (["--proxy=on"], "flag --proxy is not supported"),

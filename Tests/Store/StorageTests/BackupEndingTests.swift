@@ -90,7 +90,7 @@ import Testing
         #expect(try refusal(of: backup, .trailer).contains("bytes behind the trailer"))
         let end = try #require(backup.lastRange(of: Bytes("trlr".utf8))).lowerBound + 80
         let image = Bytes(backup[..<end])
-        #expect(try refusal(of: image).contains("no sum at the end"))
+        #expect(try refusal(of: image).contains("no trailing checksum"))
         try disk.replaceContents(path, image)
         _ = try SnapshotFile.verify(path: path, disk: disk, ending: .any)
         _ = try SnapshotFile.verify(path: path, disk: disk)
@@ -137,7 +137,7 @@ import Testing
     @Test(arguments: [1, 31, 32])
     func `a backup that lacks some of its sum is said to be cut off`(missing: Int) throws {
         let said = try refusal(of: Bytes(backup.dropLast(missing)), .any)
-        #expect(said.hasSuffix("the file is cut off: it ends \(missing) bytes early, in its sum"))
+        #expect(said.hasSuffix("the file is cut off: it ends \(missing) bytes early, in its checksum"))
         #expect(try refusal(of: backup + [0], .any).hasSuffix("bytes behind the trailer"))
     }
 

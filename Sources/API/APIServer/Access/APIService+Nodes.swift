@@ -88,7 +88,7 @@ extension APIService {
                         ?? loop.makeFailedFuture(CacheClosed())
                 }.get()
             } catch {
-                throw .serviceUnavailable("the pods are not known yet", retryAfterSeconds: 1)
+                throw .serviceUnavailable("the pod cache has not synced yet", retryAfterSeconds: 1)
             }
             return try await isUsed(attributes, by: node)
         }

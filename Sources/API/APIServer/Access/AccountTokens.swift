@@ -47,7 +47,7 @@ final class AccountTokens: Sendable {
         until end: Int64, id: String, boundTo bound: BoundObject? = nil
     ) throws(APIFailure) -> String {
         guard let key = state.withLock({ $0.key }) else {
-            throw .serviceUnavailable("the store has no key for tokens yet")
+            throw .serviceUnavailable("the token signing key has not been created yet")
         }
         let time = now()
         var claims: JSON = [

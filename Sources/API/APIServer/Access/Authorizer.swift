@@ -62,6 +62,6 @@ struct Authorizer: Sendable {
             // The server stops, or the store does not answer: either way nobody knows.
         }
         throw .serviceUnavailable(
-            "the roles and bindings of the cluster are not known yet", retryAfterSeconds: 1)
+            "RBAC roles and bindings are not loaded yet", retryAfterSeconds: 1)
     }
 }

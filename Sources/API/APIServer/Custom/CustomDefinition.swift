@@ -126,7 +126,7 @@ struct CustomDefinition {
                     0, "apiVersion", text,
                     "The group and version of the schema that this object follows."),
                 Field(0, "kind", text, "The kind of this object."),
-                Field(0, "metadata", metadata, "What all objects have in common."),
+                Field(0, "metadata", metadata, "Standard object metadata."),
             ], at: 0)
         return (object, errors + reader.errors)
     }

@@ -79,8 +79,8 @@ extension APIService {
         let prefix = String(decoding: keys.prefix(namespace: nil), as: UTF8.self)
         throw .conflict(
             resource.kind.groupVersionResource.groupResource, name,
-            "the store has no object for it, but \(found.answer.count) of its objects, which would "
-                + "stay; put the definition back from a backup, or delete all keys under \(prefix) "
+            "the CRD is missing, but \(found.answer.count) of its custom resources would "
+                + "remain; restore the CRD from a backup, or delete all keys under \(prefix) "
                 + "in the store first")
     }
 

@@ -33,7 +33,7 @@ extension APIService {
         do throws(CertificateError) {
             accounts.use(try TokenKey(pem: String(decoding: object.bytes, as: UTF8.self)))
         } catch {
-            throw .internalError("the store's key for tokens is of no use: \(error)")
+            throw .internalError("invalid token signing key in the store: \(error)")
         }
         return true
     }
@@ -124,7 +124,7 @@ extension APIService {
             return client
         }
         guard request.header("authorization") == nil || accounts.hasKey else {
-            throw .serviceUnavailable("the key for tokens is not known yet", retryAfterSeconds: 1)
+            throw .serviceUnavailable("the token signing key is not loaded yet", retryAfterSeconds: 1)
         }
         throw .unauthorized
     }

@@ -58,7 +58,7 @@ extension APIService {
                 throw APIFailure(error)
             }
         }
-        throw .internalError("others change the default roles all the time")
+        throw .internalError("too many conflicts updating the default roles")
     }
 
     /// What has to be written, and the revision that it replaces.

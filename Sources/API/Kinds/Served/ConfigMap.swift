@@ -5,7 +5,7 @@ extension KindDefinition {
     package static let configMap = KindDefinition(
         "core.v1.ConfigMap",
         columns: [
-            Column("Data", type: "string", "How many entries it has.") { object, _ in
+            Column("Data", type: "string", "Number of keys.") { object, _ in
                 let texts = object["data"].objectValue?.count ?? 0
                 let bytes = object["binaryData"].objectValue?.count ?? 0
                 return .integer(Int64(texts + bytes))

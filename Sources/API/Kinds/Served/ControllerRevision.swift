@@ -5,7 +5,7 @@ extension KindDefinition {
     package static let controllerRevision = KindDefinition(
         "apps.v1.ControllerRevision",
         columns: [
-            .shown("Controller", "The workload whose version it is.") { object in
+            .shown("Controller", "The workload that owns this revision.") { object in
                 let owners = object.value(at: "metadata.ownerReferences").arrayValue ?? []
                 guard let owner = owners.first(where: { $0["controller"] == true }) else {
                     return "<none>"
@@ -15,7 +15,7 @@ extension KindDefinition {
                     (owner["kind"].stringValue ?? "").lowercased(), group: version?.group ?? "")
                 return "\(kind)/\(owner["name"].stringValue ?? "")"
             },
-            .number("Revision", at: "revision", "Its number."),
+            .number("Revision", at: "revision", "The revision number."),
             .age,
         ],
         strategy: Strategy(

@@ -5,15 +5,15 @@ extension KindDefinition {
     package static let cronJob = KindDefinition(
         "batch.v1.CronJob",
         columns: [
-            .text("Schedule", at: "spec.schedule", "When jobs are started."),
+            .text("Schedule", at: "spec.schedule", "The cron schedule."),
             .text("Timezone", at: "spec.timeZone", absent: "<none>", "The schedule's time zone."),
-            Column("Suspend", type: "boolean", "Whether it is held.") { object, _ in
+            Column("Suspend", type: "boolean", "Whether later runs are suspended.") { object, _ in
                 .string(object.value(at: "spec.suspend") == true ? "True" : "False")
             },
-            Column("Active", type: "integer", "How many of its jobs run.") { object, _ in
+            Column("Active", type: "integer", "Number of active Jobs.") { object, _ in
                 .integer(Int64(object.value(at: "status.active").arrayValue?.count ?? 0))
             },
-            Column("Last Schedule", "How long ago it last started a job.") { object, now in
+            Column("Last Schedule", "Time since the last Job was scheduled.") { object, now in
                 let time = object.value(at: "status.lastScheduleTime")
                 return .string(time == nil ? "<none>" : time.age(at: now))
             },

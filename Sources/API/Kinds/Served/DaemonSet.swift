@@ -5,14 +5,14 @@ extension KindDefinition {
     package static let daemonSet = KindDefinition(
         "apps.v1.DaemonSet",
         columns: [
-            .number("Desired", at: "status.desiredNumberScheduled", "How many pods are wanted."),
-            .number("Current", at: "status.currentNumberScheduled", "How many pods there are."),
-            .number("Ready", at: "status.numberReady", "How many pods are ready."),
+            .number("Desired", at: "status.desiredNumberScheduled", "Desired number of pods."),
+            .number("Current", at: "status.currentNumberScheduled", "Current number of pods."),
+            .number("Ready", at: "status.numberReady", "Number of ready pods."),
             .number(
                 "Up-to-date", at: "status.updatedNumberScheduled",
-                "How many pods are of the newest template."),
-            .number("Available", at: "status.numberAvailable", "How many pods are available."),
-            .shown("Node Selector", "Which nodes have a pod.") {
+                "Number of up-to-date pods."),
+            .number("Available", at: "status.numberAvailable", "Number of available pods."),
+            .shown("Node Selector", "The node selector of the pods.") {
                 $0.value(at: "spec.template.spec.nodeSelector").labelText
             },
             .age,

@@ -5,17 +5,17 @@ extension KindDefinition {
     package static let deployment = KindDefinition(
         "apps.v1.Deployment", scale: .bySelector,
         columns: [
-            .shown("Ready", "How many pods are ready, of those wanted.") { object in
+            .shown("Ready", "Ready and desired replicas.") { object in
                 let ready = object.value(at: "status.readyReplicas").integerValue ?? 0
                 let wanted = object.value(at: "spec.replicas").integerValue ?? 0
                 return "\(ready)/\(wanted)"
             },
             .number(
                 "Up-to-date", type: "string", at: "status.updatedReplicas",
-                "How many pods are of the newest template."),
+                "Number of up-to-date pods."),
             .number(
                 "Available", type: "string", at: "status.availableReplicas",
-                "How many pods are available."),
+                "Number of available pods."),
             .age,
         ] + Column.containers(at: "spec.template.spec") + [.selector(at: "spec.selector")],
         strategy: Strategy(

@@ -54,34 +54,34 @@ extension Column {
             event[first].isUnset ? event["eventTime"] : event[first]
         }
         return [
-            Column("Last Seen", "How long ago it happened last.") { event, now in
+            Column("Last Seen", "Time since the last occurrence.") { event, now in
                 let series = event.value(at: "series.lastObservedTime")
                 let time = series ?? (event[last].isUnset ? firstTime(event) : event[last])
                 return .string(time.age(at: now))
             },
             .text("Type", at: "type", "Normal or Warning."),
-            .text("Reason", at: "reason", "What happened, in one word."),
-            .shown("Object", "What it happened to.") { event in
+            .text("Reason", at: "reason", "A machine-readable reason."),
+            .shown("Object", "The involved object.") { event in
                 let kind = (event[object]["kind"].stringValue ?? "").lowercased()
                 let name = event[object]["name"].stringValue ?? ""
                 return name.isEmpty ? kind : "\(kind)/\(name)"
             },
-            .text("Subobject", at: object + ".fieldPath", priority: 1, "The part that is meant."),
-            .shown("Source", priority: 1, "Who saw it.") { event in
+            .text("Subobject", at: object + ".fieldPath", priority: 1, "The involved field."),
+            .shown("Source", priority: 1, "The reporting component.") { event in
                 let component = event[source]["component"] ?? event[controller]
                 let instance = event[source]["host"] ?? event["reportingInstance"]
                 return [component, instance].compactMap(\.stringValue).filter { !$0.isEmpty }
                     .joined(separator: ", ")
             },
-            .shown("Message", "What happened, for people.") { event in
+            .shown("Message", "A human-readable message.") { event in
                 let words = (event[message].stringValue ?? "").split(
                     separator: "\n", omittingEmptySubsequences: true)
                 return words.joined(separator: "\n")
             },
-            Column("First Seen", priority: 1, "How long ago it happened first.") { event, now in
+            Column("First Seen", priority: 1, "Time since the first occurrence.") { event, now in
                 .string(firstTime(event).age(at: now))
             },
-            Column("Count", type: "integer", priority: 1, "How often it happened.") { event, _ in
+            Column("Count", type: "integer", priority: 1, "Number of occurrences.") { event, _ in
                 let series = event.value(at: "series.count").integerValue
                 return .integer(series ?? max(1, event[count].integerValue ?? 0))
             },

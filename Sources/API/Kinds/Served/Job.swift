@@ -5,8 +5,8 @@ extension KindDefinition {
     package static let job = KindDefinition(
         "batch.v1.Job",
         columns: [
-            .shown("Status", "How far it is.") { $0.jobState },
-            .shown("Completions", "How many pods have succeeded, of those that must.") {
+            .shown("Status", "The status of the Job.") { $0.jobState },
+            .shown("Completions", "Succeeded pods and required completions.") {
                 $0.jobCompletions
             },
             Column("Duration", "How long it took, or has taken so far.") { object, now in

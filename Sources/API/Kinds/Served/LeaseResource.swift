@@ -4,7 +4,7 @@ extension KindDefinition {
     /// Who holds something, and until when: how leaders are elected.
     package static let leaseResource = KindDefinition(
         "coordination.v1.Lease",
-        columns: [.text("Holder", at: "spec.holderIdentity", "Who holds it."), .age],
+        columns: [.text("Holder", at: "spec.holderIdentity", "The holder's identity."), .age],
         strategy: Strategy(
             validate: { object, _ in
                 Findings.collect { findings in

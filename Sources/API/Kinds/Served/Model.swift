@@ -12,17 +12,17 @@ extension KindDefinition {
             },
             .text("Format", at: "spec.format.name", "The format of its files."),
             .text("Version", at: "spec.version", "Its version."),
-            .text("Phase", at: "status.phase", "Whether it can be used."),
+            .text("Phase", at: "status.phase", "Pending, Ready or Failed."),
             .age,
-            .shown("Parents", priority: 1, "The models from which it was made.") { object in
+            .shown("Parents", priority: 1, "The parent models.") { object in
                 let parents = object.value(at: "spec.lineage.parents").arrayValue ?? []
                 let names = parents.compactMap(\.stringValue).joined(separator: ",")
                 return names.isEmpty ? "<none>" : names
             },
-            .shown("URI", priority: 1, "Where its files are.") {
+            .shown("URI", priority: 1, "The storage URI.") {
                 ModelVolume.redacted($0.value(at: "spec.uri").stringValue ?? "")
             },
-            .shown("SHA256", priority: 1, "Their hash: as asked for, or as found.") { object in
+            .shown("SHA256", priority: 1, "The expected or computed digest.") { object in
                 let wanted = object.value(at: "spec.sha256").stringValue ?? ""
                 let found = object.value(at: "status.sha256").stringValue ?? "<none>"
                 return wanted.isEmpty ? found : wanted
@@ -206,7 +206,7 @@ extension ObjectSchema {
     static let modelLineage = ObjectSchema(
         "dev.keelson.models.v1alpha1.ModelLineage", "The lineage of a model.",
         [
-            Field(1, "parents", .list(.text), "Names of the models from which it was made."),
+            Field(1, "parents", .list(.text), "Names of the parent models."),
             Field(2, "datasets", .list(.text), "The data on which it was trained."),
             Field(3, "sourceURI", .text, "The code with which it was trained."),
             Field(4, "commit", .text, "The revision of that code."),
@@ -218,7 +218,7 @@ extension ObjectSchema {
         "dev.keelson.models.v1alpha1.ModelStatus", "The observed state of a model.",
         [
             Field(1, "observedGeneration", .int64, "The generation that this status describes."),
-            Field(2, "phase", .oneOf("Failed", "Pending", "Ready"), "Whether it can be used."),
+            Field(2, "phase", .oneOf("Failed", "Pending", "Ready"), "Pending, Ready or Failed."),
             Field(3, "sizeBytes", .int64, "The size of its files."),
             Field(4, "deployments", .list(.text), "Deployments that use it."),
             Field(

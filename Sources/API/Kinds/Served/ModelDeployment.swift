@@ -12,7 +12,7 @@ extension KindDefinition {
         schema: .modelDeployment,
         columns: [
             .text("URL", at: "status.url", "The endpoint URL."),
-            .shown("Ready", "Whether it serves.") { object in
+            .shown("Ready", "The Ready condition.") { object in
                 let conditions = object.value(at: "status.conditions").arrayValue ?? []
                 let ready = conditions.first { $0["type"] == "Ready" }
                 return ready["status"].stringValue ?? "Unknown"
@@ -23,10 +23,10 @@ extension KindDefinition {
                 return model["version"].stringValue.map { "\(name):\($0)" }
                     ?? model["alias"].stringValue.map { "\(name)@\($0)" } ?? name
             },
-            .shown("Prev", "The share of requests that the version before gets.") {
+            .shown("Prev", "Traffic percentage of the previous revision.") {
                 $0.traffic(ofLatest: false)
             },
-            .shown("Latest", "The share of requests that the newest version gets.") {
+            .shown("Latest", "Traffic percentage of the latest revision.") {
                 $0.traffic(ofLatest: true)
             },
             .age,
@@ -129,7 +129,7 @@ extension ObjectSchema {
             Field(5, "maxReplicas", .int32, "Scale up to this by requests in flight.").keepingZero,
             Field(
                 6, "canaryTrafficPercent", .int64,
-                "The share of requests for a new version on trial.").keepingZero,
+                "Percentage of traffic for the canary revision.").keepingZero,
             Field(
                 7, "resources", .object(.resourceRequirements),
                 "Resource requests and limits of each replica."),
@@ -177,7 +177,7 @@ extension ObjectSchema {
             Field(1, "name", .text, "The name of a model."),
             Field(2, "version", .text, "The version. Defaults to the newest."),
             Field(
-                3, "uri", .text, "Where the files are, for a model without an object of its own."),
+                3, "uri", .text, "The storage URI, in place of a Model object."),
             Field(4, "format", .object(.modelFormat), "The format of those files."),
             Field(5, "sha256", .text, "The SHA-256 digest of those files, in hexadecimal."),
             Field(6, "alias", .text, "Selects the newest version that has this alias."),

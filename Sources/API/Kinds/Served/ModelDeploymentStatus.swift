@@ -16,12 +16,12 @@ extension ObjectSchema {
             Field(7, "modelStatus", .object(.modelCopiesStatus), "The model's loading state."),
             Field(
                 8, "traffic", .list(.object(.trafficTarget)),
-                "Which version gets which share of the requests."),
+                "The traffic split between revisions."),
             Field(9, "latestReadyRevision", .text, "The revision that was promoted last."),
-            Field(10, "latestCreatedRevision", .text, "The revision that the spec asks for."),
+            Field(10, "latestCreatedRevision", .text, "The revision of the current spec."),
             Field(11, "rollout", .object(.modelRolloutStatus), "The rollout under way."),
             Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
-            Field(13, "fallback", .object(.modelFallbackStatus), "The revision to go back to."),
+            Field(13, "fallback", .object(.modelFallbackStatus), "The rollback revision."),
         ])
 
     static let modelCopiesStatus = ObjectSchema(
@@ -73,7 +73,7 @@ extension ObjectSchema {
 
     static let trafficTarget = ObjectSchema(
         "dev.keelson.models.v1alpha1.TrafficTarget",
-        "The share of the requests that a version gets.",
+        "The traffic percentage of one revision.",
         [
             Field(1, "revisionName", .text, "The version."),
             Field(2, "percent", .int64, "Its share, in percent.").keepingZero,

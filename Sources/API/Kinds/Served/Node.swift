@@ -5,10 +5,10 @@ extension KindDefinition {
     package static let node = KindDefinition(
         "core.v1.Node",
         columns: [
-            .shown("Status", "Whether it is ready, and whether it takes new pods.") {
+            .shown("Status", "Whether the node is ready and schedulable.") {
                 $0.nodeState
             },
-            .shown("Roles", "What it is there for.") { $0.nodeRoles },
+            .shown("Roles", "The node's roles.") { $0.nodeRoles },
             .age,
             .text("Version", at: "status.nodeInfo.kubeletVersion", "The version of its agent."),
             .shown("Internal-IP", priority: 1, "Its address inside the cluster.") {

@@ -5,26 +5,26 @@ extension KindDefinition {
     package static let persistentVolume = KindDefinition(
         "core.v1.PersistentVolume",
         columns: [
-            .shown("Capacity", "How much it holds.") {
+            .shown("Capacity", "The storage capacity.") {
                 $0.amountText(at: "spec.capacity.storage")
             },
-            .shown("Access Modes", "How it may be mounted.") {
+            .shown("Access Modes", "The access modes.") {
                 $0.accessModesText(at: "spec.accessModes")
             },
             .text(
                 "Reclaim Policy", at: "spec.persistentVolumeReclaimPolicy",
-                "What becomes of it when its claim is gone."),
-            .shown("Status", "Whether a claim has it, or it is to go.") { $0.storagePhase },
-            .shown("Claim", "The claim that has it.") { object in
+                "The reclaim policy."),
+            .shown("Status", "The phase of the volume.") { $0.storagePhase },
+            .shown("Claim", "The bound claim.") { object in
                 guard let claim = object.value(at: "spec.claimRef") else { return "" }
                 let namespace = claim["namespace"].stringValue ?? ""
                 return namespace + "/" + (claim["name"].stringValue ?? "")
             },
-            .text("StorageClass", at: "spec.storageClassName", "The class of storage."),
+            .text("StorageClass", at: "spec.storageClassName", "The StorageClass."),
             .text(
                 "VolumeAttributesClass", at: "spec.volumeAttributesClassName", absent: "<unset>",
                 "The class of its attributes."),
-            .text("Reason", at: "status.reason", "Why it is in its state, in one word."),
+            .text("Reason", at: "status.reason", "The reason for its phase."),
             .age,
             .text(
                 "VolumeMode", at: "spec.volumeMode", priority: 1, absent: "<unset>",

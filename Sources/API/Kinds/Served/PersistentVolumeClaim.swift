@@ -5,17 +5,17 @@ extension KindDefinition {
     package static let persistentVolumeClaim = KindDefinition(
         "core.v1.PersistentVolumeClaim",
         columns: [
-            .shown("Status", "Whether it has a volume, or is to go.") { $0.storagePhase },
+            .shown("Status", "The phase of the claim.") { $0.storagePhase },
             .text("Volume", at: "spec.volumeName", "The volume that is bound to it."),
-            .shown("Capacity", "How much storage it has.") {
+            .shown("Capacity", "The storage capacity.") {
                 $0.value(at: "spec.volumeName").isUnset
                     ? "" : $0.amountText(at: "status.capacity.storage")
             },
-            .shown("Access Modes", "How its storage may be mounted.") {
+            .shown("Access Modes", "The access modes.") {
                 $0.value(at: "spec.volumeName").isUnset
                     ? "" : $0.accessModesText(at: "status.accessModes")
             },
-            .text("StorageClass", at: "spec.storageClassName", "The class of storage."),
+            .text("StorageClass", at: "spec.storageClassName", "The StorageClass."),
             .text(
                 "VolumeAttributesClass", at: "spec.volumeAttributesClassName", absent: "<unset>",
                 "The class of the volume's attributes."),

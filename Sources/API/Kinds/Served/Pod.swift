@@ -9,10 +9,10 @@ extension KindDefinition {
                 let summary = PodSummary($0, nowSeconds: 0)
                 return "\(summary.readyCount)/\(summary.containerCount)"
             },
-            .shown("Status", "What it does, or what keeps it from it.") {
+            .shown("Status", "The phase, or the reason it is not running.") {
                 PodSummary($0, nowSeconds: 0).reason
             },
-            Column("Restarts", "How often its containers were started again.") { object, now in
+            Column("Restarts", "Number of container restarts.") { object, now in
                 .string(PodSummary(object, nowSeconds: now).restarts)
             },
             .age,
@@ -20,8 +20,8 @@ extension KindDefinition {
             .text("Node", at: "spec.nodeName", priority: 1, absent: "<none>", "Its node."),
             .text(
                 "Nominated Node", at: "status.nominatedNodeName", priority: 1, absent: "<none>",
-                "A node on which room is being made for it."),
-            .shown("Readiness Gates", priority: 1, "How many extra conditions hold.") {
+                "The node nominated by preemption."),
+            .shown("Readiness Gates", priority: 1, "Number of satisfied readiness gates.") {
                 $0.readinessGates
             },
         ],

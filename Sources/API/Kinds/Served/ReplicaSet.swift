@@ -5,9 +5,9 @@ extension KindDefinition {
     package static let replicaSet = KindDefinition(
         "apps.v1.ReplicaSet", scale: .bySelector,
         columns: [
-            .number("Desired", at: "spec.replicas", "How many pods are wanted."),
-            .number("Current", at: "status.replicas", "How many pods there are."),
-            .number("Ready", at: "status.readyReplicas", "How many pods are ready."),
+            .number("Desired", at: "spec.replicas", "Desired number of pods."),
+            .number("Current", at: "status.replicas", "Current number of pods."),
+            .number("Ready", at: "status.readyReplicas", "Number of ready pods."),
             .age,
         ] + Column.containers(at: "spec.template.spec") + [.selector(at: "spec.selector")],
         strategy: Strategy(

@@ -23,9 +23,9 @@ extension Column {
             return "\(kind)/\(object.value(at: "roleRef.name").stringValue ?? "")"
         },
         .age,
-        .shown("Users", priority: 1, "Users who get them.") { $0.subjects("User") },
-        .shown("Groups", priority: 1, "Groups who get them.") { $0.subjects("Group") },
-        .shown("ServiceAccounts", priority: 1, "Service accounts that get them.") {
+        .shown("Users", priority: 1, "The bound users.") { $0.subjects("User") },
+        .shown("Groups", priority: 1, "The bound groups.") { $0.subjects("Group") },
+        .shown("ServiceAccounts", priority: 1, "The bound ServiceAccounts.") {
             $0.subjects("ServiceAccount")
         },
     ]

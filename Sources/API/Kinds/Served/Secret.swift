@@ -5,8 +5,8 @@ extension KindDefinition {
     package static let secret = KindDefinition(
         "core.v1.Secret",
         columns: [
-            .text("Type", at: "type", "What it holds, by convention."),
-            Column("Data", type: "string", "How many entries it has.") { object, _ in
+            .text("Type", at: "type", "The type of the Secret."),
+            Column("Data", type: "string", "Number of keys.") { object, _ in
                 .integer(Int64(object["data"].objectValue?.count ?? 0))
             },
             .age,

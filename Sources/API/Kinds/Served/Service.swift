@@ -5,12 +5,12 @@ extension KindDefinition {
     package static let service = KindDefinition(
         "core.v1.Service",
         columns: [
-            .text("Type", at: "spec.type", "How it is reached."),
+            .text("Type", at: "spec.type", "The type of the Service."),
             .text("Cluster-IP", at: "spec.clusterIP", absent: "<none>", "Its address."),
             .shown("External-IP", "Its addresses outside the cluster.") { $0.externalAddresses },
             .shown("Port(s)", "The ports that it offers.") { $0.servicePorts },
             .age,
-            .shown("Selector", priority: 1, "Labels of the pods that it leads to.") {
+            .shown("Selector", priority: 1, "The pod selector.") {
                 $0.value(at: "spec.selector").labelText
             },
         ],

@@ -5,7 +5,7 @@ extension KindDefinition {
     package static let statefulSet = KindDefinition(
         "apps.v1.StatefulSet", scale: .bySelector,
         columns: [
-            .shown("Ready", "How many pods are ready, of those wanted.") { object in
+            .shown("Ready", "Ready and desired replicas.") { object in
                 let ready = object.value(at: "status.readyReplicas").integerValue ?? 0
                 let wanted = object.value(at: "spec.replicas").integerValue ?? 0
                 return "\(ready)/\(wanted)"

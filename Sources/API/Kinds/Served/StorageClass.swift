@@ -11,14 +11,14 @@ extension KindDefinition {
                 let isDefault = annotations["storageclass.kubernetes.io/is-default-class"]
                 return isDefault == "true" ? name + " (default)" : name
             },
-            .text("Provisioner", at: "provisioner", "Who makes its volumes."),
+            .text("Provisioner", at: "provisioner", "The volume provisioner."),
             .text(
                 "ReclaimPolicy", at: "reclaimPolicy", absent: "Delete",
-                "What becomes of volumes when their claims are gone."),
+                "The reclaim policy of its volumes."),
             .text(
                 "VolumeBindingMode", at: "volumeBindingMode", absent: "Immediate",
-                "When claims get their volumes."),
-            .shown("AllowVolumeExpansion", "Whether volumes may grow.") { object in
+                "The volume binding mode."),
+            .shown("AllowVolumeExpansion", "Whether volumes can be expanded.") { object in
                 object["allowVolumeExpansion"] == true ? "true" : "false"
             },
             .age,

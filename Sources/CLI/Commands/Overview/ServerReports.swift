@@ -22,7 +22,7 @@ struct ServerReports {
             guard let report = Self.get("status", options) else {
                 store.rows.append([name, "does not answer", url, "", ""])
                 store.problems.append(
-                    "server \(name): does not answer. Start it, or run: keelson node remove \(name)"
+                    "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
                 )
                 continue
             }

@@ -17,7 +17,7 @@ struct DeleteCommand: ClusterCommand {
     @Option(help: "Grace period in seconds; -1 uses the object's own.") var gracePeriod = -1
     @Flag(help: "Same as --grace-period=1.") var now = false
     @Flag(help: "Delete at once, without graceful termination.") var force = false
-    @Flag(inversion: .prefixedNo, help: "Wait until the objects are gone.") var wait = true
+    @Flag(inversion: .prefixedNo, help: "Wait until the objects are deleted.") var wait = true
     @Option(help: "Timeout, such as 30s; 0 for none.") var timeout: String?
     @Flag(help: "Succeed if the object does not exist.") var ignoreNotFound = false
     @Option(help: "Persist nothing; server also runs validation and admission.")

@@ -45,7 +45,7 @@ private struct Check {
         // It may be an image from a data directory, or a backup that was cut there.
         let ending: String =
             image.summary.hasSum
-            ? "" : ", without a sum at its end: restore needs --skip-hash-check"
+            ? "" : ", without a trailing checksum: restore needs --skip-hash-check"
         print(
             "\(path): good (\(sizeText(Int64(image.summary.sizeBytes))), "
                 + "\(counted(image.summary.chunkCount, "chunk")), "

@@ -79,7 +79,7 @@ package struct ModelPlanner: Planner {
             let failure = failures.first { $0 != nil } ?? nil
             conditions.set(
                 "Ready", "False", failure["reason"].stringValue ?? "ModelLoadFailed",
-                failure["message"].stringValue ?? "It could not be loaded", at: now)
+                failure["message"].stringValue ?? "The model failed to load", at: now)
         default: break
         }
         return conditions.list.isEmpty ? nil : conditions.json

@@ -28,14 +28,14 @@ package enum ModelFailure: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .invalid(let text), .unavailable(let text): text
         case .answer(let status):
-            Self.words[status].map { "the server answers \(status) \($0)" }
+            Self.words[status].map { "the server returned \(status) \($0)" }
                 ?? "the server responded with status \(status)"
         case .mismatch(let expected, let found):
             "sha256 mismatch: expected \(expected), found \(found)"
         case .tooLarge(let bytesMax): "larger than \(bytesMax) bytes, the most for one model"
         case .noRoom(let bytesMax):
-            "no room: the models in use and this one exceed the \(bytesMax) bytes for all models"
-        case .unwanted: "no pod asks for it any more"
+            "model cache full: this model and those in use exceed its \(bytesMax) bytes"
+        case .unwanted: "no pod needs it any more"
         }
     }
 }

@@ -23,7 +23,7 @@ package enum ModelPlace: Sendable, Equatable {
             (0x30...0x39).contains($0) || (0x61...0x66).contains($0)
         }
         guard volume.sha256.isEmpty || volume.sha256.utf8.count == 64 && isHexadecimal else {
-            throw .invalid("sha256 must be 64 small hexadecimal digits")
+            throw .invalid("sha256 must be 64 lowercase hexadecimal digits")
         }
         let uri = volume.uri
         let scheme = uri.prefix { $0 != ":" }
@@ -53,7 +53,7 @@ package enum ModelPlace: Sendable, Equatable {
             }
         default:
             throw .invalid(
-                "\(GoText.quoted(uri)) is of none of the schemes "
+                "\(GoText.quoted(uri)) has none of the schemes "
                     + ModelVolume.schemes.joined(separator: ", "))
         }
     }

@@ -154,7 +154,7 @@ package struct StoreSettings: Sendable, Equatable {
         _ tls: TLSSettings, _ urls: [ServerURL], _ prefix: String
     ) throws(SettingsError) {
         guard tls.certificate.isEmpty == tls.key.isEmpty else {
-            throw .contradiction("--\(prefix)cert-file and --\(prefix)key-file go together")
+            throw .contradiction("--\(prefix)cert-file and --\(prefix)key-file must be set together")
         }
         try tls.check(prefix: prefix)
         if tls.certificate.isEmpty, !tls.isAutomatic, let url = urls.first(where: \.isSecure) {
@@ -266,7 +266,7 @@ package struct TLSSettings: Sendable, Equatable {
     fileprivate func check(prefix: String) throws(SettingsError) {
         guard clientCertificate.isEmpty == clientKey.isEmpty else {
             throw .contradiction(
-                "--\(prefix)client-cert-file and --\(prefix)client-key-file go together")
+                "--\(prefix)client-cert-file and --\(prefix)client-key-file must be set together")
         }
         if policy.versionMin == .v13, policy.versionMax == .v12 {
             throw .contradiction("--tls-min-version is greater than --tls-max-version")

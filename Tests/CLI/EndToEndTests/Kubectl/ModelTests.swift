@@ -26,7 +26,7 @@ struct ModelTests {
         // A pod that comes later finds it on the node; the file cannot be changed.
         try iris.plane("delete", "pods", "--all")
         try eventually("both copies") {
-            try iris.plane("get", "events").contains("is on this node already") ? true : nil
+            try iris.plane("get", "events").contains("is already cached on this node") ? true : nil
         }
         #expect(iris.site.requests(for: "iris.json") == 1)
         // What is known of the deployment may still be of the pods before.
@@ -232,7 +232,7 @@ struct ModelTests {
         try iris.add(1, at: iris.site.address + "/late.json")
         try iris.plane("apply", "-f", "-", input: try IrisCluster.serving(1))
         try eventually("the response of the web server") {
-            try iris.status("lastFailureInfo.message").contains("the server answers 404 Not Found")
+            try iris.status("lastFailureInfo.message").contains("the server returned 404 Not Found")
                 ? true : nil
         }
         try eventually("the state of the version") {

@@ -79,7 +79,7 @@ eventually k label --overwrite namespace default written=yes
 must k create -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: late}, spec: {nodeName: a1,
     restartPolicy: Never, containers: [{name: c, image: host, command: [echo, done]}]}}'
 eventually says Succeeded field pod/late .status.phase
-eventually says 'server s1: does not answer.*keelson node remove s1' k status
+eventually says 'server s1: unreachable.*keelson node remove s1' k status
 
 step "traffic without a quorum"
 stop s2 -KILL
