@@ -56,6 +56,19 @@ import Testing
 
     @Test(
         arguments: [
+            ("runtimeClassName", "gvisor", true), ("hostUsers", false, true),
+            ("hostUsers", true, false),
+        ] as [(String, JSON, Bool)])
+    func `isolation that nodes do not offer draws a warning`(
+        field: String, value: JSON, warns: Bool
+    ) {
+        let pod = changed(Objects.pod, "spec.\(field)", to: value)
+        let warning = "spec.\(field): Keelson stores this field but does not act on it"
+        #expect(kind("Pod").strategy.warnings(pod, nil) == (warns ? [warning] : []))
+    }
+
+    @Test(
+        arguments: [
             ("resources", ["limits": ["mem": "1Gi"]]),
             ("resources", ["requests": ["example.org/gpu": "1"]]),
             ("env", [["name": "A", "valueFrom": ["fieldRef": ["fieldPath": "metadata.nam"]]]]),

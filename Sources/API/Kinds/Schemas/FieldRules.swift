@@ -28,6 +28,8 @@ struct FieldRules: Sendable {
     private(set) var isUnchecked: Bool = false
     /// Keelson stores it and does nothing with it.
     private(set) var isInert: Bool = false
+    /// The value of an inert field that asks for what Keelson does anyway: `inert=VALUE`.
+    private(set) var neutral: JSON?
     private var list: ListSchema = ListSchema(of: .boolean)
     private var isAtomicMap: Bool = false
 
@@ -93,7 +95,7 @@ struct FieldRules: Sendable {
         case "unique": isUnique = true
         case "immutable": isImmutable = true
         case "unchecked": isUnchecked = true
-        case "inert": isInert = true
+        case "inert": (isInert, neutral) = (true, try? JSON(parsing: value))
         default:
             format = TextFormat(rawValue: key)
             precondition(format != nil, "unknown word \(word)")

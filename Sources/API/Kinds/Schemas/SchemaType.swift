@@ -85,7 +85,7 @@ final class SchemaType: Sendable {
     func inertFields(in value: JSON, at path: String) -> [String] {
         guard hasInertFields else { return [] }
         return (value.objectValue?.members ?? []).flatMap { member -> [String] in
-            guard let field = rules(member.name) else { return [] }
+            guard let field = rules(member.name), field.neutral != member.value else { return [] }
             if field.isInert { return [path.child(member.name)] }
             guard let element = field.element, element.hasInertFields else { return [] }
             let place: String = path.child(member.name)

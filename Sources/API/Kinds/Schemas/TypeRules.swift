@@ -21,7 +21,8 @@ PodSpec schedulerName default="default-scheduler"
 PodSpec schedulingGates,resourceClaims unique
 PodSpec overhead keyFormat=containerResource min=0
 PodSpec runtimeClassName subdomain
-PodSpec resourceClaims,hostnameOverride inert
+PodSpec resourceClaims,hostnameOverride,runtimeClassName inert
+PodSpec hostUsers inert=true
 PodSchedulingGate name qualifiedName
 PodReadinessGate conditionType qualifiedName
 PodResourceClaim name label
