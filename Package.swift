@@ -60,6 +60,7 @@ let base: [Module] = [
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
     module(.base, "CMalloc", .system),
+    module(.base, "CSpawn", .system),
     module(.base, "CProcess", .c),
     module(.base, "CRE2", .c),
     module(.base, "RegularExpressions", .vocabulary, "CRE2"),
@@ -173,7 +174,7 @@ let api: [Module] = [
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
         .api, "ClusterConnection", .library,
-        "APIClient Console HTTPClient Manifests Primitives ResourceModel",
+        "APIClient CSpawn Console HTTPClient Manifests Primitives ResourceModel",
         release: "-Osize"),
     module(
         .api, "ClusterConnectionTests", .liveTests,
@@ -301,7 +302,7 @@ let network: [Module] = [
     module(.network, "NameServer", .library, "NIOCore NIOPosix NameService Primitives ServiceModel"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
-    module(.network, "HostNetwork", .library, "ServiceModel ServiceRules", release: "-Osize"),
+    module(.network, "HostNetwork", .library, "CSpawn ServiceModel ServiceRules", release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
     module(.network, "PodNetworkTests", .liveTests, "Primitives history", exclude: ["Scenarios"]),
     module(.network, "GatewayModel", .pure, release: "-enforce-exclusivity=unchecked"),

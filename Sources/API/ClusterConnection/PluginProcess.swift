@@ -1,3 +1,4 @@
+internal import CSpawn
 internal import Glibc
 
 /// Runs a credential plugin and collects its standard output. Standard error is inherited.
@@ -64,7 +65,7 @@ enum PluginProcess {
         if !keepsInput {
             unsafe posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
         }
-        unsafe closeOtherDescriptors(&actions)
+        unsafe keelson_close_other_descriptors(&actions)
         // Dispatch threads block signals, and an operator ignores those that it handles.
         var attributes: posix_spawnattr_t = posix_spawnattr_t()
         unsafe posix_spawnattr_init(&attributes)
@@ -83,17 +84,6 @@ enum PluginProcess {
             unsafe settings.map { unsafe strdup($0) } + [nil]
         defer { unsafe (arguments + variables).forEach { unsafe free($0) } }
         return unsafe posix_spawnp(&process, words[0], &actions, &attributes, arguments, variables)
-    }
-
-    /// NIO's sockets are not close-on-exec: a child would keep this process's ports bound.
-    private static func closeOtherDescriptors(
-        _ actions: UnsafeMutablePointer<posix_spawn_file_actions_t>
-    ) {
-        typealias AddCloseFrom = @convention(c) (UnsafeMutableRawPointer, Int32) -> Int32
-        guard let symbol = unsafe dlsym(nil, "posix_spawn_file_actions_addclosefrom_np") else {
-            return
-        }
-        _ = unsafe unsafeBitCast(symbol, to: AddCloseFrom.self)(UnsafeMutableRawPointer(actions), 3)
     }
 
     private static func failure(_ code: Int32) -> Failure {

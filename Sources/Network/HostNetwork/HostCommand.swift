@@ -1,3 +1,4 @@
+internal import CSpawn
 internal import Dispatch
 internal import FoundationEssentials
 internal import Glibc
@@ -65,7 +66,7 @@ package enum HostCommand {
         for (target, file) in standard.enumerated() {
             unsafe posix_spawn_file_actions_adddup2(&actions, file, Int32(target))
         }
-        unsafe closeOtherDescriptors(&actions)
+        unsafe keelson_close_other_descriptors(&actions)
         unsafe sigemptyset(&noSignals)
         unsafe posix_spawnattr_setsigmask(&attributes, &noSignals)
         unsafe posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK) | newSession)
@@ -99,17 +100,6 @@ package enum HostCommand {
         typealias Create = @convention(c) (UnsafePointer<CChar>, UInt32) -> Int32
         guard let symbol = unsafe dlsym(nil, "memfd_create") else { return -1 }
         return unsafe unsafeBitCast(symbol, to: Create.self)(name, flags)
-    }
-
-    /// NIO's sockets are not close-on-exec: a child would keep this process's ports bound.
-    private static func closeOtherDescriptors(
-        _ actions: UnsafeMutablePointer<posix_spawn_file_actions_t>
-    ) {
-        typealias AddCloseFrom = @convention(c) (UnsafeMutableRawPointer, Int32) -> Int32
-        guard let symbol = unsafe dlsym(nil, "posix_spawn_file_actions_addclosefrom_np") else {
-            return
-        }
-        _ = unsafe unsafeBitCast(symbol, to: AddCloseFrom.self)(UnsafeMutableRawPointer(actions), 3)
     }
 
     private static func contents(of file: Int32) -> String {
