@@ -27,6 +27,8 @@ final class LocalPods: PodStreams {
     func endAll(_ log: Logger) async {
         guard let way = way.withLock({ $0 }) else { return }
         do throws(RuntimeFailure) {
+            // It may be starting still, with the pods of an earlier server.
+            try await way.daemon?.awaitReady(way.runtime)
             for container in try await way.runtime.containers() where container.state.exit == nil {
                 try await way.runtime.stopContainer(container.id, grace: .zero)
             }

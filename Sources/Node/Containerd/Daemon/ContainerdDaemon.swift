@@ -1,6 +1,6 @@
 internal import Glibc
 internal import Primitives
-internal import Runtimes
+package import Runtimes
 
 /// A node's own containerd. It runs in a session of its own and outlives the server, since
 /// containers block on their output while it is away.
@@ -51,6 +51,21 @@ package actor ContainerdDaemon {
             ["--config", paths.configuration], log: paths.log)
         child = (process, .now)
         return process
+    }
+
+    /// Starts containerd if need be, and waits up to a minute until it serves `runtime`.
+    package func awaitReady(_ runtime: any ContainerRuntime) async throws(RuntimeFailure) {
+        let deadline: ContinuousClock.Instant = .now + .seconds(60)
+        while true {
+            _ = try ensureRunning()
+            do throws(RuntimeFailure) {
+                _ = try await runtime.sandboxes()
+                return
+            } catch {
+                if .now > deadline { throw error }
+            }
+            guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { throw .cancelled }
+        }
     }
 
     private func configure() throws(RuntimeFailure) -> HostProgram {

@@ -88,18 +88,10 @@ package enum ContainerdHost {
             let runtime: CRIRuntime = CRIRuntime(
                 socket: socket, daemon: nil, hosts: hosts, nodeDirectory: nodeDirectory,
                 log: Logger(label: "keelson"))
-            var sandboxes: [SandboxRecord]?
-            for round in 1...600 where sandboxes == nil {
-                if isOwn, socket == daemon.paths.socket { _ = try await daemon.ensureRunning() }
-                do throws(RuntimeFailure) {
-                    sandboxes = try await runtime.sandboxes()
-                } catch {
-                    if round == 600 || !isOwn || socket != daemon.paths.socket { throw error }
-                    try await Task.sleep(for: .milliseconds(100))
-                }
-            }
+            if isOwn, socket == daemon.paths.socket { try await daemon.awaitReady(runtime) }
+            let sandboxes: [SandboxRecord] = try await runtime.sandboxes()
             try await withThrowingDiscardingTaskGroup { group in
-                for sandbox in sandboxes ?? [] {
+                for sandbox in sandboxes {
                     group.addTask { try await runtime.removeSandbox(sandbox.id) }
                 }
             }

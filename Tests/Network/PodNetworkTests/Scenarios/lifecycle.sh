@@ -100,6 +100,17 @@ must says "^$address\$" field service/web .spec.clusterIP
 eventually web_answers
 eventually $CURL --cacert "$DATA/pki/ca.crt" https://10.112.0.1/readyz
 
+step "down stops the pods and a containerd that is still starting"
+daemon=$(pgrep --exact containerd)
+crash_server
+must kill -9 "$daemon"
+eventually test ! -e "/proc/$daemon"
+must k up
+must k down
+eventually not says ' (containerd|pause)$' leftovers
+must k up
+eventually web_answers
+
 step "down --purge"
 must k patch deployment web --type json \
     -p '[{"op": "add", "path": "/spec/template/spec/containers/0/ports/0/hostPort", "value": 8088}]'
