@@ -201,10 +201,10 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	    && $$keelson wait --for=condition=Ready modeldeployment/iris --timeout=180s
 	@export KUBECONFIG='$(DATA)/server/kubeconfig'; keelson='$(PROGRAM)'; \
 	    for try in $$(seq 120); do \
-	        $$keelson status > /dev/null && echo && $$keelson status && break; \
+	        $$keelson status | grep -q 'All is well\|is not served' && break; \
 	        sleep 0.5; \
 	    done; \
-	    [ $$try -lt 120 ] || { echo; $$keelson status; }; echo; \
+	    echo; $$keelson status; echo; \
 	    web=$$($$keelson get service web -o 'jsonpath={.spec.clusterIP}') \
 	    && iris=$$($$keelson get service iris -o 'jsonpath={.spec.clusterIP}') \
 	    && echo "try:   export KUBECONFIG=$$KUBECONFIG PATH=\$$PATH:$$(dirname $$keelson)" \

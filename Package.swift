@@ -376,8 +376,8 @@ let cli: [Module] = [
         .cli, "Commands", .library,
         """
         APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
-        GatewayModel HTTPClient Kinds Manifests NIOCore NIOPosix Patching Planning Primitives
-        Printing ResourceModel Transport Wire
+        GatewayModel HTTPClient HostNetwork Kinds Manifests NIOCore NIOPosix Patching Planning
+        Primitives Printing ResourceModel Transport Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

@@ -16,8 +16,27 @@ extension Kubeconfig {
     package static let serviceAccountDirectory: String =
         "/var/run/secrets/kubernetes.io/serviceaccount"
 
-    /// Loads the named file, else those of `KUBECONFIG`, else the first default file that exists or
-    /// the pod's service account. Empty if there is none of them.
+    /// That of the unit keelson-server, which only root can read.
+    private static let packaged: String = "/var/lib/keelson/server/kubeconfig"
+
+    /// What a user without a kubeconfig is told if the machine has a packaged server.
+    static var packagedHint: String {
+        isDenied(packaged)
+            ? "; the server on this machine needs sudo, or a copy of \(packaged)" : ""
+    }
+
+    /// Whether a directory on the path hides the file from this user.
+    private static func isDenied(_ path: String) -> Bool {
+        do {
+            _ = try FileManager.default.attributesOfItem(atPath: path)
+            return false
+        } catch {
+            return (error as? CocoaError)?.code == .fileReadNoPermission
+        }
+    }
+
+    /// Loads the named file, else those of `KUBECONFIG`, else the first default file that exists, the
+    /// pod's service account or the packaged server's file. Empty if there is none of them.
     package static func load(
         _ path: String?, inCluster: InCluster,
         environment: [String: String]? = nil, serviceAccount: String = serviceAccountDirectory
@@ -26,7 +45,7 @@ extension Kubeconfig {
         let exists: (String) -> Bool = FileManager.default.fileExists(atPath:)
         var configuration: Kubeconfig = Kubeconfig()
         if let path, !path.isEmpty {
-            guard exists(path) else {
+            guard exists(path) || isDenied(path) else {
                 throw Failure(description: "stat \(path): no such file or directory")
             }
             try configuration.merge(try read(path), from: path)
@@ -38,16 +57,21 @@ extension Kubeconfig {
         let defaults: [String] = [
             local, home + "/.keelson/server/kubeconfig", home + "/.kube/config",
         ]
+        let named: [String] = list.split(separator: ":").map(String.init)
         let files: [String] =
-            list.isEmpty
-            ? Array(defaults.filter(exists).prefix(1))
-            : list.split(separator: ":").map(String.init).filter(exists)
+            list.isEmpty ? Array(defaults.filter(exists).prefix(1)) : named.filter(exists)
         let prefersPod: Bool = files.isEmpty || (inCluster == .first && list.isEmpty)
         if inCluster != .never, prefersPod, exists(serviceAccount + "/token"),
             let document = inClusterDocument(environment, serviceAccount)
         {
             try configuration.merge(document.encoded, from: serviceAccount + "/")
             return configuration
+        }
+        // Reading a file that is denied fails with that reason.
+        if files.isEmpty, inCluster != .never,
+            let file = list.isEmpty ? [packaged].first(where: exists) : named.first(where: isDenied)
+        {
+            try configuration.merge(try read(file), from: file)
         }
         for file in files {
             // Entering a directory must not be enough to run a program that it names.

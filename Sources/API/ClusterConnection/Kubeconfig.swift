@@ -141,7 +141,7 @@ package struct Kubeconfig: Sendable {
         guard let server = overrides.server ?? cluster["server"].stringValue, !server.isEmpty else {
             throw Failure(
                 description: "no server is configured: pass a file with --kubeconfig or KUBECONFIG,"
-                    + " or a server with --server")
+                    + " or a server with --server" + Self.packagedHint)
         }
         guard (user["auth-provider"] ?? .null) == .null else {
             throw Failure(

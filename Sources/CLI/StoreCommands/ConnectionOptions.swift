@@ -9,6 +9,8 @@ internal import Transport
 struct ConnectionOptions: ParsableArguments, Sendable {
     @Option(help: "Comma-separated store endpoints.")
     var endpoints: [String] = []
+    @Option(help: "Use the store of the local server that wrote this kubeconfig.")
+    var kubeconfig: String?
     @Option(help: "CA bundle that verifies server certificates.")
     var cacert: String?
     @Option(help: "Client certificate file.")
@@ -33,6 +35,18 @@ struct ConnectionOptions: ParsableArguments, Sendable {
     /// Where the members are.
     /// - Throws: what is wrong with an address.
     func allEndpoints(_ environment: [String: String]) throws -> [EtcdEndpoint] {
+        if let kubeconfig {
+            guard endpoints.isEmpty else {
+                throw CommandFailure.badArguments("--endpoints and --kubeconfig exclude each other")
+            }
+            let local: String = LocalStore.endpoint(environment, kubeconfig: kubeconfig)
+            guard local.hasPrefix("unix") else {
+                throw CommandFailure(
+                    message: "no server is running in the directory of \(kubeconfig), or it belongs"
+                        + " to another user: use sudo or --endpoints")
+            }
+            return try Self.endpoints([local])
+        }
         let given = endpoints.isEmpty ? [environment["ETCDCTL_ENDPOINTS"] ?? ""] : endpoints
         let texts = given.flatMap { $0.split(separator: ",") }
             .map { String($0.filter { !$0.isWhitespace }) }

@@ -9,7 +9,9 @@ internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
+internal import HostNetwork
 internal import Logging
+internal import NIOCore
 internal import Runtimes
 internal import ServiceModel
 internal import Storage
@@ -115,7 +117,13 @@ struct ServerCommand: ParsableCommand {
             group.addTask { await options.peerIdentity?.keepRenewed(log) }
             group.addTask { await options.security.reencrypt(store, log) }
             defer { group.cancelAll() }
-            try await serve(server, api, plane, lock, until: signals, log)
+            do {
+                try await serve(server, api, plane, lock, until: signals, log)
+            } catch let error as IOError where error.description.hasPrefix("bind(") {
+                throw LifecycleError(
+                    "cannot listen on \(api.host):\(api.port): "
+                        + HostCommand.describe(error.errnoCode))
+            }
         }
         if machine.endsPods { await pods.endAll(log) }
     }

@@ -67,8 +67,8 @@ enum ServerHelp {
           All other flags of "keelson store --help" apply as well.
 
         Example:
-          keelson server --data-dir /var/lib/keelson --runtime containerd
-          kubectl --kubeconfig /var/lib/keelson/kubeconfig get nodes
+          keelson server --data-dir /var/lib/keelson/server --runtime containerd
+          kubectl --kubeconfig /var/lib/keelson/server/kubeconfig get nodes
         """
 
     static let agent: String = """

@@ -84,6 +84,11 @@ struct UpCommand: ParsableCommand {
             for warning in usesContainerd ? PodNetworkHost.firewallWarnings() : [] {
                 StandardStream.error.offer("warning: \(warning)\n")
             }
+            if !usesContainerd, PrivilegedPorts.lowestAllowed > 53 {
+                StandardStream.error.offer(
+                    "warning: this user cannot serve cluster DNS or Service ports below "
+                        + "\(PrivilegedPorts.lowestAllowed). \(PrivilegedPorts.remedy)\n")
+            }
             if given.contains("store-endpoints") {
                 StandardStream.error.offer(
                     "warning: this server takes no backups; \(ExternalStore.backupAdvice)\n")

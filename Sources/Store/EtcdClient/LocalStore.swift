@@ -5,14 +5,20 @@ internal import Glibc
 /// Where store commands connect when no endpoint is given.
 package enum LocalStore {
     package static let socketName: String = "store.sock"
+    /// The data directory of the unit keelson-server.
+    package static let packagedDirectory: String = "/var/lib/keelson/server"
 
     /// The socket of the running server whose data directory holds the kubeconfig in use, or else
     /// etcd's default address.
-    package static func endpoint(_ environment: [String: String]) -> String {
+    package static func endpoint(_ environment: [String: String], kubeconfig: String? = nil)
+        -> String
+    {
         let usual: [String] = [
-            "default.keelson", (environment["HOME"] ?? "") + "/.keelson/server", "/var/lib/keelson",
+            "default.keelson", (environment["HOME"] ?? "") + "/.keelson/server", packagedDirectory,
+            "/var/lib/keelson",
         ]
-        let named: [String] = (environment["KUBECONFIG"] ?? "").split(separator: ":").map { file in
+        let files: String = kubeconfig ?? environment["KUBECONFIG"] ?? ""
+        let named: [String] = files.split(separator: ":").map { file in
             file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
         }
         let directory: String? = (named.isEmpty ? usual : named).first(where: hasServer)

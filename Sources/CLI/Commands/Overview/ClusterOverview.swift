@@ -111,6 +111,17 @@ struct ClusterOverview {
         return lost + short + missed + failing + empty
     }
 
+    /// The ports of loopback Services that a server without privileges cannot listen on.
+    func unservedPorts(below lowest: Int) -> [String] {
+        services.filter {
+            $0["spec"]["selector"] != nil
+                && $0["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
+        }.flatMap { service -> [String] in
+            (service["spec"]["ports"].arrayValue ?? []).compactMap { $0["port"].integerValue }
+                .filter { $0 < Int64(lowest) }.map { "\(Self.place(service)): port \($0)" }
+        }
+    }
+
     private func longUnready(_ pod: JSON) -> String? {
         guard let unready = ObjectState.unready(pod) else { return nil }
         return nowSeconds - unready.sinceSeconds > Self.unreadySecondsMax ? unready.text : nil
@@ -164,7 +175,10 @@ struct ClusterOverview {
         where Readiness.hasCondition(workload, type, "True") {
             return condition(type, of: workload)
         }
-        if workload["kind"] == "ModelDeployment" { return condition("Ready", of: workload) }
+        if workload["kind"] == "ModelDeployment" {
+            let isServing: Bool = Readiness.hasCondition(workload, "Ready", "True")
+            return isServing ? "" : condition("Ready", of: workload)
+        }
         let own = ownPods(of: workload)
         guard !own.isEmpty else { return "it has no pods" }
         // What has ended was the reason once.

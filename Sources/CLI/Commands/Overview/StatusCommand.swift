@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import EtcdClient
 internal import FoundationEssentials
+internal import HostNetwork
 internal import Kinds
 internal import Printing
 internal import ResourceModel
@@ -19,7 +20,9 @@ struct StatusCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let servers = ServerReports(cluster)
         let named = endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
-        let place = named ?? LocalStore.endpoint(ProcessInfo.processInfo.environment)
+        let place =
+            named
+            ?? LocalStore.endpoint(ProcessInfo.processInfo.environment, kubeconfig: cluster.kubeconfig)
         // Members of joined servers have no client port, and a remote user has no socket.
         let asksStore =
             named != nil || servers.count == 0 || (servers.count == 1 && place.hasPrefix("unix"))
@@ -54,6 +57,12 @@ struct StatusCommand: ClusterCommand {
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
             overview.serviceRows)
         problems += backups.problems + overview.problems
+        // Only the server's own user can open its socket.
+        if named == nil, place.hasPrefix("unix") {
+            problems += overview.unservedPorts(below: PrivilegedPorts.lowestAllowed).map {
+                "\($0) is not served. \(PrivilegedPorts.remedy)"
+            }
+        }
         Standard.say("")
         guard !problems.isEmpty else { return Standard.say(Colour.green("All is well.")) }
         Standard.say(Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"))

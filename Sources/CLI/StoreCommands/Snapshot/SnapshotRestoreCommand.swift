@@ -66,6 +66,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
         } catch {
             throw local.pack?.failure ?? error
         }
+        try RestoredOwner.adopt(in: report.folder)
         let content = report.content
         print(
             "restored \(file) to \(report.folder): \(content.keyCount) keys, "

@@ -28,7 +28,7 @@ package enum RestoreError: Error, Equatable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .notEmpty(let path):
-            "data-dir \"\(path)\" not empty or could not be read: restore needs a new or empty directory"
+            "data-dir \"\(path)\" not empty or could not be read: restore needs a new or empty directory; to replace a stopped store, move its member directory aside"
         case .noFolder(let path): "data-dir \"\(path)\" exists and is not a directory"
         case .underWay(let path): "another restore to \"\(path)\" is in progress"
         case .refused(let text): text
