@@ -29,6 +29,7 @@ struct ControlPlane: Sendable {
     func run(
         on transport: any APITransport, _ server: ServerPresence, until stop: AsyncStream<Void>
     ) async {
+        if machine.roles.contains(.node) { await removeOrphanedPods() }
         let network: ServiceAgentSettings = machine.network.agentSettings(
             server, isRemote: !machine.roles.contains(.api), nodeName: machine.nodeName,
             nodeDirectory: nodeFolder)
@@ -63,6 +64,16 @@ struct ControlPlane: Sendable {
         }
         if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/gateway") }
         if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/dns") }
+    }
+
+    private func removeOrphanedPods() async {
+        do throws(RuntimeFailure) {
+            if try await OrphanedPods.remove(nodeDirectory: nodeFolder) {
+                log.warning("removed the pods of an earlier node whose data directory is gone")
+            }
+        } catch {
+            log.error("failed to remove an earlier node's pods", metadata: ["reason": "\(error)"])
+        }
     }
 
     private func runNode(

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Console
 internal import Containerd
+internal import EtcdClient
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
@@ -30,6 +31,13 @@ struct DownCommand: ParsableCommand {
             let wasRunning: Bool = try Self.stopServer(DataDirectory(path))
             try runToEnd { try await Self.stopNode(DataDirectory(path).node, purges: purges) }
             print(wasRunning ? "keelson has stopped" : "no server is running on \(path)")
+            // Other users cannot open its lock.
+            if !wasRunning, dataDir == nil,
+                let other = try? ServerLock.holder(of: DataDirectory(LocalStore.packagedDirectory)),
+                let unit = Self.unit(of: other.process)
+            {
+                print("\(unit) is running: systemctl stop \(unit) stops it")
+            }
         } catch {
             StandardStream.error.offer("keelson down: \(error)\n")
             throw ExitCode(1)
@@ -38,6 +46,10 @@ struct DownCommand: ParsableCommand {
 
     private static func stopServer(_ directory: DataDirectory) throws -> Bool {
         guard let server = try ServerLock.holder(of: directory)?.process else { return false }
+        if let unit = unit(of: server) {
+            throw LifecycleError(
+                "systemd manages this server: first run systemctl stop \(unit)")
+        }
         guard kill(server, SIGTERM) == 0 || errno == ESRCH else {
             throw LifecycleError("cannot stop process \(server): \(HostCommand.describe(errno))")
         }
@@ -49,8 +61,28 @@ struct DownCommand: ParsableCommand {
         return true
     }
 
+    /// The packaged unit that a process belongs to, which would restart it.
+    private static func unit(of process: Int32) -> String? {
+        let groups: [Substring] = (HostFiles.text("/proc/\(process)/cgroup") ?? "")
+            .split(separator: "\n")
+        return ["keelson-server", "keelson-agent"].first { unit in
+            groups.contains { $0.hasSuffix("/\(unit).service") }
+        }
+    }
+
     private static func stopNode(_ directory: String, purges: Bool) async throws {
-        guard FileManager.default.fileExists(atPath: directory) else { return }
+        if try await OrphanedPods.remove(nodeDirectory: directory) {
+            print("removed the pods of a node whose data directory is gone")
+        }
+        if FileManager.default.fileExists(atPath: directory) {
+            try await stopPods(directory)
+            if purges { try await ContainerdHost.purge(nodeDirectory: directory) }
+        }
+        guard purges else { return }
+        try await HostCommand.offload { try PodNetworkHost(nodeDirectory: directory).purge() }
+    }
+
+    private static func stopPods(_ directory: String) async throws {
         GatewayProcess.stop(directory: directory + "/gateway")
         GatewayProcess.stop(directory: directory + "/dns")
         // A server that crashed, or that ran with --pods-on-exit keep, has left its pods running.
@@ -59,8 +91,5 @@ struct DownCommand: ParsableCommand {
         for container in await runtime.containers() where container.state.exit == nil {
             try await runtime.stopContainer(container.id, grace: .zero)
         }
-        guard purges else { return }
-        try await ContainerdHost.purge(nodeDirectory: directory)
-        try await HostCommand.offload { try PodNetworkHost(nodeDirectory: directory).purge() }
     }
 }

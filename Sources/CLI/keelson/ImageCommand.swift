@@ -28,6 +28,38 @@ struct ImageCommand: ParsableCommand {
         var endpoint: String?
 
         func client() async throws -> CRIClient {
+            let deadline: ContinuousClock.Instant = .now + .seconds(60)
+            while true {
+                if let client = try await respondingClient() { return client }
+                guard geteuid() == 0 else {
+                    throw Failure(
+                        description: "containerd's socket needs root: run keelson with sudo")
+                }
+                guard isStarting, .now < deadline else {
+                    throw Failure(
+                        description:
+                            "containerd is not running: start the server with --runtime containerd")
+                }
+                try await Task.sleep(for: .milliseconds(100))
+            }
+        }
+
+        /// A server is ready before its containerd is.
+        private var isStarting: Bool {
+            func usesContainerd(_ words: [String]) -> Bool {
+                ["server", "agent"].contains(words.dropFirst().first)
+                    && (words.contains("containerd") || words.contains("--runtime=containerd"))
+            }
+            guard endpoint == nil else { return false }
+            guard let dataDirectory else {
+                return !OrphanedProcesses.find(where: usesContainerd).isEmpty
+            }
+            // Without a lock that can be read there is no server to wait for.
+            let server: Int32? = (try? ServerLock.holder(of: DataDirectory(dataDirectory)))?.process
+            return server.map { usesContainerd(OrphanedProcesses.arguments(of: $0)) } ?? false
+        }
+
+        private func respondingClient() async throws -> CRIClient? {
             var sockets: [String] = HostFiles.names(in: ContainerdPaths.runRoot)
                 .map { "\(ContainerdPaths.runRoot)/\($0)/containerd.sock" }
             if let endpoint {
@@ -46,13 +78,7 @@ struct ImageCommand: ParsableCommand {
                 throw Failure(
                     description: "several containerd nodes run here: choose one with --data-dir")
             }
-            guard let client = clients.first else {
-                throw Failure(
-                    description: geteuid() == 0
-                        ? "containerd is not running: start the server with --runtime containerd"
-                        : "containerd's socket needs root: run keelson with sudo")
-            }
-            return client
+            return clients.first
         }
     }
 

@@ -38,11 +38,14 @@ package struct PodNetworkHost: Sendable {
 
     /// The node directory of another cluster that has the bridge and still exists.
     private func otherOwner() -> String? {
+        owner().flatMap { $0 != alias && FileManager.default.fileExists(atPath: $0) ? $0 : nil }
+    }
+
+    private func owner() -> String? {
         guard let link = try? HostCommand.run(["ip", "link", "show", bridge]),
             let mark = link.firstRange(of: "alias ")
         else { return nil }
-        let owner: String = String(link[mark.upperBound...].prefix { $0 != "\n" })
-        return owner != alias && FileManager.default.fileExists(atPath: owner) ? owner : nil
+        return String(link[mark.upperBound...].prefix { $0 != "\n" })
     }
 
     private var alias: String {
@@ -190,7 +193,7 @@ package struct PodNetworkHost: Sendable {
     /// Removes the table, the routes and the bridge, unless they are another cluster's.
     package func purge() throws(HostNetworkError) {
         guard HostCommand.find("ip") != nil, otherOwner() == nil,
-            FileManager.default.fileExists(atPath: nodeDirectory + "/cni")
+            FileManager.default.fileExists(atPath: nodeDirectory + "/cni") || owner() == alias
         else { return }
         if installedRules() != nil {
             try HostCommand.run(["nft", "delete table \(Ruleset.table)"])

@@ -45,6 +45,10 @@ struct FullApplicationTests {
         try Scenario.run("application")
     }
 
+    @Test func `the package is installed, restored and removed under systemd`() throws {
+        try Scenario.run("systemd")
+    }
+
     @Test func `a node keeps DNS, collects images and survives a reboot`() throws {
         try Scenario.run("node")
     }

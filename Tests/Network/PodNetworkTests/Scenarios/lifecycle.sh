@@ -3,6 +3,11 @@
 neighbour
 export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
 web_answers() { $CURL --max-time 5 --output /dev/null "http://$(field service/web .spec.clusterIP)/"; }
+add_host_port() {
+    must k patch deployment web --type json \
+        -p '[{"op": "add", "path": "/spec/template/spec/containers/0/ports/0/hostPort", "value": 8088}]'
+    eventually says CNI-DN- nft list ruleset
+}
 leftovers() {
     ps -e -o pid=,stat=,comm= | awk '$1 != 1 && $2 !~ /Z/ && $3 !~ /^(ps|awk|bash|grep)$/'
     grep -E "$T|/run/(keelson|containerd|netns/cni)" /proc/mounts
@@ -32,6 +37,7 @@ must test "$(wc -l < "$T/heard")" = 1
 step "without root, up falls back to processes, and a pod is told what it does not get"
 as_nobody() { setpriv --reuid nobody env HOME=/run/home /run/program "$@"; }
 must says 'process runtime, which runs no images: containerd needs root' as_nobody up
+cp "$T/heard" "$T/up-as-nobody"
 eventually as_nobody get serviceaccount default
 must as_nobody create -f - <<END
 apiVersion: v1
@@ -40,6 +46,10 @@ metadata: {name: limited}
 spec: {containers: [{name: main, image: host, command: [sleep, "1000"], resources: {limits: {memory: 64Mi}}}]}
 END
 eventually says 'limits.memory of container main is not enforced' as_nobody get events
+must says 'warning: this user cannot serve .* ports below 1024' cat "$T/up-as-nobody"
+must as_nobody create service clusterip low --tcp 80,8080
+must says 'service/low in default: port 80 is not served.*sysctl' as_nobody status
+must not grep 'port 8080' "$T/heard"
 must as_nobody down
 eventually umount /run/program
 
@@ -58,7 +68,16 @@ eventually says ' leader ' k status
 must says 'started, default' k member list
 must k endpoint health
 must k snapshot save "$T/loopback.snapshot"
+must k snapshot save "$T/named.snapshot" --kubeconfig "$DATA/kubeconfig"
+must says 'no server is running in the directory' k snapshot save "$T/none" --kubeconfig "$T/kubeconfig"
+must says 'cannot listen on 127.0.0.1:6443: Address already in use' k up --runtime process --data-dir "$T/second"
 node_port=$(field service/outer '.spec.ports[0].nodePort')
+
+step "a restore by root belongs to the directory's owner"
+install -d -o nobody "$T/owned"
+must k snapshot restore "$T/named.snapshot" --data-dir "$T/owned"
+must test -d "$T/owned/member"
+must not says . find "$T/owned" ! -user nobody
 
 step "down ends the pods of a server that crashed"
 crash_server
@@ -109,12 +128,11 @@ must k up
 must k down
 eventually not says ' (containerd|pause)$' leftovers
 must k up
+must k image list
 eventually web_answers
 
 step "down --purge"
-must k patch deployment web --type json \
-    -p '[{"op": "add", "path": "/spec/template/spec/containers/0/ports/0/hostPort", "value": 8088}]'
-eventually says CNI-DN- nft list ruleset
+add_host_port
 must k down --purge
 eventually not says . leftovers
 
@@ -124,4 +142,25 @@ must k snapshot restore "$T/loopback.snapshot" --data-dir "$DATA"
 must k up --migrate-network
 must says '^10\.96\.' field service/web .spec.clusterIP
 eventually web_answers
+
+step "the pods of a lost data directory do not keep their addresses"
+must k snapshot save "$T/pods.snapshot"
+old=$(pgrep --full 'http.server|/pause|dns-server')
+crash_server
+must rm -rf "$DATA"
+must k snapshot restore "$T/pods.snapshot" --data-dir "$DATA"
+must k up
+eventually web_answers
+for process in $old; do eventually test ! -e "/proc/$process"; done
+eventually says '^2$' sh -c 'ip -o link | grep -c veth'
+
+step "down --purge without a data directory"
+must k scale deployment web --replicas=1
+add_host_port
+must k rollout status deployment/web --timeout=180s
+eventually says '^1$' sh -c 'ip netns list | grep -c ^cni-'
+crash_server
+must rm -rf "$DATA"
+must says 'removed the pods of a node whose data directory is gone' k down --purge
+eventually not says . leftovers
 passed

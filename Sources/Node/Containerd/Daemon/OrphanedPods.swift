@@ -1,0 +1,80 @@
+internal import ResourceModel
+package import Runtimes
+
+/// Pods outlive their server, and so a data directory that is deleted or moved while they run. The
+/// next node on that path would not know them, and would give their addresses to new pods.
+package enum OrphanedPods {
+    private static let runcRoot: String = "/run/containerd/runc/k8s.io"
+
+    /// Removes what an earlier node on this path left running, unless its records are still there.
+    /// - Returns: whether anything was running.
+    package static func remove(nodeDirectory: String) async throws(RuntimeFailure) -> Bool {
+        // A node creates it at its first start, on either runtime.
+        guard HostFiles.status(nodeDirectory + "/containers") == nil else { return false }
+        let directory: String = resolved(nodeDirectory)
+        return try await offPool { () throws(RuntimeFailure) in
+            let count: Int = OrphanedProcesses.endAll(ofNode: [nodeDirectory, directory])
+            return try removeContainers(ContainerdPaths(nodeDirectory: directory)) || count > 0
+        }
+    }
+
+    /// The path without symlinks, as far as it exists.
+    private static func resolved(_ path: String) -> String {
+        if let whole = HostMounts.canonical(path) { return whole }
+        guard let slash = path.lastIndex(of: "/"), slash > path.startIndex else { return path }
+        return resolved(String(path[..<slash])) + path[slash...]
+    }
+
+    /// containerd's database is gone, but each running container has a bundle below /run.
+    private static func removeContainers(_ paths: ContainerdPaths) throws(RuntimeFailure) -> Bool {
+        guard HostFiles.isFolder(paths.run) else { return false }
+        let daemons: [Int32] = OrphanedProcesses.find {
+            $0.dropFirst().elementsEqual(["--config", paths.configuration])
+        }
+        OrphanedProcesses.end(daemons)
+        let bundles: String = paths.run + "/state/io.containerd.runtime.v2.task/k8s.io"
+        let ids: [String] = HostFiles.names(in: bundles)
+        for id in ids {
+            _ = try HostProgram("runc")?.run(["--root", runcRoot, "delete", "--force", id])
+        }
+        OrphanedProcesses.end(
+            OrphanedProcesses.find {
+                $0.first?.hasSuffix("containerd-shim-runc-v2") == true && $0.contains(paths.socket)
+            })
+        for id in ids {
+            try removeNetwork(of: id, bundle: bundles + "/" + id)
+            if let address = HostFiles.text("\(bundles)/\(id)/address"),
+                address.hasPrefix("unix:///run/containerd/s/")
+            {
+                // A stale socket harms nothing.
+                try? HostFiles.remove(String(address.dropFirst("unix://".count)))
+            }
+        }
+        try PodFolders.remove(paths.run)
+        return !daemons.isEmpty || !ids.isEmpty
+    }
+
+    /// A sandbox's veth pair goes with its network namespace; its host ports need the CNI plugin.
+    private static func removeNetwork(of id: String, bundle: String) throws(RuntimeFailure) {
+        // containerd was killed before it wrote the file: nothing was started.
+        let text: String = HostFiles.text(bundle + "/config.json") ?? ""
+        guard let spec = try? JSON(parsing: text),
+            let path = spec["linux"]["namespaces"].arrayValue?
+                .first(where: { $0["type"] == "network" })["path"].stringValue,
+            path.hasPrefix("/var/run/netns/cni-") || path.hasPrefix("/run/netns/cni-")
+        else { return }
+        if let plugins = ContainerdHost.pluginDirectory {
+            // The plugin finds its rules by network and container, but only if given some mapping.
+            var request: [UInt8]? = Array(
+                """
+                {"cniVersion": "1.0.0", "name": "keelson", "type": "portmap", "runtimeConfig":
+                 {"portMappings": [{"hostPort": 1, "containerPort": 1, "protocol": "tcp"}]}}
+                """.utf8)
+            _ = try HostProgram("env")?.run([
+                "CNI_COMMAND=DEL", "CNI_CONTAINERID=\(id)", "CNI_IFNAME=eth0",
+                "CNI_PATH=\(plugins)", plugins + "/portmap",
+            ]) { request.take() }
+        }
+        try PodFolders.remove(path)
+    }
+}

@@ -1,0 +1,37 @@
+# Usage: systemd-boot.sh DIRECTORY CGROUP. Boots systemd on an overlay of this machine's files, as
+# process 1 of new namespaces. It sees its own cgroups alone, and can set only network sysctls.
+set -eu
+if [ "$$" != 1 ]; then
+    for hierarchy in $(awk '$3 ~ /^cgroup2?$/ { print $2 }' /proc/mounts); do
+        mkdir "$hierarchy/$2"
+        for file in cpuset.cpus cpuset.mems; do
+            [ ! -f "$hierarchy/$file" ] || cat "$hierarchy/$file" > "$hierarchy/$2/$file"
+        done
+        echo $$ > "$hierarchy/$2/cgroup.procs"
+    done
+    exec unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child bash "$0" "$@"
+fi
+hierarchies=$(awk '$3 ~ /^cgroup2?$/ { print $2, $3, $4 }' /proc/mounts)
+mount -t tmpfs tmpfs "$1"
+cd "$1"
+mkdir upper work root lib
+mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root
+mount -t proc proc root/proc
+for path in sys sys/net; do mount --bind root/proc/$path root/proc/$path; done
+mount -o remount,bind,ro root/proc/sys
+mount -t sysfs -o ro sysfs root/sys
+for path in sys/fs/cgroup dev run root; do mount -t tmpfs -o mode=755 tmpfs root/$path; done
+mount -t tmpfs tmpfs root/tmp
+while read -r path type options; do
+    mkdir -p "root$path"
+    case $options in *name=*) options=none,$options ;; esac
+    mount -t "$type" -o "$options" "$type" "root$path"
+done <<< "$hierarchies"
+cp -a /dev/{null,zero,full,random,urandom,tty,fd} root/dev
+mkdir root/dev/shm
+# containerd's overlays cannot lie on an overlay.
+cp -a /var/lib/dpkg lib && mount --bind lib root/var/lib
+rm -rf root/{etc,lib}/systemd/system/*.wants root/etc/fstab root/etc/default/keelson-*
+ip link set lo up
+cd root && mkdir old && pivot_root . old && umount --lazy /old
+exec env -i container=other /lib/systemd/systemd --unit=multi-user.target
