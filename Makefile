@@ -100,6 +100,12 @@ FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 PARTS ?= test-heavy test-etcd drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
+# The end-to-end suites that are about the command line.
+CLI_SUITES := Completion|Create|Exec|Keelson|LastingWatch|Logs|Prune|ReleasedInterface|Transcript|$\
+	Verb|Version|Watch
+# These drive all subjects at once. `make check` runs them only if AREA names a test module.
+CLUSTER_TESTS := ^(ModelServingTests\.|PodNetworkTests\.ClusterScenario|$\
+	EndToEndTests\.(?!($(CLI_SUITES))Tests)|EndToEndTests\.TranscriptTests/.kubectl says)
 # Those whose tests start the keelson binary.
 BINARY_USERS := ModelServingTests ContainerTests PodNetworkTests network store node backup cli HostileTests EtcdClientTests RuntimesTests BackupsTests
 
@@ -235,7 +241,8 @@ check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|ne
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA) $(if $(filter $(BINARY_USERS) EndToEndTests,$(AREA)),keelson) \
 	    $(if $(filter cli EndToEndTests,$(AREA)),copier websites))
-	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)')
+	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
+	    $(if $(filter %Tests,$(AREA)),,--skip '$(CLUSTER_TESTS)'))
 
 test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/STYLE.md included
 
