@@ -101,8 +101,8 @@ PARTS ?= test-heavy test-etcd drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # The end-to-end suites that are about the command line.
-CLI_SUITES := Completion|Create|Exec|Keelson|LastingWatch|Logs|Prune|ReleasedInterface|Transcript|$\
-	Verb|Version|Watch
+CLI_SUITES := Completion|Create|Exec|Help|Keelson|LastingWatch|Logs|Prune|ReleasedInterface|$\
+	Transcript|Verb|Version|Watch
 # These drive all subjects at once. `make check` runs them only if AREA names a test module.
 CLUSTER_TESTS := ^(ModelServingTests\.|PodNetworkTests\.ClusterScenario|$\
 	EndToEndTests\.(?!($(CLI_SUITES))Tests)|EndToEndTests\.TranscriptTests/.kubectl says)

@@ -111,7 +111,8 @@ extension KeyValueFailure {
 struct CheckPerformanceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "perf",
-        abstract: "Check that the store sustains a fixed write rate.")
+        abstract: "Check that the store sustains a fixed write rate.",
+        discussion: "keelson check perf --load s")
     @Option(help: "Prefix of the keys that the check writes.") var prefix = "/etcdctl-check-perf/"
     @Option(help: "Duration of the check in seconds.") var seconds = 60
     @OptionGroup var options: CheckOptions

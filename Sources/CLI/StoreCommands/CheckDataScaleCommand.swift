@@ -4,7 +4,8 @@ internal import EtcdClient
 struct CheckDataScaleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "datascale",
-        abstract: "Measure the first endpoint's memory use for a data set.")
+        abstract: "Measure the first endpoint's memory use for a data set.",
+        discussion: "keelson check datascale --load s")
     @Option(help: "Prefix of the keys that the check writes.")
     var prefix = "/etcdctl-check-datascale/"
     @OptionGroup var options: CheckOptions

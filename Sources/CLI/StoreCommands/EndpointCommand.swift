@@ -69,7 +69,8 @@ struct EndpointAnswer<Body: Sendable>: Sendable {
 
 struct EndpointStatusCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Show version, size, leader and progress of members.")
+        commandName: "status", abstract: "Show version, size, leader and progress of members.",
+        discussion: "keelson endpoint status -w table")
     @OptionGroup var options: EndpointOptions
 
     func run() throws {
@@ -87,7 +88,8 @@ struct EndpointStatusCommand: ParsableCommand {
 
 struct EndpointHashCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "hashkv", abstract: "Show the hash of each endpoint's key-value history.")
+        commandName: "hashkv", abstract: "Show the hash of each endpoint's key-value history.",
+        discussion: "keelson endpoint hashkv --cluster")
     @Option(help: "Hash up to this revision; all of it if 0.") var rev: Int64 = 0
     @OptionGroup var options: EndpointOptions
 
@@ -106,7 +108,8 @@ struct EndpointHashCommand: ParsableCommand {
 
 struct EndpointHealthCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "health", abstract: "Check each endpoint with a linearizable read.")
+        commandName: "health", abstract: "Check each endpoint with a linearizable read.",
+        discussion: "keelson endpoint health --cluster")
     @OptionGroup var options: EndpointOptions
 
     func run() throws {

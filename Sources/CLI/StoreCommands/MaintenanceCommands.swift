@@ -20,7 +20,8 @@ package struct AlarmCommand: ParsableCommand {
 
     struct List: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "List the active alarms.")
+            abstract: "List the active alarms.",
+            discussion: "keelson alarm list")
         @OptionGroup var connection: ConnectionOptions
 
         func run() throws {
@@ -30,7 +31,8 @@ package struct AlarmCommand: ParsableCommand {
 
     struct Disarm: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Clear all alarms, and list them.")
+            abstract: "Clear all alarms, and list them.",
+            discussion: "keelson alarm disarm")
         @OptionGroup var connection: ConnectionOptions
 
         func run() throws {
@@ -64,7 +66,11 @@ package struct AlarmCommand: ParsableCommand {
 package struct DefragCommand: ParsableCommand {
     package static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "defrag", abstract: "Return a store's free space to the file system.",
-        discussion: "Members serve reads and writes meanwhile. The default timeout is 10m.")
+        discussion: """
+            Members serve reads and writes meanwhile. The default timeout is 10m.
+
+            keelson defrag --endpoints 127.0.0.1:2379
+            """)
     @OptionGroup var options: EndpointOptions
 
     package init() {}

@@ -19,7 +19,8 @@ package struct MemberCommand: ParsableCommand {
 
 struct MemberListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the members.")
+        commandName: "list", abstract: "List the members.",
+        discussion: "keelson member list -w table")
     @OptionGroup var connection: ConnectionOptions
 
     func run() throws {
@@ -39,7 +40,8 @@ struct MemberListCommand: ParsableCommand {
 
 struct MemberAddCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add", abstract: "Add a member to the cluster.")
+        commandName: "add", abstract: "Add a member to the cluster.",
+        discussion: "keelson member add m4 --peer-urls https://10.0.0.4:2380 --learner")
     @Argument(help: "The new member's name.") var names: [String] = []
     @Option(
         name: .customLong("peer-urls"),
@@ -88,7 +90,8 @@ struct MemberAddCommand: ParsableCommand {
 
 struct MemberRemoveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Remove a member from the cluster.")
+        commandName: "remove", abstract: "Remove a member from the cluster.",
+        discussion: "keelson member remove 8e9e05c52164694d")
     @Argument(help: "Member ID in hexadecimal.") var ids: [String] = []
     @OptionGroup var connection: ConnectionOptions
 
@@ -105,7 +108,8 @@ struct MemberRemoveCommand: ParsableCommand {
 
 struct MemberUpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "update", abstract: "Update a member's peer URLs.")
+        commandName: "update", abstract: "Update a member's peer URLs.",
+        discussion: "keelson member update 8e9e05c52164694d --peer-urls https://m4:2380")
     @Argument(help: "Member ID in hexadecimal.") var ids: [String] = []
     @Option(
         name: .customLong("peer-urls"),
@@ -127,7 +131,8 @@ struct MemberUpdateCommand: ParsableCommand {
 
 struct MemberPromoteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "promote", abstract: "Promote a learner to a voter.")
+        commandName: "promote", abstract: "Promote a learner to a voter.",
+        discussion: "keelson member promote 8e9e05c52164694d")
     @Argument(help: "Member ID in hexadecimal.") var ids: [String] = []
     @OptionGroup var connection: ConnectionOptions
 

@@ -12,7 +12,11 @@ internal import StoreCommands
 struct DownCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "down", abstract: "Stop the cluster on this machine and its pods.",
-        discussion: "The data directory and the backups are kept; keelson up starts them again.")
+        discussion: """
+            The data directory and the backups are kept; keelson up starts them again.
+
+            keelson down --purge
+            """)
 
     @Option(
         help: ArgumentHelp("Data directory (default ~/.keelson/server).", valueName: "dir"),

@@ -84,7 +84,8 @@ struct ImageCommand: ParsableCommand {
 
     struct Import: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            commandName: "import", abstract: "Import a docker or OCI archive.")
+            commandName: "import", abstract: "Import a docker or OCI archive.",
+            discussion: "keelson image import app.tar.gz")
         @Argument(help: "A tar file, plain or gzip-compressed; - for standard input.")
         var file: String
         @Option(help: "A name for the image, for an archive that has none.") var name: String?
@@ -136,7 +137,8 @@ struct ImageCommand: ParsableCommand {
 
     struct List: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            commandName: "list", abstract: "List the images.", aliases: ["ls"])
+            commandName: "list", abstract: "List the images.",
+            discussion: "keelson image list", aliases: ["ls"])
         @OptionGroup var node: Node
 
         func run() throws {
@@ -169,6 +171,7 @@ struct ImageCommand: ParsableCommand {
     struct Remove: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "remove", abstract: "Remove images that no container uses.",
+            discussion: "keelson image remove app:1",
             aliases: ["rm"])
         @Argument(help: "Names or IDs.") var names: [String]
         @OptionGroup var node: Node

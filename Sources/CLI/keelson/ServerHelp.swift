@@ -87,6 +87,7 @@ enum ServerHelp {
 
         Example:
           keelson token create --role agent    # on a server; prints the command for this machine
+          keelson agent --join https://10.0.0.1:6443 --token TOKEN --runtime containerd
         """
 
     static let up: String = """

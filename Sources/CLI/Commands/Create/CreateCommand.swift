@@ -50,7 +50,8 @@ struct CreateCommand: ParsableCommand {
 /// `keelson create -f`.
 struct CreateFilesCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "files", abstract: "Create objects from files (the default).")
+        commandName: "files", abstract: "Create objects from files (the default).",
+        discussion: "keelson create files -f web.yaml")
     @Argument(help: .hidden) var others: [String] = []
     @OptionGroup var files: FileOptions
     @Option(help: "How to treat unknown and duplicate fields.")

@@ -9,7 +9,8 @@ internal import Storage
 
 struct SnapshotExportCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "export", abstract: "Convert a snapshot into one that etcdutl restores.")
+        commandName: "export", abstract: "Convert a snapshot into one that etcdutl restores.",
+        discussion: "keelson snapshot export --format etcd before.snapshot etcd.db")
     @Option(help: "The format to write: etcd.") var format: String
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Argument(help: "The file to write.") var output: String

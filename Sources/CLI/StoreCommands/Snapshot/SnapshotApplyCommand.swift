@@ -17,6 +17,8 @@ struct SnapshotApplyCommand: ParsableCommand {
             is given. Claims and volumes are always restored. Nothing is deleted, and an object \
             that changes during the run is left alone. Exits with 1 if that happens, or if a claim \
             does not get its old volume.
+
+            keelson snapshot apply before.snapshot -n shop --dry-run
             """)
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Argument(help: "Objects, as KIND/NAME.") var objects: [String] = []

@@ -15,6 +15,8 @@ struct SnapshotDrillCommand: ParsableCommand {
         discussion: """
             Restores the newest backup into a scratch directory, starts a member on it that opens \
             no port, compares its hash with the backup's, and removes the directory.
+
+            keelson snapshot drill /var/lib/keelson/backups
             """)
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var location: String
     @Option(help: "Where to create the scratch directory (default: $TMPDIR or /var/tmp).")

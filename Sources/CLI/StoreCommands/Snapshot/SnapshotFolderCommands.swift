@@ -11,6 +11,8 @@ struct SnapshotListCommand: ParsableCommand {
         discussion: """
             For continuous backups, the revisions and times that can be restored follow on \
             standard error. Needs no encryption key.
+
+            keelson snapshot list /var/lib/keelson/backups
             """)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String
@@ -52,6 +54,8 @@ struct SnapshotPruneCommand: ParsableCommand {
             rules keep snapshots that those two would remove. The newest good snapshot always \
             stays, as do other clusters' backups and other files. Segments go with the snapshot \
             that they build on.
+
+            keelson snapshot prune s3://backups/prod --keep 24 --keep-daily 7
             """)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String

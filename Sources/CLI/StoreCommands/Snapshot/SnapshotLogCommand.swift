@@ -14,6 +14,8 @@ struct SnapshotLogCommand: ParsableCommand {
             To undo a change, restore or apply the revision before it. A consumer resumes with \
             --from-revision: if changes from there on are gone, the command names them and exits \
             with 3.
+
+            keelson snapshot log s3://backups/prod -n shop --since 1h
             """)
     @Argument(help: "A backup directory or s3://BUCKET/PREFIX.") var location: String
     @Argument(help: "Only these objects, as KIND or KIND/NAME.") var objects: [String] = []

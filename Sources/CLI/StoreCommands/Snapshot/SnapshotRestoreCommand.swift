@@ -14,6 +14,8 @@ struct SnapshotRestoreCommand: ParsableCommand {
             same --initial-cluster and --initial-cluster-token, then start each on its directory. \
             The revision is bumped and earlier history is marked compacted, so that clients of the \
             old cluster list again.
+
+            keelson snapshot restore before.snapshot --data-dir ~/.keelson/server
             """)
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Option(help: "The data directory to create (NAME.etcd).") var dataDir = ""

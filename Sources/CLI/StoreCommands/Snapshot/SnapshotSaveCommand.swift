@@ -12,6 +12,8 @@ struct SnapshotSaveCommand: ParsableCommand {
             complete and its SHA-256 is right. With --compression none and no key, the file is \
             what `etcdctl snapshot save` writes. Without --endpoints it is of the server on this \
             machine, or else of 127.0.0.1:2379.
+
+            keelson snapshot save before.snapshot
             """)
     @Argument(help: "A file or s3://BUCKET/KEY; with a trailing slash, the time is its name.")
     var file: String

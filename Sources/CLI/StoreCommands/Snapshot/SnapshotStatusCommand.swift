@@ -5,7 +5,8 @@ internal import Storage
 
 struct SnapshotStatusCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Show a backup's hash, revision, size and objects.")
+        commandName: "status", abstract: "Show a backup's hash, revision, size and objects.",
+        discussion: "keelson snapshot status before.snapshot -w table")
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @OptionGroup var output: BackupOutputOptions
     @OptionGroup var moment: MomentOptions
@@ -77,6 +78,8 @@ struct SnapshotDiffCommand: ParsableCommand {
             its newest state; --to-revision and --to-time apply to the first location given. With \
             one location alone, that moment is compared with its newest state. Exits with 1 if \
             there is a difference and with 2 on an error.
+
+            keelson snapshot diff before.snapshot after.snapshot -n shop
             """)
     @Argument(help: "The older snapshot or location.") var old: String
     @Argument(help: "The newer snapshot or location.") var new: String?

@@ -10,6 +10,8 @@ struct SnapshotVerifyCommand: ParsableCommand {
         discussion: """
             In a location, every snapshot and segment is read, and missing segments are named. \
             Exits with 1 if anything is wrong.
+
+            keelson snapshot verify before.snapshot
             """)
     @Argument(help: "Snapshots, backup directories or s3://BUCKET/PREFIX.") var files: [String]
     @OptionGroup var key: KeyOptions

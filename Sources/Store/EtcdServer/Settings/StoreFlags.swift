@@ -214,6 +214,8 @@ package enum StoreFlags {
             may also be given as environment variables: ETCD_ and the name in capitals with
             underscores.
 
+            keelson store --data-dir data --listen-client-urls http://127.0.0.1:2379
+
             FLAGS:
             \((lines + compaction).joined(separator: "\n"))
             """

@@ -1,0 +1,36 @@
+import Foundation
+import TestThreads
+import Testing
+
+@Suite(.ownThreads) struct HelpTests {
+    private struct Command: Decodable {
+        var commandName: String
+        var shouldDisplay: Bool?
+        var subcommands: [Command]?
+
+        /// The words of each command below it that does something itself.
+        var leaves: [[String]] {
+            guard shouldDisplay != false, commandName != "help" else { return [] }
+            guard let subcommands, !subcommands.isEmpty else { return [[commandName]] }
+            return subcommands.flatMap(\.leaves).map { [commandName] + $0 }
+        }
+    }
+
+    private struct Dump: Decodable {
+        var command: Command
+    }
+
+    @Test func `the help of every command has an example`() throws {
+        let dump = try ChildProcess.run([Programs.keelson, "--experimental-dump-help"]).output
+        let leaves = try JSONDecoder().decode(Dump.self, from: Data(dump.utf8)).command.leaves
+        #expect(leaves.count > 70)
+        for words in leaves {
+            let name = words.joined(separator: " ")
+            let help = try ChildProcess.run([Programs.keelson] + words.dropFirst() + ["--help"])
+            let examples = help.lines.filter {
+                $0.contains(name) && !$0.lowercased().hasPrefix("usage:")
+            }
+            #expect(!examples.isEmpty, "\(name) has no example")
+        }
+    }
+}
