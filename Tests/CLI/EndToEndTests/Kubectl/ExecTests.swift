@@ -181,7 +181,10 @@ struct ExecTests {
                 try plane.start("logs", "talk").finish().output.contains("out") ? true : nil
             }
             let listener = try plane.start("attach", "talk")
-            try listener.listen(for: "what it says") { $0.contains("out\n") }
+            // The two streams are attached one after the other.
+            try listener.listen(for: "both streams") {
+                $0.contains("out\n") && listener.errors.contains("err\n")
+            }
             try Data().write(to: URL(filePath: folder + "/go"))
             let answer = try listener.finish()
             #expect(answer.output.hasSuffix("out\nend\n"), "\(answer.output)")

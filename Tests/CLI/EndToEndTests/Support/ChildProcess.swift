@@ -94,6 +94,7 @@ final class ChildProcess {
 
     /// Everything that it has said so far on standard output.
     var output: String { String(decoding: said[0], as: UTF8.self) }
+    var errors: String { String(decoding: said[1], as: UTF8.self) }
 
     /// Listens until the output is as wanted; answers all of it.
     @discardableResult
