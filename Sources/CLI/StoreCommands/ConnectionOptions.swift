@@ -45,6 +45,9 @@ struct ConnectionOptions: ParsableArguments, Sendable {
                     message: "no server is running in the directory of \(kubeconfig), or it belongs"
                         + " to another user: use sudo or --endpoints")
             }
+            guard FileManager.default.fileExists(atPath: kubeconfig) else {
+                throw CommandFailure(message: "stat \(kubeconfig): no such file or directory")
+            }
             return try Self.endpoints([local])
         }
         let given = endpoints.isEmpty ? [environment["ETCDCTL_ENDPOINTS"] ?? ""] : endpoints
