@@ -136,7 +136,7 @@ struct CRIRequests: Sendable {
         resources.write(4, spec.limits.memoryBytesMax ?? 0)
         resources.write(5, spec.oomScoreAdjustment)
         // As the kubelet has it: an OOM kill ends the whole container. runc refuses it on v1.
-        if hasCgroupV2 { resources.map(8, ["memory.oom.group": "1"]) }
+        if hasCgroupV2 { resources.map(9, ["memory.oom.group": "1"]) }
     }
 
     private func writeSecurity(
