@@ -9,6 +9,8 @@ struct Composer: ~Copyable {
         var value: JSON
         /// How many values it is, itself included.
         var count = 1
+        /// The bytes of its scalars and keys, and one for each value.
+        var sizeBytes = 1
         /// How deep it is nested: 1 for a scalar.
         var height = 1
         /// Nil unless places are kept.
@@ -22,9 +24,12 @@ struct Composer: ~Copyable {
     /// Anchors of values that are being read.
     private var open: Set<String> = []
     private var aliasedCount = 0
+    /// The size of the text with all aliases so far written out.
+    private var expandedBytes: Int
 
     init(_ text: Bytes, _ limits: ManifestLimits, keepsPlaces: Bool) {
         reader = YAMLReader(text)
+        expandedBytes = text.count
         self.limits = limits
         self.keepsPlaces = keepsPlaces
     }
@@ -53,9 +58,15 @@ struct Composer: ~Copyable {
             throw ManifestError(.tooDeep(depthMax: limits.depthMax), at: place)
         }
         switch event {
+        case .scalar(let scalar): try expand(tag: scalar.labels.tag, place)
+        case .sequenceStart(let labels), .mappingStart(let labels): try expand(tag: labels.tag, place)
+        default: break
+        }
+        switch event {
         case .alias(let name): return try alias(name, place, depth: depth)
         case .scalar(let scalar):
             var node = Node(value: try ScalarType.value(of: scalar, at: place))
+            node.sizeBytes += scalar.text.utf8.count
             if keepsPlaces { node.places = FieldPlaces(place: place, parts: .text(scalar.text)) }
             if let anchor = scalar.labels.anchor { anchors[anchor] = node }
             return node
@@ -97,9 +108,23 @@ struct Composer: ~Copyable {
         guard aliasedCount <= limits.aliasedValuesMax else {
             throw ManifestError(.tooManyValues(countMax: limits.aliasedValuesMax), at: place)
         }
+        try expand(by: node.sizeBytes, place)
         var copy = node
         copy.places = node.places?.at(place)
         return copy
+    }
+
+    private mutating func expand(by bytes: Int, _ place: Place) throws(ManifestError) {
+        expandedBytes += bytes
+        guard expandedBytes <= limits.bytesMax else {
+            throw ManifestError(.expandsTooFar(bytesMax: limits.bytesMax), at: place)
+        }
+    }
+
+    /// A `%TAG` handle is an alias too: libyaml copies its prefix at each use. The standard tags
+    /// are shorter than 32 bytes and free.
+    private mutating func expand(tag: String?, _ place: Place) throws(ManifestError) {
+        if let bytes = tag?.utf8.count, bytes > 32 { try expand(by: bytes, place) }
     }
 
     private mutating func sequence(
@@ -113,6 +138,7 @@ struct Composer: ~Copyable {
             if case .sequenceEnd = event { break }
             let item = try node(event, place, depth: depth + 1)
             sequence.count += item.count
+            sequence.sizeBytes += item.sizeBytes
             sequence.height = max(sequence.height, item.height + 1)
             items.append(item.value)
             if let places = item.places { itemPlaces.append(places) }
@@ -146,6 +172,7 @@ struct Composer: ~Copyable {
             let (valueEvent, valuePlace) = try reader.next()
             let value = try node(valueEvent, valuePlace, depth: depth + 1)
             mapping.count += value.count
+            mapping.sizeBytes += key.utf8.count + value.sizeBytes
             mapping.height = max(mapping.height, value.height + 1)
             if isMerge {
                 merged += try Self.merged(value.value, valuePlace)

@@ -56,7 +56,7 @@ package struct Manifest: Sendable, Equatable {
 
 /// How much a text may hold.
 package struct ManifestLimits: Sendable, Equatable {
-    /// The longest text.
+    /// The longest text, also with its aliases written out.
     package var bytesMax = 3 << 20
     /// How deep values may be nested, aliases expanded.
     package var depthMax = 100

@@ -8,6 +8,8 @@ package struct ManifestError: Error, Sendable, Equatable {
         case tooDeep(depthMax: Int)
         /// Aliases stand for more values than any manifest has.
         case tooManyValues(countMax: Int)
+        /// With its aliases written out the text would be too large.
+        case expandsTooFar(bytesMax: Int)
         case duplicateKey(String, firstLine: Int, firstColumn: Int)
         /// A key that is no scalar, or null.
         case invalidKey
@@ -49,6 +51,7 @@ extension ManifestError: CustomStringConvertible {
         case .tooLarge(let bytesMax): "the text is larger than \(bytesMax) bytes"
         case .tooDeep(let depthMax): "values are nested deeper than \(depthMax)"
         case .tooManyValues(let countMax): "aliases expand to more than \(countMax) values"
+        case .expandsTooFar(let bytesMax): "aliases expand the text to more than \(bytesMax) bytes"
         case .duplicateKey(let key, let line, let column):
             "key \"\(key)\" is already set at line \(line), column \(column)"
         case .invalidKey: "a key must be a string, a number or a boolean"

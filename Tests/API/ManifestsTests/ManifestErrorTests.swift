@@ -75,6 +75,24 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        "a: &a BIG\nb: [*a, *a, *a]", "a: &a [[BIG]]\nb: [*a, *a, *a]",
+        "a: &a {? BIG : 1}\nb: [*a, *a, *a]", "a: &a BIG\nb: [{*a : 1}, {*a : 1}, {*a : 1}]",
+        "a: &a {k: BIG}\nb: [{<<: *a}, {<<: *a}, {<<: *a}]", "a: &a BIG\nb: &b [*a]\nc: [*b, *b]",
+        "a: &a BIG\nb: *a\n---\na: &a BIG\nb: *a", "%TAG !t! tag:BIG\n---\n[!t!a [], !t!a [], !t!a []]",
+    ])
+    func `aliases may not expand a text beyond its size limit`(_ form: String) {
+        let text = form.replacing("BIG", with: String(repeating: "x", count: 1_000_000))
+        #expect { _ = try values(text) } throws: {
+            ($0 as? ManifestError)?.problem == .expandsTooFar(bytesMax: 3 << 20)
+        }
+    }
+
+    @Test func `large aliases within the size limit are read`() throws {
+        let text = "a: &a \(String(repeating: "x", count: 1_000_000))\nb: [*a, *a]"
+        #expect(try values(text).first["b"].arrayValue?.count == 2)
+    }
+
     @Test func `aliases in many documents are counted together`() {
         let items = Array(repeating: "x", count: 1000).joined(separator: ",")
         let document = "---\na: &a [\(items)]\nb: [*a, *a, *a, *a, *a]\n"
