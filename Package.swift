@@ -167,9 +167,9 @@ let api: [Module] = [
         exclude: ["Recorded"]),
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
     module(.api, "AdmissionControl", .pure, "CEL ResourceModel", release: "-Osize"),
-    module(.api, "Authorization", .pure, "ResourceModel"),
+    module(.api, "Authorization", .pure, "Primitives ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
-    module(.api, "Kinds", .pure, "ResourceModel", release: "-Osize"),
+    module(.api, "Kinds", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
@@ -308,7 +308,7 @@ let network: [Module] = [
     module(.network, "GatewayModel", .pure, release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Transport",
+        "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Primitives Transport",
         release: "-enforce-exclusivity=unchecked"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
     module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),

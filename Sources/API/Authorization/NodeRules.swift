@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 /// What the user `system:node:NAME` may do without any role: Kubernetes' Node authorizer and its
@@ -130,7 +131,7 @@ package enum NodeRules {
                 found.insert("configmaps/" + text)
             case (_, "claimName"): found.insert("persistentvolumeclaims/" + text)
             case ("volumeAttributes", "uri") where text.hasPrefix("pvc://"):
-                found.insert("persistentvolumeclaims/\(text.dropFirst(6).prefix { $0 != "/" })")
+                found.insert("persistentvolumeclaims/" + BytePath(text.dropFirst(6)).head)
             default: continue
             }
         }

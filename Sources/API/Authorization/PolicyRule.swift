@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 /// One of the rights that a role gives: what may be done with some resources, or with addresses
@@ -86,8 +87,8 @@ package struct PolicyRule: Sendable, Hashable {
     /// `*` are all resources with all their parts, `*/scale` is that part of all.
     static func resources(_ resources: [String], cover resource: String) -> Bool {
         if includes(resources, resource) { return true }
-        guard let slash = resource.firstIndex(of: "/") else { return false }
-        let part = "*\(resource[slash...])"
+        guard let subresource = BytePath(resource).tail else { return false }
+        let part = "*/" + subresource
         return resources.containsExactly(part)
     }
 

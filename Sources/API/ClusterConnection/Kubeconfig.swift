@@ -46,8 +46,7 @@ package struct Kubeconfig: Sendable {
                 description: "\(path) in the working directory names a credential plugin; to run"
                     + " it, name the file with --kubeconfig or KUBECONFIG")
         }
-        let slash = path.lastIndex(of: "/")
-        let folder = slash.map { String(path[..<$0]) } ?? "."
+        let folder = BytePath(path).parent ?? "."
         add(document["clusters"], "cluster", to: &clusters, folder)
         add(document["users"], "user", to: &users, folder)
         add(document["contexts"], "context", to: &contexts, folder)
@@ -64,11 +63,11 @@ package struct Kubeconfig: Sendable {
             var value = item[key] ?? .emptyObject
             for field in ["certificate-authority", "client-certificate", "client-key", "tokenFile"]
             {
-                guard let file = value[field].stringValue, !file.hasPrefix("/") else { continue }
+                guard let file = value[field].stringValue, !BytePath(file).isAbsolute else { continue }
                 value[field] = file.isEmpty ? nil : .string(folder + "/" + file)
             }
-            if let command = value["exec"]["command"].stringValue, command.contains("/"),
-                !command.hasPrefix("/")
+            if let command = value["exec"]["command"].stringValue, BytePath(command).hasSlash,
+                !BytePath(command).isAbsolute
             {
                 value["exec"]["command"] = .string(folder + "/" + command)
             }

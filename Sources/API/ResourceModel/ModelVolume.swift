@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A model's file as a volume of a pod: what is asked of the node, in the form of an inline CSI
 /// volume of the node's own driver.
 package struct ModelVolume: Sendable, Hashable {
@@ -51,20 +53,14 @@ package struct ModelVolume: Sendable, Hashable {
         uri.hasPrefix("data:") && uri.utf8.count > 48 ? uri.prefix(45) + "..." : Self.redacted(uri)
     }
 
-    /// Leaves out an HTTP URL's user information and query, where presigned URLs carry their key.
+    /// Leaves out a URL's user information and query, where presigned URLs carry their key.
     package static func redacted(_ uri: String) -> String {
-        guard uri.hasPrefix("http"), let start = uri.firstRange(of: "://")?.upperBound else {
-            return uri
-        }
-        let authority: Substring = uri[start...].prefix { $0 != "/" }
-        let host: String.Index = authority.lastIndex(of: "@").map(uri.index(after:)) ?? start
-        let rest: Substring = uri[host...].prefix { $0 != "?" }
-        return "\(uri[..<start])\(rest)\(rest.endIndex < uri.endIndex ? "?..." : "")"
+        uri.hasPrefix("data:") ? uri : RedactedURL(uri).description
     }
 
     /// The PersistentVolumeClaim of a `pvc://` URI.
     package var claimName: String? {
-        uri.hasPrefix("pvc://") ? String(uri.dropFirst(6).prefix { $0 != "/" }) : nil
+        uri.hasPrefix("pvc://") ? BytePath(uri.dropFirst(6)).head : nil
     }
 
     /// What the cache knows a model by if it has no digest.
@@ -73,7 +69,9 @@ package struct ModelVolume: Sendable, Hashable {
             .string(namespace), .string(version), .string(secretName),
             .string(include.joined(separator: ",")), .bool(unpacks),
         ]
-        return scope == ["", "", "", "", false] ? uri : scope.encodedText + uri
+        // A URI that begins like a scope must not pass for another namespace's key.
+        let isBare: Bool = scope == ["", "", "", "", false] && uri.utf8.first != UInt8(ascii: "[")
+        return isBare ? uri : scope.encodedText + uri
     }
 
     /// Whether nodes fetch what is there; else it is up to the program that serves.

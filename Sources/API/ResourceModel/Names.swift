@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// What names and short texts of objects must look like. Each rule answers with what is wrong,
 /// in Kubernetes' words; nothing if all is well.
 public enum NameRule: Sendable {
@@ -37,7 +39,8 @@ public enum NameRule: Sendable {
             return isValid ? [] : [Self.percentText]
         case .pathSegment:
             if text == "." || text == ".." { return ["may not be '\(text)'"] }
-            return ["/", "%"].filter(text.contains).map { "may not contain '\($0)'" }
+            return ["/", "%"].filter { bytes.contains($0.utf8.first ?? 0) }
+                .map { "may not contain '\($0)'" }
         }
     }
 
@@ -122,7 +125,7 @@ extension NameRule {
     private static func dots(_ text: String) -> [String] {
         if text == "." { return ["must not be '.'"] }
         if text == ".." { return ["must not be '..'"] }
-        return text.hasPrefix("..") ? ["must not start with '..'"] : []
+        return BytePath(text).starts(with: "..") ? ["must not start with '..'"] : []
     }
 }
 

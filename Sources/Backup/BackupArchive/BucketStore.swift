@@ -16,7 +16,7 @@ package final class BucketStore: BackupStore {
     ) {
         bucket = location.bucket
         let key: String = location.key
-        prefix = key.isEmpty || key.hasSuffix("/") ? key : key + "/"
+        prefix = key.isEmpty || BytePath(key).hasTrailingSlash ? key : key + "/"
         client = S3Client(configuration, isStopped: isStopped)
         isAnonymous = configuration.credentials == nil
     }
@@ -34,7 +34,7 @@ package final class BucketStore: BackupStore {
         return objects.compactMap { object in
             let name: String = String(
                 decoding: object.key.utf8.dropFirst(start.utf8.count), as: UTF8.self)
-            guard !name.isEmpty, !name.contains("/") else { return nil }
+            guard !name.isEmpty, !BytePath(name).hasSlash else { return nil }
             return StoredFile(
                 name: name, writtenSeconds: Timestamp.seconds(object.lastModified) ?? 0)
         }

@@ -61,7 +61,7 @@ package final class DirectoryStore: BackupStore {
     package func create(_ name: String, replaces: Bool) throws -> any BackupSink {
         let file: String = path(of: name)
         // Only below the root: a root that has vanished may be a disk that is not mounted.
-        if !root.isEmpty, name.contains("/"), disk.exists(root) {
+        if !root.isEmpty, BytePath(name).hasSlash, disk.exists(root) {
             try disk.createDirectory(PosixPath.parent(of: file))
         }
         return try FileSink(path: file, replaces: replaces)

@@ -19,8 +19,7 @@ package struct ObjectName: Hashable, Sendable, CustomStringConvertible {
         guard let text = String(validating: key, as: UTF8.self), text.hasPrefix(Self.root) else {
             return nil
         }
-        let parts = text.dropFirst(Self.root.count)
-            .split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+        let parts = BytePath(text.dropFirst(Self.root.count)).segments
         guard 3...4 ~= parts.count, !parts.contains("") else { return nil }
         group = parts[0] == "core" ? "" : parts[0]
         resource = parts[1]

@@ -36,7 +36,7 @@ extension EtcdSnapshot {
             try? disk.remove(part)
             throw error
         }
-        try disk.syncDirectory(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".")
+        try disk.syncDirectory(BytePath(path).directory)
         return (store.revision, store.keyCount)
     }
 

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 /// A file operation that failed, with the path and the system's reason.
 package struct PrivateFileError: Error, CustomStringConvertible {
@@ -71,8 +72,7 @@ package enum PrivateFiles {
     }
 
     private static func parent(of path: String) -> String {
-        guard let slash = path.lastIndex(of: "/") else { return "." }
-        return slash == path.startIndex ? "/" : String(path[..<slash])
+        BytePath(path).directory
     }
 
     private static func failure(_ verb: String, _ path: String) -> PrivateFileError {

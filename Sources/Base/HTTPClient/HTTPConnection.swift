@@ -176,7 +176,8 @@ package final class HTTPConnection: @unchecked Sendable {
             return []
         }
         let host = Self.host(of: address)
-        let rest = String(address.dropFirst("https://".count + host.count))
+        let url = RedactedURL(address)
+        let rest = url.authority.dropFirst(host.count) + url.path + (url.query.map { "?" + $0 } ?? "")
         set(CURLOPT_URL, "https://\(name)\(rest)")
         unsafe route = curl_slist_append(nil, "\(name)::\(host):")
         unsafe keelson_curl_set_pointer(easy, CURLOPT_CONNECT_TO, route)
@@ -288,7 +289,7 @@ package final class HTTPConnection: @unchecked Sendable {
         let place = HTTPFailure.place(of: request.address)
         switch code {
         case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL:
-            return .invalid("\(request.address) is not a valid server URL: \(why)")
+            return .invalid("\(RedactedURL(request.address)) is not a valid server URL: \(why)")
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost(place)
         case CURLE_COULDNT_CONNECT:
             let number = unsafe keelson_curl_get_long(easy, CURLINFO_OS_ERRNO)

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Puts the lines of heads together. Before the answer itself there may be others: of redirects
 /// that are followed, and with status 1xx.
 struct HeadParser {
@@ -47,8 +49,7 @@ struct HeadParser {
 extension HTTPFailure {
     /// The host and port of an address.
     static func place(of address: String) -> String {
-        let behind = address.split(separator: "://", maxSplits: 1).last ?? ""
-        return String(behind.prefix { !"/?#".contains($0) })
+        RedactedURL(address).authority
     }
 }
 

@@ -1,6 +1,7 @@
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import Primitives
 
 /// Unix domain sockets at paths of any length.
 ///
@@ -12,13 +13,13 @@ enum UnixSocket {
     /// An address for `path`, valid until `release` is called. A long path is reached through a
     /// descriptor of its directory.
     private static func address(_ path: String) throws -> (SocketAddress, release: () -> Void) {
-        guard path.utf8.count > pathBytesMax, let slash = path.lastIndex(of: "/") else {
+        guard path.utf8.count > pathBytesMax, BytePath(path).hasSlash else {
             return (try SocketAddress(unixDomainSocketPath: path), {})
         }
-        let directory: Int32 = unsafe open(String(path[...slash]), O_DIRECTORY | O_CLOEXEC)
+        let directory: Int32 = unsafe open(BytePath(path).directory, O_DIRECTORY | O_CLOEXEC)
         guard directory >= 0 else { throw IOError(errnoCode: errno, reason: "open") }
         do {
-            let short: String = "/proc/self/fd/\(directory)\(path[slash...])"
+            let short: String = "/proc/self/fd/\(directory)/\(BytePath(path).name)"
             return (try SocketAddress(unixDomainSocketPath: short), { close(directory) })
         } catch {
             close(directory)

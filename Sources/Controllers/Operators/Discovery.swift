@@ -1,5 +1,6 @@
 package import APIClient
 package import Planning
+internal import Primitives
 package import ResourceModel
 internal import Synchronization
 
@@ -82,7 +83,7 @@ package final class Discovery: Sendable {
 
     /// These names would address the collection, or what is above it.
     private static func segment(_ name: String) throws(APIFailure) -> String {
-        guard !["", ".", ".."].contains(name), !name.utf8.contains(UInt8(ascii: "/")) else {
+        guard BytePath(name).isFileName else {
             throw .badRequest("invalid name \"\(name)\"")
         }
         return ObjectClient.escaped(name)

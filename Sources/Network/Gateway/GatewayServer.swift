@@ -3,6 +3,7 @@ internal import GatewayModel
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import Primitives
 internal import Transport
 
 /// The gateway's listeners and routes.
@@ -204,8 +205,9 @@ final class GatewayServer: @unchecked Sendable {
         if case .ingress(let usesTLS) = entry {
             (request.fields, request.lines) = (request.allFields, nil)
             // A backend may resolve `..` and so leave the path that the rule has opened.
-            let climbs: Bool = request.path.lowercased().replacing("%2e", with: ".")
-                .replacing("%2f", with: "/").split(separator: "/").contains("..")
+            let decoded: Bytes = Bytes(request.path.lowercased().utf8)
+                .replacing("%2e".utf8, with: ".".utf8).replacing("%2f".utf8, with: "/".utf8)
+            let climbs: Bool = BytePath(String(decoding: decoded, as: UTF8.self)).hasDotDot
             guard !request.isOpaque, !climbs else {
                 return client.refuse(request, status: 400, "the path must not contain ..")
             }

@@ -48,7 +48,7 @@ struct MessageHead {
         lines?.hasLength == true || fields.contains { $0.name == "content-length" }
     }
 
-    var path: Substring { target.prefix { $0 != "?" } }
+    var path: Substring { Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") }) }
 
     var isGRPC: Bool {
         guard isHTTP2, let type = self["content-type"] else { return false }

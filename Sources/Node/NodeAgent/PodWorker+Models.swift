@@ -98,7 +98,7 @@ extension PodWorker {
         }
         for folder in modelFolders.values.sorted() {
             let places = spec.mounts.indices.filter {
-                (spec.mounts[$0].source + "/").hasPrefix(folder + "/")
+                BytePath(spec.mounts[$0].source).isWithin(folder)
             }
             for place in places { spec.mounts[place].isReadOnly = true }
             if places.isEmpty, mayMount {

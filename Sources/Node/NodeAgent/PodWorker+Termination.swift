@@ -1,4 +1,5 @@
 internal import PodModel
+internal import Primitives
 internal import ResourceModel
 internal import Runtimes
 
@@ -10,7 +11,8 @@ extension PodWorker {
 
     /// The file behind `terminationMessagePath`, which any user of the container may write.
     func terminationFile(of container: JSON, _ attempt: Int) throws(HostFailure) -> Mount? {
-        guard let target = container["terminationMessagePath"].stringValue, target.hasPrefix("/")
+        guard let target = container["terminationMessagePath"].stringValue,
+            BytePath(target).isAbsolute
         else { return nil }
         let name: String = container["name"].stringValue ?? ""
         try HostFiles.makeFolder(folder + "/termination")

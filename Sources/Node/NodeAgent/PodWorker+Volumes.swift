@@ -148,7 +148,7 @@ extension PodWorker {
             }
             var content: VolumeContent = try VolumeContent(volume, of: pod, sources, surroundings)
             if case .host(let path, let type) = content,
-                path.split(separator: "/") == DeviceManager.standardDirectory.split(separator: "/")
+                BytePath(path).isSame(as: DeviceManager.standardDirectory)
             {
                 content = .host(path: devices.directory, type: type)
             }

@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 /// A ServiceAccount token that a projected volume asks for.
@@ -49,7 +50,7 @@ package enum InClusterAccess {
     /// Whether a container has its own mount at the token's place.
     package static func isMounted(in container: JSON) -> Bool {
         (container["volumeMounts"].arrayValue ?? []).contains {
-            $0["mountPath"].stringValue?.split(separator: "/") == mountPath.split(separator: "/")
+            BytePath("/" + ($0["mountPath"].stringValue ?? "")).isSame(as: mountPath)
         }
     }
 

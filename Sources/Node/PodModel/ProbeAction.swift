@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 /// What a probe, or a hook of a container's life, does.
@@ -91,7 +92,7 @@ package struct HTTPProbe: Sendable, Equatable {
 
     /// The whole address.
     package var url: String {
-        let rooted = path.hasPrefix("/") ? path : "/" + path
+        let rooted = BytePath(path).isAbsolute ? path : "/" + path
         return "\(isSecure ? "https" : "http")://\(authority)\(rooted)"
     }
 
@@ -123,9 +124,9 @@ package struct HTTPProbe: Sendable, Equatable {
             let isLocal = other == own || other.hasPrefix(own + ":") && !other.contains("@")
             return isLocal ? target : nil
         }
-        if location.hasPrefix("/") { return origin + location }
+        if BytePath(location).isAbsolute { return origin + location }
         let path = url.prefix { $0 != "?" }
         if location.hasPrefix("?") { return path + location }
-        return path[...(path.lastIndex(of: "/") ?? path.startIndex)] + location
+        return (BytePath(path).parent ?? "") + "/" + location
     }
 }

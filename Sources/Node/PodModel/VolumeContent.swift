@@ -217,8 +217,8 @@ package enum VolumeContent: Sendable, Equatable {
     /// The path of an item, which must stay within the volume.
     private static func path(_ item: JSON) throws(ConfigurationFailure) -> String {
         let path = item["path"].stringValue ?? ""
-        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
-        if path.isEmpty || parts.contains("..") || parts.contains("") || parts[0].hasPrefix("..") {
+        let bytes = BytePath(path)
+        if !bytes.isLocal || bytes.segments.contains("") || bytes.starts(with: "..") {
             throw ConfigurationFailure("invalid path \(GoText.quoted(path))")
         }
         return path

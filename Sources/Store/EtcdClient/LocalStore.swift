@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 // SAFETY: `open` and `fcntl` are given values that outlive the calls.
 
@@ -19,7 +20,7 @@ package enum LocalStore {
         ]
         let files: String = kubeconfig ?? environment["KUBECONFIG"] ?? ""
         let named: [String] = files.split(separator: ":").map { file in
-            file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
+            BytePath(file).directory
         }
         let directory: String? = (named.isEmpty ? usual : named).first(where: hasServer)
         return directory.map { "unix://\($0)/\(socketName)" } ?? "127.0.0.1:2379"

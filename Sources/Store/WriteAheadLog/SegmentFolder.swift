@@ -30,8 +30,7 @@ struct SegmentFolder {
 
     /// The folder that holds this one.
     var parent: String {
-        guard let slash = directory.lastIndex(of: "/") else { return "." }
-        return slash == directory.startIndex ? "/" : String(directory[..<slash])
+        BytePath(directory).directory
     }
 
     /// Makes a segment with room for at least `sectors` sectors of batches, durably: the file has

@@ -113,6 +113,35 @@ import Testing
         #expect(try await fetch(ModelVolume(uri: "file://" + root + "/claim/m")) == "a=abc b=x")
     }
 
+    /// Port 1 of loopback refuses connections.
+    @Test(arguments: [
+        "http://jane:s3cr3t@127.0.0.1:1/m", "https://s3cr3t@127.0.0.1:1/m",
+        "http://jane:s3cr3t@s3cr3t@127.0.0.1:1/m", "http://jane:s3cr3t/s3cr3t@127.0.0.1:1/m",
+        "http://jane:s3cr3t#s3cr3t@127.0.0.1:1/m", "http://jane:s3cr3t s3cr3t@127.0.0.1:1/m",
+        "http://127.0.0.1:1/a b?key=s3cr3t", "HTTP://jane:s3cr3t@127.0.0.1:1/m",
+        "s3://key:s3cr3t/s3cr3t@bucket/m", "hf://jane:s3cr3t@owner/name",
+        "file://jane:s3cr3t@host/m",
+    ])
+    func `a failure never quotes the credentials of a URL`(_ uri: String) async throws {
+        let volume = ModelVolume(uri: uri)
+        let text = try await fetch(volume) + volume.shortURI
+        #expect(text.hasPrefix("failed") && !text.contains("s3cr3t"), "\(text)")
+    }
+
+    @Test(arguments: ["http://jane:s3cr3t@127.0.0.1:1", "http://jane:s3cr3t/x@127.0.0.1:1"])
+    func `a failure never quotes the credentials of an endpoint`(_ endpoint: String) async throws {
+        for (uri, key) in [("hf://a/b", "HF_ENDPOINT"), ("s3://bucket/m", "AWS_ENDPOINT_URL")] {
+            let text = try await fetch(ModelVolume(uri: uri), secret: [key: endpoint])
+            #expect(text.hasPrefix("failed") && !text.contains("s3cr3t"), "\(text)")
+        }
+    }
+
+    @Test func `a URI cannot name the cache key of another namespace's model`() {
+        var theirs = ModelVolume(uri: "file:///private")
+        (theirs.namespace, theirs.version) = ("admin", "m:1")
+        #expect(ModelVolume(uri: theirs.cacheKey).cacheKey != theirs.cacheKey)
+    }
+
     @Test func `versions at one URI are kept apart, and messages hide credentials`() {
         var (one, two) = (
             ModelVolume(uri: "https://u:p@h/m?key=s"), ModelVolume(uri: "https://u:p@h/m?key=s")

@@ -1,5 +1,6 @@
 internal import Authorization
 internal import NIOCore
+internal import Primitives
 internal import ResourceModel
 
 /// Decides who may do what. Members of `system:masters` may do everything, and what everybody may
@@ -41,7 +42,7 @@ struct Authorizer: Sendable {
                 && APIService.reviewGroups.contains(attributes.group)
         }
         guard ["get", "head"].contains(attributes.verb) else { return false }
-        let first = attributes.path.split(separator: "/").first.map(String.init) ?? ""
+        let first = BytePath(attributes.path).components.first ?? ""
         return openPaths.contains(first) || (isAuthenticated && discoveryPaths.contains(first))
     }
 

@@ -28,8 +28,8 @@ struct HTTPRequest: Sendable {
         method = head.method
         target = head.target
         segments = []
-        for part in head.path.split(separator: "/") {
-            segments.append(try QueryParameters.decoded(part))
+        for part in BytePath(head.path).components {
+            segments.append(try QueryParameters.decoded(part[...]))
         }
         query = try QueryParameters(head.query)
         headers = head.headers

@@ -29,7 +29,7 @@ struct ContinueToken: Equatable {
         guard let bytes = URLBase64.bytes(text), let json = try? JSON(parsing: bytes),
             json["v"].stringValue == Self.kind, let revision = json["rv"].integerValue,
             revision >= 0, let after = json["start"].stringValue, !after.isEmpty,
-            !after.contains("\0"), !after.split(separator: "/").contains("..")
+            !after.utf8.contains(0), !BytePath(after).hasDotDot
         else { return nil }
         self.revision = Revision(revision)
         self.after = after

@@ -1,3 +1,4 @@
+internal import Primitives
 import ResourceModel
 
 extension Findings {
@@ -165,8 +166,8 @@ extension Findings {
     /// A path that stays below where it begins; an absent one is not looked at.
     mutating func relativePath(_ path: String, _ value: JSON?) {
         guard let text = value.stringValue, !text.isEmpty else { return }
-        if text.hasPrefix("/") { invalid(path, value, "must be a relative path") }
-        if text.split(separator: "/").contains("..") {
+        if BytePath(text).isAbsolute { invalid(path, value, "must be a relative path") }
+        if BytePath(text).hasDotDot {
             invalid(path, value, "must not contain '..'")
         }
     }

@@ -1,3 +1,4 @@
+internal import Primitives
 import ResourceModel
 
 /// The `typeChecks` of networking, autoscaling, limits and admission.
@@ -29,10 +30,11 @@ extension Findings {
         let isStrict: Bool = rule["pathType"] != "ImplementationSpecific"
         if isStrict || !text.isEmpty { format(path + ".path", .string(text), .absolutePath) }
         guard isStrict else { return }
-        for part in ["//", "/./", "/../", "%2f", "%2F"] where text.contains(part) {
+        for part in ["//", "/./", "/../", "%2f", "%2F"]
+        where text.utf8.firstRange(of: part.utf8) != nil {
             invalid(path + ".path", .string(text), "must not contain '\(part)'")
         }
-        for end in ["/..", "/."] where text.hasSuffix(end) {
+        for end in ["/..", "/."] where text.utf8.reversed().starts(with: end.utf8.reversed()) {
             invalid(path + ".path", .string(text), "cannot end with '\(end)'")
         }
     }
@@ -170,9 +172,9 @@ extension Findings {
         if let text = config["service"]["path"].stringValue, !text.isEmpty, text != "/" {
             let place: String = path + ".clientConfig.service.path"
             format(place, .string(text), .absolutePath)
-            let inner: Substring = text.dropFirst().dropLast(text.hasSuffix("/") ? 1 : 0)
-            for segment in inner.split(separator: "/", omittingEmptySubsequences: false) {
-                format(place, .string(String(segment)), .subdomain)
+            let route: BytePath = BytePath(text)
+            for segment in route.segments.dropFirst().dropLast(route.hasTrailingSlash ? 1 : 0) {
+                format(place, .string(segment), .subdomain)
             }
         }
         guard let url = config["url"].stringValue else { return }

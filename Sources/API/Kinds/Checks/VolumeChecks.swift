@@ -1,3 +1,4 @@
+internal import Primitives
 import ResourceModel
 
 extension Findings {
@@ -32,7 +33,7 @@ extension Findings {
         case "hostPath":
             let folder = source["path"].stringValue ?? ""
             if folder.isEmpty { required(path + ".path") }
-            if folder.split(separator: "/").contains("..") {
+            if BytePath(folder).hasDotDot {
                 invalid(path + ".path", .string(folder), "must not contain '..'")
             }
         case "nfs":
@@ -40,7 +41,7 @@ extension Findings {
             let share = source["path"].stringValue ?? ""
             if share.isEmpty {
                 required(path + ".path")
-            } else if !share.hasPrefix("/") {
+            } else if !BytePath(share).isAbsolute {
                 invalid(path + ".path", .string(share), "must be an absolute path")
             }
         case "persistentVolumeClaim":

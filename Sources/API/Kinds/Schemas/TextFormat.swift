@@ -1,3 +1,4 @@
+internal import Primitives
 import ResourceModel
 
 /// The forms of strings that `typeRules` can demand.
@@ -64,10 +65,10 @@ enum TextFormat: String, Sendable {
             return demand(
                 AddressRange(text) != nil,
                 "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")
-        case .absolutePath: return demand(text.hasPrefix("/"), "must be an absolute path")
+        case .absolutePath: return demand(BytePath(text).isAbsolute, "must be an absolute path")
         case .relativePath:
-            return demand(!text.hasPrefix("/"), "must be a relative path")
-                + demand(!text.split(separator: "/").contains(".."), "must not contain '..'")
+            return demand(!BytePath(text).isAbsolute, "must be a relative path")
+                + demand(!BytePath(text).hasDotDot, "must not contain '..'")
         case .nonEmpty: return demand(!text.isEmpty, "must not be empty")
         case .identifier:
             let isValid: Bool =

@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 extension KindDefinition {
@@ -117,8 +118,9 @@ extension Findings {
     }
 
     /// Where a model's files are.
-    mutating func modelURI(_ path: String, _ uri: JSON?) {
-        guard let text = uri.stringValue, !text.isEmpty else { return required(path) }
+    mutating func modelURI(_ path: String, _ given: JSON?) {
+        guard let text = given.stringValue, !text.isEmpty else { return required(path) }
+        let uri: JSON = .string(ModelVolume.redacted(text))
         let parts = text.split(separator: ":", maxSplits: 1)
         // A small model may stand in its own address (RFC 2397).
         if parts.count == 2, parts[0] == "data", parts[1].contains(",") { return }
@@ -128,12 +130,12 @@ extension Findings {
         if !modelSchemes.contains(String(parts[0])) {
             invalid(path, uri, "its scheme must be one of \(modelSchemes.joined(separator: ", "))")
         }
-        let segments = parts[1].dropFirst(2).split(separator: "/", omittingEmptySubsequences: false)
-        let repository = parts[1].dropFirst(2).prefix { $0 != ":" }.split(separator: "/")
+        let place = BytePath(parts[1].dropFirst(2))
+        let repository = BytePath(place.text.prefix { $0 != ":" }).components
         if parts[0] == "hf", repository.count != 2 {
             invalid(path, uri, "must be hf://OWNER/NAME[:REVISION]; select files with `include`")
         }
-        if parts[0] == "pvc", segments[0].isEmpty || segments.contains("..") {
+        if parts[0] == "pvc", place.head.isEmpty || place.hasDotDot {
             invalid(path, uri, "must be pvc://CLAIM[/PATH], without `..`")
         }
     }

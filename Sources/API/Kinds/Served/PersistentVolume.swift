@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 extension KindDefinition {
@@ -62,7 +63,7 @@ extension Findings {
         }
         for source in sources where source == "hostPath" || source == "local" {
             let path = spec[source]["path"].stringValue ?? ""
-            if path.split(separator: "/").contains("..") {
+            if BytePath(path).hasDotDot {
                 invalid("spec.\(source).path", .string(path), "must not contain '..'")
             }
         }

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Drafting
 internal import FoundationEssentials
+internal import Primitives
 internal import ResourceModel
 internal import Transport
 
@@ -58,7 +59,7 @@ struct DataOptions: ParsableArguments {
     private static func add(_ text: String, to draft: inout DataDraft) throws {
         let (key, path) = try DataDraft.source(of: text)
         guard try isFolder(path) else {
-            let last = path.split(separator: "/").last.map(String.init) ?? path
+            let last = BytePath(path).components.last ?? path
             return try draft.add(key ?? last, try Standard.read(path))
         }
         guard key == nil else {

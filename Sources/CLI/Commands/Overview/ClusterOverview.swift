@@ -55,7 +55,8 @@ struct ClusterOverview {
             let copies = ObjectState.copies(model) ?? (desired: 0, ready: 0)
             return [
                 model.objectNamespace, model.objectName, ObjectState.text(model),
-                (spec["name"].stringValue ?? spec["uri"].stringValue ?? "") + version,
+                (spec["name"].stringValue ?? ModelVolume(uri: spec["uri"].stringValue ?? "").shortURI)
+                    + version,
                 "\(copies.ready)/\(copies.desired)", model["status"]["url"].stringValue ?? "",
             ]
         }

@@ -90,7 +90,7 @@ package enum EtcdSources {
     ) throws -> String {
         let disk: PosixDisk = PosixDisk()
         try disk.createDirectory("\(directory)/\(number)")
-        let path: String = "\(directory)/\(number)/\(source.split(separator: "/").last ?? "db")"
+        let path: String = "\(directory)/\(number)/\(BytePath(source).components.last ?? "db")"
         let file: any DiskFile = try disk.open(path.hasSuffix(".") ? path + "db" : path, .new)
         defer { file.close() }
         var offset: Int = 0

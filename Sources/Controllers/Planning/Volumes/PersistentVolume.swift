@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 /// What planners and nodes ask of a PersistentVolume.
@@ -83,8 +84,7 @@ extension PersistentVolume {
     /// somebody writes into a volume, this is the folder of its name and no other.
     package var folder: String? {
         let folder = LocalStorage.path(ofVolume: name)
-        let isFileName = !["", ".", ".."].contains(name) && !name.utf8.contains(0)
-            && !name.utf8.contains(UInt8(ascii: "/"))
+        let isFileName = BytePath(name).isFileName
         return isFileName && json.value(at: "spec.local.path") == .string(folder) ? folder : nil
     }
 

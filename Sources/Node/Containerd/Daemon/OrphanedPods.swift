@@ -1,3 +1,4 @@
+internal import Primitives
 internal import ResourceModel
 package import Runtimes
 
@@ -21,8 +22,8 @@ package enum OrphanedPods {
     /// The path without symlinks, as far as it exists.
     private static func resolved(_ path: String) -> String {
         if let whole = HostMounts.canonical(path) { return whole }
-        guard let slash = path.lastIndex(of: "/"), slash > path.startIndex else { return path }
-        return resolved(String(path[..<slash])) + path[slash...]
+        guard let parent = BytePath(path).parent, !parent.isEmpty else { return path }
+        return resolved(parent) + "/" + BytePath(path).name
     }
 
     /// containerd's database is gone, but each running container has a bundle below /run.

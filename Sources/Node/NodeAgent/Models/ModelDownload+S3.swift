@@ -24,7 +24,7 @@ extension ModelDownload {
     /// An object, or else all objects below `KEY/`.
     private func download(bucket: String, key: String) async throws {
         let source: BlockingS3 = BlockingS3(try configuration())
-        let prefix: String = key.isEmpty || key.hasSuffix("/") ? key : key + "/"
+        let prefix: String = key.isEmpty || BytePath(key).hasTrailingSlash ? key : key + "/"
         var files: [(name: String, object: S3Object)] = []
         if prefix != key, let object = try await source.head(S3Location(bucket: bucket, key: key)),
             try await isFile(object, bucket, source)
@@ -33,7 +33,8 @@ extension ModelDownload {
             files = [("", object)]
         } else {
             // Keys that end in a slash are the directory markers of S3 consoles.
-            for object in try await source.list(bucket, prefix) where !object.key.hasSuffix("/") {
+            for object in try await source.list(bucket, prefix)
+            where !BytePath(object.key).hasTrailingSlash {
                 let rest: String = String(
                     decoding: object.key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
                 files.append((try ModelFiles.relativePath(rest), object))

@@ -167,7 +167,7 @@ struct ModelDownload {
         var visited: Set<String> = []
         while let address = next {
             // The token goes nowhere but to the hub.
-            guard address.hasPrefix(hub + "/"), visited.insert(address).inserted,
+            guard BytePath(address).starts(with: hub + "/"), visited.insert(address).inserted,
                 visited.count < 2_000
             else {
                 throw ModelFailure.unavailable("the hub's file list leads elsewhere or never ends")
@@ -209,6 +209,6 @@ struct ModelDownload {
     }
 
     private static func escaped(_ path: String) -> String {
-        path.split(separator: "/").map { ObjectClient.escaped(String($0)) }.joined(separator: "/")
+        BytePath(path).components.map(ObjectClient.escaped).joined(separator: "/")
     }
 }

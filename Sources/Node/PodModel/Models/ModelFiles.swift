@@ -8,9 +8,8 @@ package enum ModelFiles {
     /// A name from an archive, a bucket or a hub as a path that stays inside the model's
     /// directory; empty for the directory itself.
     package static func relativePath(_ name: String) throws(ModelFailure) -> String {
-        let parts: [String] = name.utf8.split(separator: UInt8(ascii: "/"))
-            .map { String(decoding: $0, as: UTF8.self) }.filter { $0 != "." }
-        guard name.utf8.first != UInt8(ascii: "/"), !parts.contains(".."), !name.utf8.contains(0)
+        let parts: [String] = BytePath(name).components.filter { $0 != "." }
+        guard BytePath(name).isLocal
         else { throw .invalid("\(GoText.quoted(name)) leads outside the model's directory") }
         return parts.joined(separator: "/")
     }
@@ -36,7 +35,7 @@ package enum ModelFiles {
     /// selects a directory.
     package static func matches(_ name: String, _ pattern: String) -> Bool {
         let text: Bytes = Bytes(name.utf8)
-        let glob: Bytes = Bytes((pattern.hasSuffix("/") ? pattern + "*" : pattern).utf8)
+        let glob: Bytes = Bytes((BytePath(pattern).hasTrailingSlash ? pattern + "*" : pattern).utf8)
         var (read, matched): (Int, Int) = (0, 0)
         var star: (read: Int, matched: Int)?
         while read < text.count {

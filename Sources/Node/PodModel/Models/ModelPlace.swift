@@ -30,18 +30,24 @@ package enum ModelPlace: Sendable, Equatable {
         let rest = uri.dropFirst(scheme.count + 1)
         switch scheme {
         case "data": self = .inline(try Self.inline(rest))
-        case "file": self = .file(path: try Self.path(rest))
+        case "file": self = .file(path: try Self.path(rest, shown: volume.shortURI))
         case "http", "https":
             guard rest.hasPrefix("//"), rest.utf8.count > 2 else {
                 throw .invalid("\(GoText.quoted(volume.shortURI)) names no host")
             }
             self = .web(address: uri)
         case "hf", "s3", "pvc":
-            let parts: [String] = rest.dropFirst(2)
-                .split(separator: scheme == "hf" ? ":" : "/", maxSplits: 1, omittingEmptySubsequences: false)
-                .map(String.init)
+            guard RedactedURL(uri).userInfo == nil else {
+                throw .invalid("a \(scheme):// URI cannot hold credentials: name a Secret in secretName")
+            }
+            let place = BytePath(rest.dropFirst(2))
+            let parts: [String] =
+                scheme == "hf"
+                ? place.text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+                    .map(String.init)
+                : [place.head, place.tail ?? ""]
             guard rest.hasPrefix("//"), !parts[0].isEmpty else {
-                throw .invalid("\(GoText.quoted(uri)) names no repository, bucket or claim")
+                throw .invalid("\(GoText.quoted(volume.shortURI)) names no repository, bucket or claim")
             }
             let tail: String = parts.dropFirst().first ?? ""
             switch scheme {
@@ -53,22 +59,22 @@ package enum ModelPlace: Sendable, Equatable {
             }
         default:
             throw .invalid(
-                "\(GoText.quoted(uri)) has none of the schemes "
+                "\(GoText.quoted(volume.shortURI)) has none of the schemes "
                     + ModelVolume.schemes.joined(separator: ", "))
         }
     }
 
     /// RFC 8089: an absolute path of this machine.
-    private static func path(_ rest: Substring) throws(ModelFailure) -> String {
-        guard rest.hasPrefix("//") else { throw .invalid("file:\(rest) has no //") }
+    private static func path(_ rest: Substring, shown: String) throws(ModelFailure) -> String {
+        guard rest.hasPrefix("//") else { throw .invalid("\(shown) has no //") }
         let place = rest.dropFirst(2)
-        let host = place.prefix { $0 != "/" }
+        let host = BytePath(place).head
         guard host.isEmpty || host == "localhost" else {
-            throw .invalid("file:\(rest) is on another machine: a path begins with file:///")
+            throw .invalid("\(shown) is on another machine: a path begins with file:///")
         }
-        let bytes = try decoded(place.dropFirst(host.count))
+        let bytes = try decoded(Substring(place.utf8.dropFirst(host.utf8.count)))
         guard !bytes.contains(0), bytes.count > 1 else {
-            throw .invalid("file:\(rest) has no path")
+            throw .invalid("\(shown) has no path")
         }
         return String(decoding: bytes, as: UTF8.self)
     }

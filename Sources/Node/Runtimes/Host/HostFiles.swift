@@ -107,10 +107,10 @@ package enum HostFiles {
         case EEXIST where isFolder(path): return
         case EEXIST: throw HostFailure("mkdir", path, ENOTDIR)
         case ENOENT:
-            guard let slash = path.lastIndex(of: "/"), slash > path.startIndex else {
+            guard let parent = BytePath(path).parent, !parent.isEmpty else {
                 throw HostFailure("mkdir", path, ENOENT)
             }
-            try makeFolder(String(path[..<slash]), mode: mode)
+            try makeFolder(parent, mode: mode)
             try HostCalls.check("mkdir", path) { unsafe mkdir(path, mode) }
         default: throw HostFailure("mkdir", path, errno)
         }

@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import Primitives
 
 /// The mounts that the node makes below its data directory.
 ///
@@ -21,7 +22,7 @@ package enum HostMounts {
             let fields: [ArraySlice<UInt8>] = line.split(separator: 0x20, maxSplits: 5)
             guard fields.count > 4 else { return nil }
             let point: String = unescaped(fields[4])
-            return point == root || point.utf8.starts(with: (root + "/").utf8) ? point : nil
+            return BytePath(point).isWithin(root) ? point : nil
         }
     }
 
@@ -78,7 +79,7 @@ package enum HostMounts {
         }
         var reached: Descriptor = root
         var path: String = "."
-        for name in subPath.split(separator: "/").map(String.init) {
+        for name in BytePath(subPath).components {
             path += "/" + name
             let isNew: Bool = unsafe mkdirat(reached.number, name, mode) == 0
             reached = try open(path)
@@ -86,7 +87,7 @@ package enum HostMounts {
         }
         try detachAll(below: target)
         try HostFiles.remove(target)
-        try HostFiles.makeFolder(String(target[..<(target.lastIndex(of: "/") ?? target.endIndex)]))
+        try HostFiles.makeFolder(BytePath(target).directory)
         if HostFiles.isFolder(reached.path) {
             try HostFiles.makeFolder(target)
         } else {

@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import Primitives
 
 /// What a process is started as, in a session of its own.
 struct ProcessStart {
@@ -130,7 +131,7 @@ enum ProgramSearch {
         for entry in search.split(separator: ":", omittingEmptySubsequences: false) {
             let place = entry.isEmpty ? "." : String(entry)
             let path = place + "/" + name
-            let absolute = path.hasPrefix("/") ? path : folder + "/" + path
+            let absolute = BytePath(path).isAbsolute ? path : folder + "/" + path
             guard let status = HostFiles.status(absolute), status.st_mode.kind == S_IFREG else {
                 continue
             }

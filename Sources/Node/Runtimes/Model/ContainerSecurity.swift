@@ -1,5 +1,6 @@
 internal import Glibc
 package import PodModel
+internal import Primitives
 package import ResourceModel
 
 /// A container's securityContext over its pod's, apart from user and group.
@@ -84,7 +85,7 @@ package enum SecurityProfile: Sendable, Equatable {
         case "Unconfined": self = .unconfined
         case "Localhost":
             let name: String = profile["localhostProfile"].stringValue ?? ""
-            guard !name.isEmpty, !name.split(separator: "/").contains("..") else {
+            guard !name.isEmpty, !BytePath(name).hasDotDot else {
                 throw ConfigurationFailure("invalid localhostProfile \(GoText.quoted(name))")
             }
             self = .localhost(name)

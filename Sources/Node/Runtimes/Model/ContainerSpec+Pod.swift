@@ -1,5 +1,6 @@
 internal import Glibc
 package import PodModel
+internal import Primitives
 package import ResourceModel
 
 /// What a node has made ready for a pod's containers.
@@ -123,7 +124,7 @@ extension ContainerSpec {
             }
             let path = mount["subPath"].stringValue
                 ?? mount["subPathExpr"].stringValue.map { environment.expand([$0])[0] } ?? ""
-            if path.hasPrefix("/") || path.split(separator: "/").contains("..") {
+            if !BytePath(path).isLocal {
                 throw ConfigurationFailure("invalid subPath \(GoText.quoted(path))")
             }
             do throws(HostFailure) {

@@ -72,7 +72,7 @@ package actor ModelFile {
         guard let root else { return file }
         // Asked of the open file, so that a link cannot be swapped in after the check.
         guard let inside = real(try descriptor(root)), let found = real(file),
-            (found + "/").utf8.starts(with: (inside + "/").utf8)
+            BytePath(found).isWithin(inside)
         else { throw .invalid("a symbolic link leads outside the volume") }
         return file
     }

@@ -13,7 +13,7 @@ struct ContainerFolder: Sendable {
     static func execSetting(of id: String) -> String { "KEELSON_EXEC=\(id)" }
 
     /// The container's identifier.
-    var id: String { String(path[path.index(after: path.lastIndex(of: "/")!)...]) }
+    var id: String { BytePath(path).name }
     var specPath: String { path + "/spec.json" }
     var statePath: String { path + "/state.json" }
     var exitPath: String { path + "/exit.json" }

@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Glibc
+internal import Primitives
 
 /// Containers as processes of this machine, without images and without isolation but for what
 /// limits and mounts there are. Each is watched over by a process of its own (`ContainerShim`),
@@ -97,7 +98,7 @@ package actor ProcessRuntime: ContainerRuntime {
         if isTaken { throw .exists(name: spec.name, attempt: spec.attempt) }
         if spec.command.isEmpty { throw .invalid("no command specified") }
         let mounted = spec.mounts.flatMap { [$0.source, $0.target] }
-        for path in [spec.workingDirectory, spec.log.path] + mounted where !path.hasPrefix("/") {
+        for path in [spec.workingDirectory, spec.log.path] + mounted where !BytePath(path).isAbsolute {
             throw .invalid("path \"\(path)\" is not absolute")
         }
         let texts = spec.command + spec.environment + mounted + [spec.workingDirectory]

@@ -25,8 +25,8 @@ struct Supervision {
         let standard: [Descriptor]
         do throws(HostFailure) {
             try folder.keepRoomForExit()
-            if let slash = spec.log.path.lastIndex(of: "/") {
-                try HostFiles.makeFolder(String(spec.log.path[..<slash]))
+            if let parent = BytePath(spec.log.path).parent {
+                try HostFiles.makeFolder(parent)
             }
             log = try HostFiles.open(spec.log.path, O_WRONLY | O_APPEND | O_CREAT)
             let pipes = [try Pipe(), try Pipe()]

@@ -17,7 +17,7 @@ package struct PodVolumes: Sendable {
     package func prepare(
         _ name: String, _ content: VolumeContent
     ) throws(RuntimeFailure) -> String {
-        guard !name.isEmpty, !name.contains("/"), name != ".", name != ".." else {
+        guard BytePath(name).isFileName else {
             throw .invalid("invalid volume name \"\(name)\"")
         }
         let path = folder + "/" + name
@@ -48,7 +48,7 @@ package struct PodVolumes: Sendable {
 
     /// Makes a folder for any user that the containers run as; the one around it is the agent's.
     private func makeFolder(_ path: String) throws(RuntimeFailure) {
-        let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
+        let parent = BytePath(path).directory
         try host { () throws(HostFailure) in
             try HostFiles.makeFolder(parent)
             if !HostFiles.isFolder(path) { try HostFiles.makeFolder(path, mode: 0o777) }
@@ -69,7 +69,7 @@ package struct PodVolumes: Sendable {
     }
 
     private func prepare(_ path: String, _ type: String) throws(RuntimeFailure) {
-        guard path.hasPrefix("/"), !path.split(separator: "/").contains("..") else {
+        guard BytePath(path).isAbsolute, !BytePath(path).hasDotDot else {
             throw RuntimeFailure.invalid("hostPath \"\(path)\" is not absolute or has \"..\"")
         }
         let kind = HostFiles.status(path)?.st_mode.kind

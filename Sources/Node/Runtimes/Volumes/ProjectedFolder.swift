@@ -36,8 +36,8 @@ package struct ProjectedFolder: Sendable {
         try HostFiles.makeFolder(folder, mode: 0o755)
         for file in files {
             let place = folder + "/" + file.path
-            if let slash = file.path.lastIndex(of: "/") {
-                try HostFiles.makeFolder(folder + "/" + file.path[..<slash], mode: 0o755)
+            if let parent = BytePath(file.path).parent {
+                try HostFiles.makeFolder(folder + "/" + parent, mode: 0o755)
             }
             try HostFiles.write(file.bytes, at: place, mode: mode_t(file.mode))
         }
@@ -47,7 +47,7 @@ package struct ProjectedFolder: Sendable {
         try HostFiles.rename(draft, to: path + "/" + Self.current)
         try link(files)
         // Folders that an interrupted replacement has left go as well.
-        for old in HostFiles.names(in: path) where old.hasPrefix("..") {
+        for old in HostFiles.names(in: path) where BytePath(old).starts(with: "..") {
             if old != name && old != Self.current { try HostFiles.removeTree(path + "/" + old) }
         }
         return true
@@ -55,8 +55,8 @@ package struct ProjectedFolder: Sendable {
 
     /// Makes the names of the folder those of the files.
     private func link(_ files: [VolumeFile]) throws(HostFailure) {
-        let wanted = Set(files.map { String($0.path.prefix { $0 != "/" }) })
-        for name in HostFiles.names(in: path) where !name.hasPrefix("..") {
+        let wanted = Set(files.map { BytePath($0.path).head })
+        for name in HostFiles.names(in: path) where !BytePath(name).starts(with: "..") {
             if !wanted.contains(name) { try HostFiles.remove(path + "/" + name) }
         }
         for name in wanted where HostFiles.link(path + "/" + name) == nil {
@@ -89,8 +89,7 @@ package struct ProjectedFolder: Sendable {
     }
 
     private func isWithin(_ path: String) -> Bool {
-        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
-        return !parts.contains { $0.isEmpty || $0 == "." || $0 == ".." } && !path.hasPrefix("..")
-            && !path.utf8.contains(0)
+        let path = BytePath(path)
+        return path.segments.allSatisfy { BytePath($0).isFileName } && !path.starts(with: "..")
     }
 }

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 /// Removes the folders of volumes on a thread of its own: a large one takes minutes, and the tasks
 /// of the whole process share a few threads.
@@ -51,7 +52,7 @@ package actor VolumeFolders {
             let fields = line.split(separator: " ")
             guard fields.count > 4 else { return nil }
             let place = String(fields[4])
-            return place == name || place.hasPrefix(name + "/") ? place : nil
+            return BytePath(place).isWithin(name) ? place : nil
         }
     }
 }

@@ -1,17 +1,17 @@
 internal import Glibc
+internal import Primitives
 
 /// An empty file that says that the folder of a volume was made. It is beside the folder of all
 /// volumes, which may be a disk of its own.
 enum VolumeMark {
     /// Where the mark of `.../volumes/NAME` is: `.../volumes.made/NAME`.
     static func path(of folder: String) -> String {
-        let slash = folder.lastIndex(of: "/") ?? folder.startIndex
-        return "\(folder[..<slash]).made\(folder[slash...])"
+        "\(BytePath(folder).parent ?? "").made/\(BytePath(folder).name)"
     }
 
     /// Leaves the mark of a folder that is there. A power cut must not take the folder alone.
     static func leave(of folder: String) throws(HostFailure) {
-        let volumes = String(folder[..<(folder.lastIndex(of: "/") ?? folder.startIndex)])
+        let volumes = BytePath(folder).directory
         let file = try HostFiles.open(volumes, O_RDONLY | O_DIRECTORY)
         try HostCalls.check("fsync", volumes) { fsync(file.number) }
         try HostFiles.makeFolder(volumes + ".made")

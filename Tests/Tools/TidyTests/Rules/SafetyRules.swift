@@ -17,6 +17,15 @@ let safetyRules: [Rule] = [
         ],
         check: unsafeViolations),
     Rule(
+        "paths are checked for `..` by BytePath, not by Characters",
+        good: ["let a = BytePath(b).hasDotDot", "let a = b.split(separator: \"/\")"],
+        bad: ["let a = b.split(separator: \"/\").contains(\"..\")"],
+        inFile: { file in
+            guard !file.isTest, !file.path.hasSuffix("/BytePath.swift") else { return [] }
+            return file.lines.indices.filter { file.lines[$0].contains(".contains(\"..\")") }
+                .map { Finding($0 + 1, "use BytePath.hasDotDot or BytePath.isLocal") }
+        }),
+    Rule(
         "tasks are structured: no bare `Task { }`",
         good: ["try Task.checkCancellation()", "struct Task2 {}", "// Task { }"],
         bad: [
