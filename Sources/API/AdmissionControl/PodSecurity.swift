@@ -58,12 +58,16 @@ package struct PodSecurity: Sendable, Equatable {
         guard level != .privileged else { return [] }
         var checks: PodSecurityChecks = PodSecurityChecks(pod, minor: Self.minor(version) ?? .max)
         checks.run(isRestricted: level == .restricted)
-        return checks.violations
+        return checks.violations + HostAccessChecks.violations(of: pod["spec"])
     }
 
     /// `PodSecurity "level:version": ...`; nil if the pod complies.
     package func complaint(about pod: JSON) -> String? {
-        let found: [String] = violations(of: pod).map { "\($0) (\($1))" }
+        complaint(listing: violations(of: pod))
+    }
+
+    func complaint(listing violations: [(control: String, detail: String)]) -> String? {
+        let found: [String] = violations.map { "\($0) (\($1))" }
         return found.isEmpty ? nil : "PodSecurity \(title): \(found.joined(separator: ", "))"
     }
 

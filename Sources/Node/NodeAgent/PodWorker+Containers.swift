@@ -63,6 +63,9 @@ extension PodWorker {
                 if let made { try await runtime.removeContainer(made.id) }
                 let store = ImageReference.isHost(container["image"].stringValue ?? "")
                     ? nil : runtime.images
+                if store == nil, !records.contains(where: { $0.spec.name == name }) {
+                    try await checkHostProcessIsAllowed()
+                }
                 try await checkFields(of: container, isProcess: store == nil)
                 var image: ImageRecord?
                 if let store {

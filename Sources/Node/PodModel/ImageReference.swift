@@ -9,7 +9,7 @@ package struct ImageReference: Sendable, Equatable, CustomStringConvertible {
     package var version: String
 
     /// Whether a container of this image runs the machine's own programs.
-    package static func isHost(_ image: String) -> Bool { image.isEmpty || image == "host" }
+    package static func isHost(_ image: String) -> Bool { HostAccess.isHostImage(image) }
 
     /// Nil for a text that is no image name.
     package init?(_ text: String) {

@@ -11,7 +11,7 @@ extension APIService {
             return [spec["uri"], spec["include"]]
         }
         guard source(object) != source(old),
-            source(object)[0].stringValue?.hasPrefix("file:") == true
+            HostAccess.isNodeFile(source(object)[0].stringValue ?? "")
         else { return }
         let pods: AccessAttributes = AccessAttributes(
             verb: "create", group: "", resource: "pods", namespace: call.address.namespace ?? "")

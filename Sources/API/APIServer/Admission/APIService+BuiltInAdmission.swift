@@ -10,6 +10,7 @@ extension APIService {
     static let checkedKinds: Set<String> = [
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
         "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
+        "Model", "ModelDeployment", "ServingRuntime",
     ]
 
     /// Pods that are examined when a namespace gets a stricter level.
@@ -31,6 +32,14 @@ extension APIService {
                 throw request.forbidden("violates \(complaint)")
             }
             warn(about: object, request, call)
+        case "Model", "ModelDeployment", "ServingRuntime":
+            func complaint(_ mode: String) -> String? {
+                PodSecurity(mode, namespace: request.namespaceObject)
+                    .complaint(aboutServing: object, old: request.oldObject)
+            }
+            if let text = complaint("enforce") { throw request.forbidden("violates \(text)") }
+            if let text = complaint("warn") { call.warnings.add(["would violate \(text)"]) }
+            if let text = complaint("audit") { audit("would violate \(text)", request, call) }
         case "PersistentVolumeClaim":
             if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
                 try checkLimits(request) { $0.problems(ofClaim: object) }

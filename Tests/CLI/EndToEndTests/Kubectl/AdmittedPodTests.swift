@@ -26,6 +26,27 @@ import Testing
         spec: {selector: {app: web}, ports: [{port: PORT}]}
         """
 
+    @Test func `the process runtime starts no pod under Pod Security, and says why`() throws {
+        let plane = try ControlPlane(roles: nil)
+        let pods = PodProcesses(of: plane)
+        defer { pods.end() }
+        let (label, mark) = ("pod-security.kubernetes.io/enforce", plane.scratch.path + "/ran")
+        try plane("create", "namespace", "team")
+        try plane("label", "namespace", "team", label + "=baseline")
+        try plane(
+            "run", "p", "--namespace=team", "--image=busybox", "--restart=Never", "--command", "--",
+            "touch", mark)
+        try eventually("the reason in the pod's status") {
+            let status = try plane("get", "pod/p", "--namespace=team", "-o", "jsonpath={.status}")
+            return status.contains("enforces PodSecurity") ? true : nil
+        }
+        #expect(!FileManager.default.fileExists(atPath: mark))
+        try plane("label", "namespace", "team", label + "-")
+        try eventually("the pod's start") {
+            FileManager.default.fileExists(atPath: mark) ? true : nil
+        }
+    }
+
     @Test func `its manifest shows no change, and the proxy reaches it`() throws {
         let plane = try ControlPlane(roles: nil)
         let pods = PodProcesses(of: plane)
