@@ -97,7 +97,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd drill faults mutants
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # The end-to-end suites that are about the command line.
@@ -294,9 +294,33 @@ faults: tools $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a clu
 	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash $(SCENARIOS)/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
 	    $$(($(MINUTES) * 60)) $(SEED)
 
-.build/495e27a/.build/release/keelson:
-	mkdir -p .build/495e27a && git archive 495e27a | tar -x -C .build/495e27a
-	cd .build/495e27a && $(BUILD) $(RELEASE) --product keelson
+# The binary of an earlier commit.
+.build/%/.build/release/keelson:
+	mkdir -p .build/$* && git archive $* | tar -x -C .build/$*
+	cd .build/$* && $(BUILD) $(RELEASE) --product keelson
+
+MACHINE := /usr/bin/python3 -B Tests/Node/ContainerTests/Machine
+MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git iproute2 lz4 $\
+	mmdebstrap openssl python3 qemu-system-x86 qemu-utils systemd xz-utils zstd
+DEBIAN ?= 12 13
+STEPS ?=
+# The binary whose package the step `upgrade` begins with.
+PREVIOUS ?= .build/959ea89/.build/release/keelson
+UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))
+test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Installs the package on emulated machines; as root (DEBIAN= STEPS= SEED=)
+	@$(call install,$(MACHINE_PACKAGES))
+	$(MACHINE)/main.py --keelson '$(PROGRAM)' --releases $(DEBIAN) $(if $(STEPS),--steps $(STEPS)) \
+	    $(if $(UPGRADES),--previous '$(PREVIOUS)') $(if $(SEED),--seed $(SEED))
+
+# Its programs are only unpacked, and come first on the tests' PATH.
+CONTAINERD2 := $(abspath $(TOOLS))/containerd2
+test-containerd2: tools ## Runs the container scenarios on containerd 2; as root (FILTER=pattern)
+	@$(call install,debian-archive-keyring)
+	@[ -d $(CONTAINERD2) ] || $(MACHINE)/debian.py sid containerd $(CONTAINERD2)
+	@$(CONTAINERD2)/usr/bin/containerd --version | grep ' v\?2\.'
+	@$(call build_only,ContainerTests PodNetworkTests keelson)
+	PATH=$(CONTAINERD2)/usr/bin:$$PATH KEELSON_TEST_PATH=$(CONTAINERD2)/usr/bin $(TEST) $(LIVE_WIDTH) \
+	    --filter '^(ContainerTests|PodNetworkTests\.PodNetworkTests)[./]$(if $(FILTER),.*$(FILTER))'
 
 newcomer: tools ## Follows README.md from an empty directory, with the real build (some 10 minutes)
 	@$(call build_only,EndToEndTests keelson)

@@ -289,7 +289,7 @@ let node: [Module] = [
         ResourceModel ServiceModel
         """,
         exclude: ["Support/server.py"]),
-    module(.node, "ContainerTests", .liveTests, "Containerd ResourceModel"),
+    module(.node, "ContainerTests", .liveTests, "Containerd ResourceModel", exclude: ["Machine"]),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
     module(.node, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.

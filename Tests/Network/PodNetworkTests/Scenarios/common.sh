@@ -1,7 +1,9 @@
 # Sourced by each scenario: `bash SCENARIO.sh PATH/TO/keelson [ARGUMENT...]`, as root.
 KEELSON=$(readlink -f "${1:?usage: $0 PATH/TO/keelson}")
 if [ "$$" != 1 ]; then
-    exec env -i --default-signal PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 \
+    # KEELSON_TEST_PATH is a directory whose programs replace the machine's, such as containerd.
+    exec env -i --default-signal LC_ALL=C.UTF-8 \
+        PATH="${KEELSON_TEST_PATH:+$KEELSON_TEST_PATH:}/usr/sbin:/usr/bin:/sbin:/bin" \
         PATIENCE="${PATIENCE:-180}" timeout --signal=KILL "${TIME_LIMIT:-1500}" \
         unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$KEELSON" "${@:2}"
 fi

@@ -1,0 +1,48 @@
+"""Assertions, and waiting by polling."""
+
+import http.client
+import os
+import time
+from collections.abc import Callable
+from typing import TypeVar
+
+# An emulated machine on a busy host is slow. Only a failing test spends this.
+PATIENCE_SECONDS: int = int(os.environ.get("PATIENCE", "600"))
+
+Value = TypeVar("Value")
+
+
+class Failure(Exception):
+    pass
+
+
+# What a machine that is starting, stopping or broken causes.
+ERRORS: tuple[type[Exception], ...] = (Failure, OSError, http.client.HTTPException)
+
+
+def expect(condition: object, message: str) -> None:
+    if not condition:
+        raise Failure(message)
+
+
+def expect_equal(what: str, found: object, wanted: object) -> None:
+    expect(found == wanted, f"{what} is {found!r}, not {wanted!r}")
+
+
+def expect_in(wanted: str, text: str) -> None:
+    expect(wanted in text, f"{wanted!r} is not in:\n{text}")
+
+
+def eventually(what: str, attempt: Callable[[], Value | None], pause: float = 1) -> Value:
+    """Repeats the attempt until it returns something true."""
+    deadline: float = time.monotonic() + PATIENCE_SECONDS
+    while True:
+        last: object
+        try:
+            last = result = attempt()
+            if result:
+                return result
+        except ERRORS as error:
+            last = error
+        expect(time.monotonic() < deadline, f"not in time: {what}; the last attempt gave: {last}")
+        time.sleep(pause)
