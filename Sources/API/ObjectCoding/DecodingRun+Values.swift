@@ -33,7 +33,10 @@ extension DecodingRun {
             var wrapper: ProtobufReader = try Self.message(&message)
             var items: [JSON] = []
             while let number = try Self.next(&wrapper) {
-                guard number == 1 else { throw DecodingFailure(.unknownField(number)) }
+                guard number == 1 else {
+                    try Self.skip(&wrapper)
+                    continue
+                }
                 if let item = try value(&wrapper, list.items, depth: depth + 1) {
                     items.append(item)
                 }
@@ -63,7 +66,10 @@ extension DecodingRun {
         var message = message
         var text = "0"
         while let number = try next(&message) {
-            guard number == 1 else { throw DecodingFailure(.unknownField(number)) }
+            guard number == 1 else {
+                try skip(&message)
+                continue
+            }
             text = try self.text(&message)
         }
         return .string(text)
@@ -82,7 +88,7 @@ extension DecodingRun {
             case 1: isText = try int64(&message) == 1
             case 2: value = try int64(&message)
             case 3: text = try self.text(&message)
-            default: throw DecodingFailure(.unknownField(number))
+            default: try skip(&message)
             }
         }
         return isText ? .string(text) : try integer(value, IntegerRules())
@@ -100,7 +106,7 @@ extension DecodingRun {
             switch number {
             case 1: seconds = try int64(&message)
             case 2: nanoseconds = try int64(&message)
-            default: throw DecodingFailure(.unknownField(number))
+            default: try skip(&message)
             }
         }
         guard (-62_135_596_800...253_402_300_799).contains(seconds),
@@ -117,7 +123,10 @@ extension DecodingRun {
         var message = message
         var raw: Bytes = []
         while let number = try next(&message) {
-            guard number == 1 else { throw DecodingFailure(.unknownField(number)) }
+            guard number == 1 else {
+                try skip(&message)
+                continue
+            }
             do { raw = try message.readBytes() } catch { throw failure(error) }
         }
         if raw.isEmpty { return nil }
@@ -141,6 +150,10 @@ extension DecodingRun {
         _ message: inout ProtobufReader
     ) throws(DecodingFailure) -> ProtobufReader {
         do { return try message.message() } catch { throw failure(error) }
+    }
+
+    static func skip(_ message: inout ProtobufReader) throws(DecodingFailure) {
+        do { try message.skip() } catch { throw failure(error) }
     }
 
     static func text(_ message: inout ProtobufReader) throws(DecodingFailure) -> String {

@@ -10,8 +10,6 @@ package struct ObjectCodingError: Error, Sendable, Equatable {
         case encoded(String)
         /// The bytes are no protobuf of the expected form.
         case protobuf(ProtobufError)
-        /// The kind has no field of this number.
-        case unknownField(Int)
         /// A field that is there once is there twice.
         case repeatedField
         /// A number does not fit 32 bits.
@@ -49,7 +47,6 @@ extension ObjectCodingError: CustomStringConvertible {
         case .noMagic: "the body does not begin with the bytes 6b 38 73 00"
         case .encoded(let how): "the object inside the body is encoded as \(how)"
         case .protobuf(let error): Self.text(of: error)
-        case .unknownField(let number): "unknown field number \(number)"
         case .repeatedField: "the field is there twice"
         case .outOfRange(let number): "\(number) does not fit 32 bits"
         case .timeOutOfRange: "the time is not within the years 1 to 9999"

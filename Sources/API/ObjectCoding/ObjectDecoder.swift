@@ -6,7 +6,8 @@ import Wire
 ///
 /// Kubernetes' encoders write fields with an empty text, zero or false also when they are absent;
 /// like Go's JSON encoder this decoder leaves those out, unless their schema says that such a
-/// value means something (`Field.keepsZero`) or the field must be there.
+/// value means something (`Field.keepsZero`) or the field must be there. Fields of other versions of
+/// Kubernetes are skipped.
 package struct ObjectDecoder: Sendable {
     /// How deep messages may be nested, as in protobuf's own libraries.
     package static let depthMax = 100
@@ -49,7 +50,7 @@ struct DecodingFailure: Error {
 struct DecodingRun {
     let schemas: [String: ObjectSchema]
     /// Names and indexes on the way to the value being read; left as they are after a failure.
-    private var places: [String] = []
+    var places: [String] = []
     private var valueCount = 0
 
     init(schemas: [String: ObjectSchema]) {
@@ -76,7 +77,10 @@ struct DecodingRun {
             }
             // Go's embedded structs are messages of their own, whose fields JSON has here.
             var inner = fields.filter { $0.messageNumber % Field.nestingBase == number }
-            guard !inner.isEmpty else { throw DecodingFailure(.unknownField(number)) }
+            guard !inner.isEmpty else {
+                try readUnlisted(&message, fields, into: &object, depth: depth)
+                continue
+            }
             for index in inner.indices { inner[index].messageNumber /= Field.nestingBase }
             try read(try Self.message(&message), inner, into: &object, depth: depth + 1)
         }
@@ -137,7 +141,7 @@ struct DecodingRun {
                 places.append(key)
                 value = try self.value(&entry, schema, depth: depth + 1)
                 places.removeLast()
-            default: throw DecodingFailure(.unknownField(number))
+            default: try Self.skip(&entry)
             }
         }
         members[key] = value ?? Self.absentValue(schema)

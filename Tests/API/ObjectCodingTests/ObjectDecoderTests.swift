@@ -91,12 +91,60 @@ import Wire
         #expect(limits == ["cpu": "500m"])
     }
 
-    @Test func `what has no place in the kind is refused with its number and place`() {
-        #expect(throws: failure(.unknownField(99), at: "spec.template.spec")) {
-            try decodeDeployment { message in
-                message.message(2) { $0.message(3) { $0.message(2) { $0.varint(99, 1) } } }
+    @Test func `unknown fields are skipped at every level`() throws {
+        func strangers(_ message: inout MessageBytes) {
+            message.varint(99, 1)
+            message.text(100, "")
+            message.message(101) { $0.text(1, "inner") }
+        }
+        let object = try decodeDeployment { message in
+            strangers(&message)
+            message.message(1) { metadata in
+                metadata.text(15, "")
+                metadata.text(1, "web")
+                metadata.message(8) { time in
+                    strangers(&time)
+                    time.varint(1, 1_700_000_000)
+                }
+                metadata.message(11) { entry in
+                    entry.text(1, "app")
+                    strangers(&entry)
+                    entry.text(2, "web")
+                }
+            }
+            message.message(2) { spec in
+                spec.message(4) { strategy in
+                    strategy.message(2) { rolling in
+                        rolling.message(2) { share in
+                            strangers(&share)
+                            share.varint(2, 2)
+                        }
+                    }
+                }
             }
         }
+        #expect(
+            object["metadata"]
+                == [
+                    "name": "web", "creationTimestamp": "2023-11-14T22:13:20Z",
+                    "labels": ["app": "web"],
+                ])
+        #expect(object["spec"] == ["strategy": ["rollingUpdate": ["maxSurge": 2]]])
+    }
+
+    @Test func `the unions of a CRD's schema are read, not skipped`() throws {
+        var message = MessageBytes()
+        message.message(24) { $0.message(1) { $0.message(30) { $0.varint(1, 1) } } }
+        message.message(30) { wrapper in
+            wrapper.varint(1, 1)
+            wrapper.message(2) { $0.text(5, "string") }
+        }
+        let schema = try #require(
+            BuiltInKinds.schemas.first { $0.key.hasSuffix("JSONSchemaProps") }?.value)
+        let object = try ObjectDecoder(schemas: BuiltInKinds.schemas)
+            .object(in: try envelope("v1", "X", message.bytes), schema: schema)
+        #expect(object["items"] == ["additionalProperties": true])
+        #expect(object["additionalProperties"] == ["type": "string"])
     }
 
     @Test func `a field of another type is refused with its place`() {

@@ -57,9 +57,13 @@ struct RequestBody: Sendable {
             guard let schema = schema(envelope.apiVersion, envelope.kind) else {
                 return ["apiVersion": .string(envelope.apiVersion), "kind": .string(envelope.kind)]
             }
-            return try decoder.object(in: envelope, schema: schema)
+            if schema.fields.contains(where: { $0.number > 0 }) {
+                return try decoder.object(in: envelope, schema: schema)
+            }
         } catch {
             throw .badRequest("invalid protobuf: \(error)")
         }
+        // A custom resource has no field numbers: all of it would be skipped.
+        throw .unsupportedMediaType([jsonType, yamlType])
     }
 }

@@ -145,10 +145,7 @@ extension WrongInputs {
             message(
                 "an endless number", envelope(Bytes(repeating: 0xFF, count: 11)),
                 "too long"),
-            message("an unknown field", envelope(field(9, [])), "unknown field number 9"),
-            message(
-                "an unknown field inside", envelope(field(1, [0x78, 0x01])),
-                "metadata: unknown field number 15"),
+            message("an unknown field that is cut", envelope([0x4A, 0x05]), "truncated"),
             message("metadata twice", envelope(metadata + metadata), "metadata: the field"),
             message("a name that is a number", envelope(field(1, [0x08, 0x01])), "metadata.name: "),
             message(
@@ -166,7 +163,7 @@ extension WrongInputs {
             WrongInput(
                 "of a kind without numbers", "POST", CustomResourceTests.widgets,
                 envelope(metadata, "example.com/v1", "Widget"),
-                type: "application/vnd.kubernetes.protobuf", 400, "BadRequest"),
+                type: "application/vnd.kubernetes.protobuf", 415, "UnsupportedMediaType"),
             WrongInput(
                 "nothing inside", "POST", WrongInput.maps, Bytes("k8s\0".utf8),
                 type: "application/vnd.kubernetes.protobuf", 422, "Invalid",
