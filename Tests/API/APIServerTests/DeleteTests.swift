@@ -208,6 +208,51 @@ import Testing
         }
     }
 
+    @Test func `a namespace loses its pods first, and says what it waits for`() async throws {
+        try await TestServer.run { server in
+            let room = "/api/v1/namespaces/room"
+            _ = try await server.send(
+                "POST", "/api/v1/namespaces",
+                ["apiVersion": "v1", "kind": "Namespace", "metadata": ["name": "room"]])
+            var held = ObjectTests.configMap("held")
+            held["metadata"]["finalizers"] = ["example.com/b"]
+            for map in [held, ObjectTests.configMap("free")] {
+                _ = try await server.send("POST", "\(room)/configmaps", map)
+            }
+            let pod = try await server.send(
+                "POST", "\(room)/pods",
+                [
+                    "apiVersion": "v1", "kind": "Pod",
+                    "metadata": ["name": "p", "finalizers": ["example.com/a"]],
+                    "spec": ["containers": [["name": "c", "image": "i"]]],
+                ])
+            try #require(pod.status == 201, "\(pod.text)")
+            let watch = try await server.open(
+                "GET", "/api/v1/namespaces?watch=true&fieldSelector=metadata.name%3Droom")
+            var lines = watch.lines()
+            _ = try await server.send("DELETE", room)
+            for (path, finalizer, free) in [("pods/p", "a", 200), ("configmaps/held", "b", 404)] {
+                let waits = "remaining: \(path.prefix { $0 != "/" }). has 1 resource instances"
+                var event = await lines.next()
+                while event?.encodedText.contains(waits) == false { event = await lines.next() }
+                let conditions = event["object"]["status"]["conditions"].arrayValue ?? []
+                #expect(
+                    conditions.map { $0["status"] } == ["False", "False", "False", "True", "True"])
+                #expect(conditions.map { $0["type"] }.contains("NamespaceDeletionContentFailure"))
+                let finalizers = conditions.last["message"].stringValue ?? ""
+                #expect(finalizers.hasSuffix(": example.com/\(finalizer) in 1 resource instances"))
+                #expect(try await server.send("GET", "\(room)/configmaps/free").status == free)
+                _ = try await server.send(
+                    "PATCH", "\(room)/\(path)", ["metadata": ["finalizers": .null]],
+                    type: "application/merge-patch+json")
+            }
+            var event = await lines.next()
+            while event != nil, event["type"] != "DELETED" { event = await lines.next() }
+            #expect(event["type"] == "DELETED")
+            try await watch.hangUp()
+        }
+    }
+
     /// The namespace is looked at, then goes, and only then the object is written.
     @Test func `nothing is made in a namespace that has gone meanwhile`() async throws {
         try await TestServer.run { server in

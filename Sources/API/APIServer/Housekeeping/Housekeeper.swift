@@ -73,7 +73,7 @@ struct Housekeeper: Sendable {
         }
         let read = CustomDefinition(whole, metadata: service.registry.metadataSchema)
         if let first = read.resources.first {
-            guard try await empty(first, namespace: nil) else { return false }
+            guard try await empty(first, namespace: nil).isEmpty else { return false }
         }
         // Whoever watches the objects may not hear of the last ones, and cannot ask for them once
         // the definition is gone: what they owned would stay.
@@ -111,39 +111,65 @@ struct Housekeeper: Sendable {
         let name = namespace["metadata"]["name"].stringValue ?? ""
         let finalizers = namespace["spec"]["finalizers"].arrayValue ?? []
         guard finalizers.contains("kubernetes") else { return true }
-        var isEmpty = true
-        let contents = service.registry.contents
         // Each resource once. The version in which it is stored need not be served.
-        for kept in contents.resources
-        where kept.kind.isNamespaced && !kept.isVirtual
-            && kept.kind.version == kept.versions.first
-        {
-            isEmpty = try await empty(kept, namespace: name) && isEmpty
+        let resources = service.registry.contents.resources.filter {
+            $0.kind.isNamespaced && !$0.isVirtual && $0.kind.version == $0.versions.first
         }
-        guard isEmpty else { return false }
-        var next = namespace
-        let rest = finalizers.filter { $0 != "kubernetes" }
-        next["spec", default: .emptyObject]["finalizers"] = rest.isEmpty ? nil : .array(rest)
-        return try await replace(next, object.revision, resource, name) != nil
+        // Pods keep their NetworkPolicies, Secrets and accounts until they are gone (KEP-5080).
+        let pods = resources.filter { $0.kind.group.isEmpty && $0.kind.resource == "pods" }
+        var remains = await remains(afterEmptying: pods, in: name)
+        if remains.isEmpty { remains = await self.remains(afterEmptying: resources, in: name) }
+        var next = remains.reported(in: namespace, nowSeconds: service.surroundings.now())
+        if remains.isEmpty {
+            let rest = finalizers.filter { $0 != "kubernetes" }
+            next["spec", default: .emptyObject]["finalizers"] = rest.isEmpty ? nil : .array(rest)
+        }
+        guard next != namespace else { return false }
+        do throws(APIFailure) {
+            return try await replace(next, object.revision, resource, name) != nil
+                && remains.isEmpty
+        } catch {
+            // A full store takes no conditions, and is relieved by the namespaces that follow.
+            if remains.isEmpty { throw error }
+            return false
+        }
     }
 
-    /// Deletes all objects of a resource; answers whether none is left.
+    private func remains(
+        afterEmptying resources: [ServedResource], in namespace: String
+    ) async -> NamespaceRemains {
+        var remains = NamespaceRemains()
+        for resource in resources {
+            do throws(APIFailure) {
+                remains.add(try await empty(resource, namespace: namespace), of: resource.kind)
+            } catch {
+                service.log.warning(
+                    "failed to empty namespace; retrying",
+                    metadata: ["namespace": "\(namespace)", "reason": "\(error.message)"])
+                remains.failure = "\(resource.kind.resource): \(error.message)"
+                break
+            }
+        }
+        return remains
+    }
+
+    /// Deletes all objects of a resource; answers with those that have to wait.
     private func empty(
         _ resource: ServedResource, namespace: String?
-    ) async throws(APIFailure) -> Bool {
-        var isEmpty = true
+    ) async throws(APIFailure) -> [VersionedObject] {
+        var waiting: [VersionedObject] = []
         for found in try await all(resource, namespace: namespace).found {
             // Its key says enough, also of what cannot be read.
             let name = found.key.split(separator: UInt8(ascii: "/")).last ?? []
             do throws(APIFailure) {
                 let removal = try await service.remove(
                     resource, found.key, String(decoding: name, as: UTF8.self), DeleteOptions())
-                if case .marked = removal { isEmpty = false }
+                if case .marked(let object) = removal { waiting.append(object) }
             } catch where error.code == 404 {
                 // Somebody else was faster.
             }
         }
-        return isEmpty
+        return waiting
     }
 
     /// Writes an object as it is next, or deletes it if it has lost its last finalizer.
