@@ -91,6 +91,7 @@ let base: [Module] = [
     module(.base, "MockS3", .testSupport, "HTTPClient ObjectStorage", exclude: ["s3.py"]),
     module(.base, "ObjectStorageTests", .liveTests, "HTTPClient MockS3 ObjectStorage Primitives"),
     module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
+    module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
     module(.base, "TestSupport", .testSupport, exclude: ["free_ports.py"]),
 ]
@@ -120,8 +121,9 @@ let store: [Module] = [
     module(
         .store, "EtcdServer", .library,
         """
-        AccessControl CCredentials CMalloc CYAML Certificates Environment EtcdAPI EtcdGateway
-        Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel Transport Wire
+        AccessControl CCredentials CMalloc CYAML Certificates Console Environment EtcdAPI
+        EtcdGateway Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel
+        Transport Wire
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
@@ -183,7 +185,7 @@ let api: [Module] = [
     module(
         .api, "APIServer", .library,
         """
-        APIClient Admission AdmissionControl Authorization CEL Certificates CustomResources
+        APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
         Environment HTTPClient Joining Kinds Logging Manifests NIOCore NIOPosix NameService
         ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
         ZoneDatabase
@@ -299,7 +301,9 @@ let node: [Module] = [
 let network: [Module] = [
     module(.network, "ServiceModel", .vocabulary),
     module(.network, "NameService", .pure, "Primitives ServiceModel", release: "-Osize"),
-    module(.network, "NameServer", .library, "NIOCore NIOPosix NameService Primitives ServiceModel"),
+    module(
+        .network, "NameServer", .library,
+        "Console NIOCore NIOPosix NameService Primitives ServiceModel"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
     module(.network, "HostNetwork", .library, "CSpawn ServiceModel ServiceRules", release: "-Osize"),
@@ -308,7 +312,7 @@ let network: [Module] = [
     module(.network, "GatewayModel", .pure, release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        "CNGHTTP2 GatewayModel NIOCore NIOHTTP1 NIOPosix Primitives Transport",
+        "CNGHTTP2 Console GatewayModel NIOCore NIOHTTP1 NIOPosix Primitives Transport",
         release: "-enforce-exclusivity=unchecked"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
     module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
@@ -367,7 +371,7 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library,
         """
-        BackupArchive Logging
+        BackupArchive ClusterConnection HTTPClient Logging
         ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots Kinds
         NIOCore NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
         """,

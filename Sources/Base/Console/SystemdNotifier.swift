@@ -40,6 +40,6 @@ package enum SystemdNotifier {
     }
 
     private static func complain(_ code: Int32) {
-        StandardStream.error.offer("cannot notify systemd: \(ConsoleError(code: code))\n")
+        LogQueue.standardError.append("cannot notify systemd: \(ConsoleError(code: code))\n")
     }
 }

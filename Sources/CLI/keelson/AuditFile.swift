@@ -1,13 +1,34 @@
 internal import APIServer
+internal import Console
 internal import FoundationEssentials
 internal import Glibc
 internal import Logging
 internal import Synchronization
 
+/// Keeps the writes of the audit log off the path of requests.
+struct QueuedAudit: AuditSink {
+    private let queue: LogQueue
+
+    init(_ file: AuditFile, log: Logger) {
+        queue = LogQueue(
+            bytesMax: 16 << 20, sink: { file.write($0) },
+            reportDrops: { count in
+                // A write that fails has been logged with its reason.
+                guard !file.isFailing else { return false }
+                log.error("dropped audit events", metadata: ["count": "\(count)"])
+                return true
+            })
+    }
+
+    var nowMicroseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1_000_000) }
+
+    func append(_ line: [UInt8]) { queue.append(line) }
+}
+
 /// The file of `--audit-log-path`. At its size limit it becomes `PATH.1`, and older ones move up.
 ///
-/// SAFETY: the C functions only read the paths and bytes that they are lent.
-final class AuditFile: AuditSink {
+/// SAFETY: the C functions only read the paths that they are lent.
+final class AuditFile: Sendable {
     private struct State {
         var descriptor: Int32
         var size: Int
@@ -33,19 +54,22 @@ final class AuditFile: AuditSink {
         state = Mutex(State(descriptor: descriptor, size: max(0, lseek(descriptor, 0, SEEK_END))))
     }
 
-    var nowMicroseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1_000_000) }
+    var isFailing: Bool { state.withLock { $0.isFailing } }
 
-    func append(_ line: [UInt8]) {
+    /// Blocks until the line is written, and returns whether it was.
+    func write(_ line: [UInt8]) -> Bool {
         state.withLock { state in
             if state.size > 0, line.count > bytesMax - state.size { rotate(&state) }
-            let written: Int = unsafe write(state.descriptor, line, line.count)
-            if written != line.count, !state.isFailing {
+            let isWritten: Bool = LogQueue.write(line, to: state.descriptor)
+            if !isWritten, !state.isFailing {
+                let reason: String = Self.lastError
                 log.error(
                     "failed to write the audit log; events are lost",
-                    metadata: ["reason": "\(written < 0 ? Self.lastError : "short write")"])
+                    metadata: ["reason": "\(reason)"])
             }
-            state.isFailing = written != line.count
-            state.size += max(0, written)
+            state.isFailing = !isWritten
+            if isWritten { state.size += line.count }
+            return isWritten
         }
     }
 

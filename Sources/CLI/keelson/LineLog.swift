@@ -8,8 +8,7 @@ internal import Logging
 struct LineLog: LogHandler {
     var logLevel = Logger.Level.info
     var metadata: Logger.Metadata = [:]
-    /// Where lines go instead of standard error.
-    var outputs: LogOutputs?
+    var outputs: LogOutputs
     var writesJSON: Bool = false
 
     subscript(metadataKey key: String) -> Logger.Metadata.Value? {
@@ -18,27 +17,31 @@ struct LineLog: LogHandler {
     }
 
     func log(event: LogEvent) {
-        var text = "\(Self.time()) \(Self.name(event.level)) \(event.message)"
         let facts = metadata.merging(event.metadata ?? [:]) { $1 }
-        for (name, value) in facts.sorted(by: { $0.key < $1.key }) {
-            text += " \(name)=\(Self.quoted("\(value)"))"
-        }
-        if let error = event.error { text += " error=\(Self.quoted("\(error)"))" }
-        text = TerminalText.escaped(text).replacing("\n", with: "\\n")
         if event.level == .error {
             FailingJobs.note(
                 "\(event.message)", reason: (facts["reason"] ?? facts["error"]).map { "\($0)" } ?? "")
         }
+        outputs.write(
+            Self.line(
+                event.level, "\(event.message)", facts, error: event.error, writesJSON: writesJSON))
+    }
+
+    /// With its newline.
+    static func line(
+        _ level: Logger.Level, _ message: String, _ metadata: Logger.Metadata,
+        error: (any Error)? = nil, writesJSON: Bool
+    ) -> String {
+        var facts: [(String, String)] = metadata.sorted { $0.key < $1.key }
+            .map { ($0.key, "\($0.value)") }
+        if let error { facts.append(("error", "\(error)")) }
         if writesJSON {
-            var fields: [(String, String)] = [
-                ("level", Self.name(event.level)), ("ts", Self.time()), ("msg", "\(event.message)"),
-            ]
-            fields += facts.sorted { $0.key < $1.key }.map { ($0.key, "\($0.value)") }
-            if let error = event.error { fields.append(("error", "\(error)")) }
-            text = LogOutputs.object(fields)
+            let head: [(String, String)] = [("level", name(level)), ("ts", time()), ("msg", message)]
+            return LogOutputs.object(head + facts) + "\n"
         }
-        guard let outputs else { return StandardStream.error.offer(text + "\n") }
-        outputs.write(text + "\n")
+        var text = "\(time()) \(name(level)) \(message)"
+        for (name, value) in facts { text += " \(name)=\(quoted(value))" }
+        return TerminalText.escaped(text).replacing("\n", with: "\\n") + "\n"
     }
 
     private static func name(_ level: Logger.Level) -> String {
@@ -89,7 +92,8 @@ struct LineLog: LogHandler {
 extension LineLog {
     /// A logger that writes to standard error from a level on, named as etcd does.
     static func logger(level: String) -> Logger {
-        var log = Logger(label: "keelson") { _ in LineLog() }
+        let handler = LineLog(outputs: LogOutputs())
+        var log = Logger(label: "keelson") { _ in handler }
         log.logLevel = self.level(level)
         return log
     }

@@ -5,16 +5,18 @@ internal import Logging
 
 /// The destinations of `--log-outputs`. Files are appended to, so they can be truncated in place.
 ///
-/// SAFETY: the C functions read a path or a buffer that outlives the call.
+/// SAFETY: the C functions read a path that outlives the call.
 struct LogOutputs: Sendable {
-    private var streams: [Int32] = []
-    private var files: [Int32] = []
+    private var queues: [LogQueue] = []
+
+    /// Standard error, as text.
+    init() { add(STDERR_FILENO, writesJSON: false) }
 
     /// - Throws: which file cannot be opened.
-    init(_ names: [String]) throws(SettingsError) {
+    init(_ names: [String], writesJSON: Bool) throws(SettingsError) {
         for name in names {
             if name == "stderr" || name == "stdout" {
-                streams.append(name == "stderr" ? STDERR_FILENO : STDOUT_FILENO)
+                add(name == "stderr" ? STDERR_FILENO : STDOUT_FILENO, writesJSON: writesJSON)
                 continue
             }
             let file: Int32 = unsafe open(name, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o640)
@@ -22,14 +24,22 @@ struct LogOutputs: Sendable {
                 let reason: String = unsafe String(cString: strerror(errno))
                 throw .contradiction("cannot open \(name) for --log-outputs: \(reason)")
             }
-            files.append(file)
+            add(file, writesJSON: writesJSON)
         }
     }
 
-    /// A line that cannot be written is lost: there is nowhere to report it.
+    /// Each destination has its own queue, so one that is stuck does not hold up the others.
+    private mutating func add(_ descriptor: Int32, writesJSON: Bool) {
+        queues.append(
+            LogQueue(descriptor: descriptor) { count in
+                LineLog.line(
+                    .warning, "dropped log lines", ["count": "\(count)"], writesJSON: writesJSON)
+            })
+    }
+
+    /// Never blocks.
     func write(_ line: String) {
-        for stream in streams { StandardStream(rawValue: stream)?.offer(line) }
-        for file in files { _ = unsafe Glibc.write(file, line, line.utf8.count) }
+        for queue in queues { queue.append(line) }
     }
 
     /// A JSON object of strings.
@@ -55,7 +65,8 @@ extension LineLog {
     static func logger(for settings: StoreSettings) -> Logger {
         do {
             let handler: LineLog = LineLog(
-                outputs: try LogOutputs(settings.logOutputs), writesJSON: settings.logsJSON)
+                outputs: try LogOutputs(settings.logOutputs, writesJSON: settings.logsJSON),
+                writesJSON: settings.logsJSON)
             var log: Logger = Logger(label: "keelson") { _ in handler }
             log.logLevel = level(settings.logLevel)
             return log

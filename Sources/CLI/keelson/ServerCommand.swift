@@ -53,7 +53,7 @@ struct ServerCommand: ParsableCommand {
     ) async throws {
         for warning in given.warnings { log.warning("\(warning)") }
         var hooks = ClusterHooks()
-        hooks.audit = try given.security.openAuditLog(log)
+        hooks.audit = try given.security.openAuditLog(log).map { QueuedAudit($0, log: log) }
         hooks.encryptionKey = given.security.encryption.writeKeyID ?? ""
         hooks.failingJobs = { FailingJobs.current() }
         let options = try await signals.interruptible {

@@ -1,3 +1,4 @@
+internal import Console
 internal import Dispatch
 internal import FoundationEssentials
 internal import GatewayModel
@@ -155,7 +156,6 @@ package final class GatewayMain: @unchecked Sendable {
     }
 
     private static func log(_ text: String) {
-        let line: String = "keelson gateway: \(text)\n"
-        _ = unsafe write(STDERR_FILENO, line, line.utf8.count)
+        LogQueue.standardError.append("keelson gateway: \(text)\n")
     }
 }

@@ -1,3 +1,4 @@
+internal import Console
 internal import FoundationEssentials
 internal import Glibc
 internal import NIOCore
@@ -36,8 +37,7 @@ package struct DNSMain {
             try run(in: arguments[2])
             exit(0)
         } catch {
-            let line: String = "keelson dns-server: \(error)\n"
-            _ = unsafe write(STDERR_FILENO, line, line.utf8.count)
+            LogQueue.standardError.append("keelson dns-server: \(error)\n")
             exit(1)
         }
     }

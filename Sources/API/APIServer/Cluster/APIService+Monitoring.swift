@@ -1,5 +1,6 @@
 internal import APIClient
 internal import Certificates
+internal import Console
 internal import Logging
 internal import Primitives
 internal import ResourceModel
@@ -93,6 +94,9 @@ extension APIService {
             # HELP keelson_ca_expiration_timestamp_seconds When the CA certificate expires.
             # TYPE keelson_ca_expiration_timestamp_seconds gauge
             keelson_ca_expiration_timestamp_seconds \(await authorityExpiry(cluster))
+            # HELP keelson_log_dropped_lines_total Log lines that could not be written in time.
+            # TYPE keelson_log_dropped_lines_total counter
+            keelson_log_dropped_lines_total \(LogQueue.droppedLines)
 
             """
     }

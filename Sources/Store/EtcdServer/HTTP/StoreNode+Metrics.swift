@@ -1,3 +1,4 @@
+internal import Console
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -117,6 +118,9 @@ extension StoreNode {
             facts.residentBytes)
         page.gauge(
             "process_virtual_memory_bytes", "Virtual memory size in bytes.", facts.virtualBytes)
+        page.counter(
+            "keelson_log_dropped_lines_total", "Log lines that could not be written in time.",
+            LogQueue.droppedLines)
         page.gauge("process_open_fds", "Number of open file descriptors.", facts.openFiles)
         page.line(
             "process_cpu_seconds_total", "counter",

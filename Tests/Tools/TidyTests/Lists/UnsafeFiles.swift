@@ -16,6 +16,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Certificates/X509Certificate.swift",
     "Sources/Base/Console/Foreground.swift",
     "Sources/Base/Console/LocalTime.swift",
+    "Sources/Base/Console/LogQueue.swift",
     "Sources/Base/Console/StandardStream.swift",
     "Sources/Base/Console/SystemdNotifier.swift",
     "Sources/Base/Environment/Backend.swift",
