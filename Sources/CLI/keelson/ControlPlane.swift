@@ -125,6 +125,7 @@ struct ControlPlane: Sendable {
             kernelVersion: Machine.line(of: "/proc/sys/kernel/osrelease"),
             architecture: Machine.architecture, machineID: Machine.line(of: "/etc/machine-id"),
             bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
+        settings.startSeconds = Self.clockwork.wall().seconds
         settings.podsMax = machine.podsMax
         settings.eviction = machine.eviction
         return settings

@@ -21,6 +21,8 @@ package struct NodeSettings: Sendable {
     /// Pods that may run at a time.
     package var podsMax = 250
     package var eviction: Eviction = Eviction()
+    /// When this process started, in seconds since 1970.
+    package var startSeconds: Int64 = .max
     /// keelson's version.
     package var version: String
     /// As in `6.1.0`.

@@ -91,7 +91,7 @@ extension PodWorker {
             : (try? HostFiles.write([], at: mount.target, mode: 0o644)) != nil
     }
 
-    private func surroundings() async throws(APIFailure) -> (PodSurroundings, VolumeSources) {
+    private func surroundings() async throws -> (PodSurroundings, VolumeSources) {
         var sources: VolumeSources = VolumeSources()
         for name in PodReferences.configMaps(of: podWithVolumes) {
             if let object = try await object("ConfigMap", name) {
@@ -104,7 +104,7 @@ extension PodWorker {
             }
         }
         for name in PodReferences.claims(of: pod) {
-            sources.claims[name] = try await storage(ofClaim: name)
+            sources.claims[name] = try await preparedStorage(ofClaim: name)
         }
         sources.tokens = try await currentTokens()
         var surroundings: PodSurroundings = PodSurroundings()
@@ -200,7 +200,8 @@ extension PodWorker {
             } catch {
                 // A container that waits for the volume says why itself.
                 guard !Task.isCancelled, waiting.isEmpty else { return }
-                await warnOnce("FailedMount", (error as? APIFailure)?.message ?? "\(error)")
+                let message: String? = (error as? APIFailure)?.message ?? (error as? Delay)?.message
+                await warnOnce("FailedMount", message ?? "\(error)")
             }
         }
         lookAgain(inMilliseconds: (refreshDue - now).milliseconds)

@@ -27,14 +27,16 @@ struct VolumeKeeper {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 await informer.run { news in
-                    for volume in Self.volumes(in: news) where isDue(volume) {
+                    for volume in Self.volumes(in: news)
+                    where isDue(volume) || LocalVolume(volume, settings)?.isUnrecorded == true {
                         noteDue.yield(volume.name)
                     }
                 }
             }
             // One after the other: each is looked at anew just before its folder goes.
             for await name in due {
-                let isDone = await remove(name)
+                let isRecorded = await recordUse(name)
+                let isDone = await remove(name) && isRecorded
                 guard !isDone else { continue }
                 group.addTask {
                     await clockwork.pause(milliseconds: Self.retryMilliseconds)
@@ -56,6 +58,21 @@ struct VolumeKeeper {
     private func isDue(_ volume: PersistentVolume) -> Bool {
         volume.isTerminating && volume.nodeName == settings.name
             && volume.finalizers == [LocalStorage.finalizer]
+    }
+
+    /// Catches up on a volume that an earlier version has used.
+    /// - Returns: false if that has to be tried again.
+    private func recordUse(_ name: String) async -> Bool {
+        do throws(APIFailure) {
+            let volume = PersistentVolume(
+                try await client.get(ObjectClient.Address(.persistentVolume, name: name)))
+            if !volume.isTerminating, let local = LocalVolume(volume, settings), local.isUnrecorded {
+                try await local.recordUse(client)
+            }
+            return true
+        } catch {
+            return error.reason == .notFound
+        }
     }
 
     /// Removes the folder of a volume, unless its data is to stay, and lets the volume go.
@@ -89,13 +106,22 @@ struct VolumeKeeper {
 extension PodWorker {
     /// The storage behind a claim; nil if it has none that can be reached from here.
     func storage(ofClaim name: String) async throws(APIFailure) -> VolumeContent? {
+        guard let volume = try await volume(ofClaim: name) else { return nil }
+        return try storage(of: volume)
+    }
+
+    /// The volume that is bound to a claim.
+    func volume(ofClaim name: String) async throws(APIFailure) -> PersistentVolume? {
         guard let found = try await object("PersistentVolumeClaim", name) else { return nil }
         let claim = VolumeClaim(found)
         guard let volumeName = claim.volumeName,
             let named = try await object("PersistentVolume", volumeName)
         else { return nil }
         let volume = PersistentVolume(named)
-        guard volume.isBound(to: claim) else { return nil }
+        return volume.isBound(to: claim) ? volume : nil
+    }
+
+    func storage(of volume: PersistentVolume) throws(APIFailure) -> VolumeContent? {
         if let folder = volume.folder {
             // Anywhere else there would be an empty folder in its place.
             guard volume.nodeName == settings.name else { return nil }
@@ -111,7 +137,7 @@ extension PodWorker {
                     && !["capacity", "claimRef", "nodeAffinity"].contains($0.name)
             }?.name
             throw .badRequest(
-                "persistentvolume \(GoText.quoted(volumeName)) is of type \(source ?? "unknown"), "
+                "persistentvolume \(GoText.quoted(volume.name)) is of type \(source ?? "unknown"), "
                     + "which this node cannot mount; use hostPath, local or the class local-path")
         }
         return .host(

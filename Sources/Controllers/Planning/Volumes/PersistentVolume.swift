@@ -64,7 +64,8 @@ extension PersistentVolume {
             "metadata": [
                 "name": .string(name), "finalizers": [.string(LocalStorage.finalizer)],
                 "annotations": [
-                    "pv.kubernetes.io/provisioned-by": .string(LocalStorage.provisioner)
+                    "pv.kubernetes.io/provisioned-by": .string(LocalStorage.provisioner),
+                    LocalStorage.stateAnnotation: "new",
                 ],
             ],
             "spec": [
