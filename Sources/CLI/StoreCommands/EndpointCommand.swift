@@ -28,16 +28,8 @@ struct EndpointOptions: ParsableArguments, Sendable {
     /// A client's settings for each member to ask.
     func targets(_ environment: [String: String]) async throws -> [RemoteSettings] {
         let settings = try connection.settings(environment)
-        var endpoints = settings.endpoints
-        if cluster {
-            let members = try await withClient(settings) { try await $0.members() }.body
-            endpoints = try ConnectionOptions.endpoints(members.flatMap(\.attributes.clientURLs))
-        }
-        return endpoints.map { endpoint in
-            var own = settings
-            own.endpoints = [endpoint]
-            return own
-        }
+        if cluster { return try await ClusterTargets.all(from: settings) }
+        return settings.endpoints.map(settings.narrowed)
     }
 
     /// Asks each member in turn, says who does not answer, and prints what the others say.
@@ -137,7 +129,7 @@ struct EndpointHealthCommand: ParsableCommand {
         let began = NIODeadline.now()
         var problem: String?
         do throws(KeyValueFailure) {
-            let probe = RangeRequest(KeyRange(key: Bytes("health".utf8)))
+            let probe = RangeRequest(KeyRange(key: RemoteClient.healthKey))
             _ = try await client.range(probe, isSerializable: false)
         } catch {
             problem = "\(error)"

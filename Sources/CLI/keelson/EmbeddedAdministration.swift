@@ -78,6 +78,24 @@ actor EmbeddedAdministration: StoreAdministration {
         _ = try await call { try await $0.removeMember(member) }
     }
 
+    func relay(_ method: String, _ request: [UInt8]) async throws(APIFailure) -> [UInt8] {
+        var patient: RemoteSettings = settings
+        // The caller has its own timeout, and defragmenting takes long.
+        patient.callTimeout = .minutes(10)
+        let client: RemoteClient = RemoteClient(patient)
+        let result: Result<[UInt8], GRPCStatus>
+        do throws(GRPCStatus) {
+            result = .success(try await client.relay(method, request))
+        } catch {
+            result = .failure(error)
+        }
+        await client.close()
+        return try result.mapError { status -> APIFailure in
+            status.code == .unavailable
+                ? .serviceUnavailable(status.message) : .badRequest(status.message)
+        }.get()
+    }
+
     func close() async { await made?.close() }
 
     private func listen(_ peers: PeerIdentity, _ host: IPv4Address) async throws -> ServerURL {

@@ -198,6 +198,7 @@ extension RemoteLink {
     func call(
         _ method: String, _ message: ProtobufWriter, isRepeatable: Bool
     ) async throws(GRPCEnding) -> ProtobufReader {
+        if let relay = settings.relay { return try await call(method, message, through: relay) }
         let deadline = NIODeadline.now() + settings.callTimeout
         var pause = TimeAmount.milliseconds(20)
         var logins: Int = 0

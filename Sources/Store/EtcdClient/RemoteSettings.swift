@@ -20,6 +20,9 @@ package struct RemoteSettings: Sendable {
     /// The user to authenticate as; nil for none, or for the certificate's.
     package var login: (user: String, password: String)?
 
+    /// Takes the unary calls instead of a connection to the endpoints.
+    package var relay: (any CallRelay)?
+
     /// Settings for these members.
     package init(endpoints: [EtcdEndpoint]) {
         self.endpoints = endpoints

@@ -40,6 +40,7 @@ extension APIService {
         case "POST promote/":
             try await promote(path[1], cluster)
             result = .emptyObject
+        case "POST member/": result = try await relay(try body(of: request).json, path[1], cluster)
         case "DELETE nodes/":
             result = try await removeMachine(
                 path[1], isDryRun: request.query["dryRun"] != nil, cluster)
@@ -124,6 +125,19 @@ extension APIService {
 
     static let externalStoreAdvice: String =
         "this cluster uses an external store: start further servers with --store-endpoints"
+
+    private func relay(
+        _ call: JSON, _ member: String, _ cluster: ClusterState
+    ) async throws(APIFailure) -> JSON {
+        // A server that is bound to loopback has the same URL as the caller's own.
+        guard let administration = cluster.hooks.administration,
+            try await administration.status().hexID == member
+        else { throw .badRequest("the server at this address does not run member \(member)") }
+        guard let method = call["method"].stringValue,
+            let request = call["request"].stringValue.flatMap(Base64.decode)
+        else { throw .badRequest("expected a method, and a request in base64") }
+        return ["response": .string(Base64.encode(try await administration.relay(method, request)))]
+    }
 
     private func promote(_ id: String, _ cluster: ClusterState) async throws(APIFailure) {
         guard let administration = cluster.hooks.administration,

@@ -12,6 +12,9 @@ package protocol StoreAdministration: Sendable {
     func addLearner(peerURLs: [String]) async throws(APIFailure)
     func promote(_ member: UInt64) async throws(APIFailure)
     func remove(_ member: UInt64) async throws(APIFailure)
+    /// Makes one of the gRPC calls of `keelson endpoint` and `keelson defrag`.
+    /// - Returns: the response message.
+    func relay(_ method: String, _ request: [UInt8]) async throws(APIFailure) -> [UInt8]
 }
 
 package struct StoreMember: Sendable {

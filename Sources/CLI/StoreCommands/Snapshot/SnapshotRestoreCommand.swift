@@ -76,6 +76,9 @@ struct SnapshotRestoreCommand: ParsableCommand {
                 + (compacts ? ", compacted" : "")
                 + "; member \(MemberRecord.hex(report.memberID.rawValue)) of cluster "
                 + MemberRecord.hex(report.clusterID))
+        if let warning = JoinedDirectory.warning(about: report.folder, restoredWith: settings) {
+            complain(warning)
+        }
         // By itself a server would begin anew, in NAME.keelson.
         if dataDir.isEmpty { print("`keelson server` needs --data-dir \(report.folder) for it") }
     }

@@ -5,6 +5,8 @@ internal import ReplicatedStore
 package enum RestoreError: Error, Equatable, Sendable, CustomStringConvertible {
     /// There is something where the data folder is to be.
     case notEmpty(path: String)
+    /// A server's directory still has its store.
+    case hasStore(path: String)
     /// The data folder's place is taken by what is no folder.
     case noFolder(path: String)
     /// Another restore to the same place is under way.
@@ -29,6 +31,8 @@ package enum RestoreError: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .notEmpty(let path):
             "data-dir \"\(path)\" not empty or could not be read: restore needs a new or empty directory; to replace a stopped store, move its member directory aside"
+        case .hasStore(let path):
+            "data-dir \"\(path)\" not empty: stop the server and move \(path)/member aside. Keep the rest: node/ has the only copy of the volumes"
         case .noFolder(let path): "data-dir \"\(path)\" exists and is not a directory"
         case .underWay(let path): "another restore to \"\(path)\" is in progress"
         case .refused(let text): text

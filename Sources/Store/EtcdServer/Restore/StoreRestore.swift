@@ -81,6 +81,10 @@ package struct StoreRestore {
         "server.lock", "server.log", "server.log.1", "store.sock",
     ]
 
+    /// What shows that a directory is a server's. Whatever else is in there is its operator's, such
+    /// as an audit log or the old store under another name, and stays.
+    private static let serverNames: Set = ["pki", "node", "cluster.json"]
+
     /// Whether the data folder is there, and empty as far as the store is concerned.
     private func checkTarget() throws -> Bool {
         guard disk.exists(target) else { return false }
@@ -90,7 +94,9 @@ package struct StoreRestore {
         } catch {
             throw RestoreError.noFolder(path: target)
         }
-        guard Self.harmlessNames.isSuperset(of: names) else {
+        let isServers = !Self.serverNames.isDisjoint(with: names)
+        if isServers, names.contains("member") { throw RestoreError.hasStore(path: target) }
+        guard isServers || Self.harmlessNames.isSuperset(of: names) else {
             throw RestoreError.notEmpty(path: target)
         }
         return true
