@@ -1,9 +1,11 @@
 """A client of the API server that runs outside of the guest, on one connection."""
 
 import base64
+import contextlib
 import http.client
 import json
 import re
+import socket
 import ssl
 import subprocess
 from pathlib import Path
@@ -45,6 +47,13 @@ class API:
 
     def disconnect(self) -> None:
         self.connection.close()
+
+    def interrupt(self) -> None:
+        """Fails a request of another thread, which a machine without power never responds to."""
+        connected: socket.socket | None = self.connection.sock
+        if connected is not None:
+            with contextlib.suppress(OSError):
+                socket.socket.shutdown(connected, socket.SHUT_RDWR)
 
     def verify_address(self) -> Object:
         """Sends a request only if the server's certificate is valid for its address."""

@@ -29,6 +29,16 @@ def expect_equal(what: str, found: object, wanted: object) -> None:
     expect(found == wanted, f"{what} is {found!r}, not {wanted!r}")
 
 
+# What `compare` has found in the current step.
+mismatches: list[str] = []
+
+
+def compare(what: str, found: object, wanted: object) -> None:
+    """Like `expect_equal`, but the step goes on, and leaves its machine fit for the next."""
+    if found != wanted:
+        mismatches.append(f"error: {what} is {found!r}, not {wanted!r}")
+
+
 def expect_in(wanted: str, text: str) -> None:
     expect(wanted in text, f"{wanted!r} is not in:\n{text}")
 

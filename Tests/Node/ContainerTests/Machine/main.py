@@ -12,6 +12,7 @@ import traceback
 from collections.abc import Callable
 from pathlib import Path
 
+import checks
 import debian
 import image
 import manual
@@ -95,17 +96,20 @@ def cpu_seconds(lab: Lab) -> float:
 
 def run_step(lab: Lab, name: str) -> bool:
     start, cpu = time.monotonic(), cpu_seconds(lab)
-    passed: bool = True
+    checks.mismatches.clear()
+    ended_early: list[str] = []
     try:
         if name not in BRING_THEIR_MACHINE and lab.client is None:
             lab.install()
         STEPS[name](lab)
     except Exception:  # noqa: BLE001 - a fault of the test itself also needs the journal
-        passed = False
-        problem: str = traceback.format_exc(limit=-4)
-        print(*lab.logs(), problem, sep="\n")
+        ended_early.append(traceback.format_exc(limit=-4))
+    passed: bool = not checks.mismatches and not ended_early
+    if not passed:
+        print(*lab.logs(), *checks.mismatches, *ended_early, sep="\n")
         print(f"error: repeat with make test-machine DEBIAN={lab.release}", end=" ")
         print(f"STEPS={name} SEED={lab.seed}")
+    if ended_early:
         # What it left would fail the next step too.
         lab.close()
     print(

@@ -5,7 +5,7 @@ import re
 import network
 import workloads
 from api import CORE, Object
-from checks import eventually, expect, expect_equal, expect_in
+from checks import compare, eventually, expect, expect_equal, expect_in
 from lab import Lab
 from manual import follow
 from steps_pods import oom_scores
@@ -14,12 +14,12 @@ from steps_pods import oom_scores
 def protection(lab: Lab) -> None:
     pod: Object = workloads.site(lab)
     for program in ("keelson server", "containerd .*keelson"):
-        expect_equal(f"the OOM score of {program}", oom_scores(lab, program), {-999})
+        compare(f"the OOM score of {program}", oom_scores(lab, program), {-999})
     score, profile = lab.api.exec(pod, "cat /proc/1/oom_score_adj /proc/1/attr/current").split("\n")
-    expect_equal("a BestEffort pod's OOM score", score, "1000")
-    expect_equal("its AppArmor profile", profile, "cri-containerd.apparmor.d (enforce)")
+    compare("a BestEffort pod's OOM score", score, "1000")
+    compare("its AppArmor profile", profile, "cri-containerd.apparmor.d (enforce)")
     system: str = lab.server.run('. /etc/os-release; echo "$PRETTY_NAME"')
-    expect_equal("OS-IMAGE", lab.ready_node("one")["status"]["nodeInfo"]["osImage"], system)
+    compare("OS-IMAGE", lab.ready_node("one")["status"]["nodeInfo"]["osImage"], system)
 
 
 def doctor(lab: Lab) -> None:

@@ -1,10 +1,11 @@
 """Steps about what pods get from the machine."""
 
+import itertools
 import json
 
 import workloads
 from api import CORE, Object, container_status, has_condition
-from checks import eventually, expect, expect_equal, expect_in
+from checks import compare, eventually, expect, expect_in
 from lab import Lab
 from manual import ROOT
 
@@ -15,12 +16,12 @@ QUICKSTART: str = "/usr/share/doc/keelson/manifests/quickstart"
 def deployment(lab: Lab) -> None:
     first: Object = workloads.site(lab)
     page: str = workloads.response(lab, "site")
-    expect_equal("the page by the Service's name", workloads.site_by_name(lab), page)
+    compare("the page by the Service's name", workloads.site_by_name(lab), page)
     # Other names go to systemd-resolved, on the machine's loopback interface.
     expect_in("192.0.2.1", lab.api.exec(first, "nslookup -type=a registry-1.docker.io."))
     lab.api.cli("delete", "pod", first["metadata"]["name"])
     expect(workloads.ready_pod(lab, "site")["metadata"]["uid"] != first["metadata"]["uid"], "same")
-    expect_equal("the next pod's page", workloads.response(lab, "site"), page)
+    compare("the next pod's page", workloads.response(lab, "site"), page)
 
 
 def model(lab: Lab) -> None:
@@ -29,8 +30,8 @@ def model(lab: Lab) -> None:
     eventually("iris is Ready", lambda: has_condition(lab.api.get(path)))
     request: bytes = (ROOT / "manifests/iris-request.json").read_bytes()
     result: Object = json.loads(workloads.response(lab, "iris", "/v2/models/iris/infer", request))
-    expect_equal("the classes", result["outputs"][0]["data"], ["setosa", "versicolor"])
-    expect_equal("the gateway's OOM score", oom_scores(lab, "keelson.* gateway"), {-999})
+    compare("the classes", result["outputs"][0]["data"], ["setosa", "versicolor"])
+    compare("the gateway's OOM score", oom_scores(lab, " model-gateway"), {-999})
     lab.api.cli("delete", "modeldeployment", "iris", "--cascade=foreground")
 
 
@@ -45,12 +46,11 @@ def cgroup_of(lab: Lab, pod: Object) -> str:
 
 
 def pod_slice(pod: Object) -> str:
-    """Where the kubelet's systemd driver puts a pod."""
-    uid: str = pod["metadata"]["uid"].replace("-", "_")
+    """Where the systemd driver of a kubelet with the cgroup root `keelson` puts a pod."""
     qos: str = pod["status"]["qosClass"].lower()
-    if qos == "guaranteed":
-        return f"/kubepods.slice/kubepods-pod{uid}.slice"
-    return f"/kubepods.slice/kubepods-{qos}.slice/kubepods-{qos}-pod{uid}.slice"
+    levels: list[str] = ["keelson", "kubepods", *([] if qos == "guaranteed" else [qos])]
+    levels.append("pod" + pod["metadata"]["uid"].replace("-", "_"))
+    return "".join(f"/{name}.slice" for name in itertools.accumulate(levels, "{}-{}".format))
 
 
 def limits(lab: Lab) -> None:
@@ -76,7 +76,7 @@ def limits(lab: Lab) -> None:
             container_status(lab.api.get(f"{CORE}/pods/greedy")).get("state", {}).get("terminated")
         ),
     )
-    expect_equal("its end", (ended["reason"], ended["exitCode"]), ("OOMKilled", 137))
+    compare("its end", (ended["reason"], ended["exitCode"]), ("OOMKilled", 137))
 
     limited: Object = workloads.ready_pod(lab, "limited")
     inside: str = lab.api.exec(
@@ -85,13 +85,13 @@ def limits(lab: Lab) -> None:
         " stat -fc '%b*%S' /memory",
     )
     wanted: list[str] = [str(64 * MEBIBYTE), "90000 100000", "1", "-997", "16384*4096"]
-    expect_equal("limits, OOM group and score, emptyDir", inside.splitlines(), wanted)
+    compare("limits, OOM group and score, emptyDir", inside.splitlines(), wanted)
     for pod in (limited, workloads.site(lab)):
-        expect_in(f"{pod_slice(pod)}/cri-containerd-", cgroup_of(lab, pod))
+        compare("its slice", cgroup_of(lab, pod).split("/cri-containerd-")[0], pod_slice(pod))
     # systemd undoes at a reload what was written behind its back.
     directory: str = f"/sys/fs/cgroup{pod_slice(limited)}"
-    found: str = lab.server.run(f"systemctl daemon-reload; cd {directory}; cat memory.max cpu.max")
-    expect_equal("the pod's own limits", found.splitlines(), wanted[:2])
+    _, found = lab.server.attempt(f"systemctl daemon-reload; cat {directory}/{{memory,cpu}}.max")
+    compare("the pod's own limits", found.splitlines(), wanted[:2])
     workloads.remove(lab, "limited", "greedy")
     eventually("its cgroup is gone", lambda: lab.server.attempt(f"test -e {directory}")[0] != 0)
 
@@ -100,15 +100,16 @@ def host(lab: Lab) -> None:
     lab.api.apply(*workloads.served("host", workloads.host_server()))
     pod: Object = workloads.ready_pod(lab, "host")
     version: str = workloads.response(lab, "host", "/debian_version")
-    expect_equal("the machine's release", version.split(".")[0], lab.release)
+    compare("the machine's release", version.split(".")[0], lab.release)
 
     # Under systemd a program may make cgroups only below a unit with Delegate=yes.
     cgroup: str = cgroup_of(lab, pod)
     units: list[str] = [part for part in cgroup.split("/") if part.endswith((".service", ".scope"))]
-    expect(units, f"the process is in {cgroup}, which belongs to no unit")
-    expect_equal("Delegate", lab.server.run(f"systemctl show -P Delegate '{units[0]}'"), "yes")
+    delegates: list[str] = [lab.server.run(f"systemctl show -P Delegate '{it}'") for it in units]
+    compare(f"Delegate of the units of {cgroup}", delegates, ["yes"])
+    compare("its slice", cgroup[: len(pod_slice(pod))], pod_slice(pod))
     limit: str = lab.server.run(f"systemctl daemon-reload; cat '/sys/fs/cgroup{cgroup}/memory.max'")
-    expect_equal("its memory limit", limit, str(64 * MEBIBYTE))
+    compare("its memory limit", limit, str(64 * MEBIBYTE))
     score: str = lab.server.run(f"cat /proc/{workloads.process_of(lab, pod)}/oom_score_adj")
-    expect(int(score) > 0, f"a Burstable pod has the OOM score {score}")
+    compare(f"a Burstable pod's OOM score of {score} being positive", int(score) > 0, True)
     workloads.remove(lab, "host")

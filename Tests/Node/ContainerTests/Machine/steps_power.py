@@ -9,7 +9,7 @@ import time
 import network
 import workloads
 from api import CORE, Object, container_status
-from checks import ERRORS, eventually, expect, expect_equal, expect_in
+from checks import ERRORS, compare, eventually, expect_equal, expect_in, mismatches
 from lab import Lab
 from workloads import GREETING
 
@@ -49,21 +49,25 @@ def reboot(lab: Lab) -> None:
 
     start: float = time.monotonic()
     console: str = lab.server.shut_down()
-    print(f"  shut down in {time.monotonic() - start:.0f} s; the grace period is {GRACE_SECONDS} s")
+    took: float = time.monotonic() - start
     signals: list[str] = heard()
-    last_sign: float = lab.peer.signals[-1][1] - start
+    times: list[float] = [moment for name, moment in lab.peer.signals if name != "started"]
+    life: float = max(times, default=0) - min(times, default=0)
+    print(f"  shut down in {took:.0f} s; the pod used {life:.0f} of its {GRACE_SECONDS} s of grace")
     lab.power_on()
-    journal: str = lab.server.run("journalctl --boot -1 --no-hostname --lines 150")
-    try:
-        expect_equal("the pod's signals", signals, ["started", "preStop", "SIGTERM"])
-        waits: list[str] = re.findall(
-            r".*(?:Waiting for process|systemd.*timed out).*", console + journal
-        )
-        expect_equal("what systemd waited for", waits, [])
-        expect(last_sign < SYSTEMD_TIMEOUT_SECONDS, f"the pod lived for {last_sign:.0f} s")
-    except ERRORS:
+    journal: str = lab.server.run("journalctl --boot -1 --no-hostname --lines 200")
+    compare("the pod's signals", signals, ["started", "preStop", "SIGTERM"])
+    waits: list[str] = re.findall(
+        r".*(?:Waiting for process|systemd.*timed out).*", console + journal
+    )
+    compare("what systemd waited for", waits, [])
+    compare(
+        f"a life of {life:.0f} s after preStop being too long",
+        life >= SYSTEMD_TIMEOUT_SECONDS,
+        False,
+    )
+    if mismatches:
         print(f"-- the journal of the shutdown\n{journal}\n{console[-2000:]}")
-        raise
     expect_equal("the page after a reboot", workloads.site_by_name(lab), page)
     eventually("the pod runs again", lambda: heard()[-1] == "started")
     expect_equal("the pod", workloads.ready_pod(lab, "stubborn")["metadata"]["uid"], uid(pods[1]))
@@ -81,6 +85,7 @@ def write_until_cut(lab: Lab, cut: int, seconds: float, acknowledged: dict[str, 
     def cut_power() -> None:
         is_cut.set()
         lab.server.cut_power()
+        lab.api.interrupt()
 
     timer: threading.Timer = threading.Timer(seconds, cut_power)
     try:
@@ -132,7 +137,7 @@ def power_cuts(lab: Lab) -> None:
         write_until_cut(lab, cut, moments.uniform(0, LATEST_CUT_SECONDS), acknowledged)
         lab.power_on()
         expect_kept(lab, acknowledged)
-    print(f"  {len(acknowledged)} acknowledged writes kept; seed {lab.seed}")
+        print(f"  cut {cut + 1} of seed {lab.seed}: {len(acknowledged)} acknowledged writes kept")
 
     # A status may be from before the cut; a response is not.
     expect_equal("the volume's page", workloads.site_by_name(lab), page)

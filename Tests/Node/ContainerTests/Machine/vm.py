@@ -16,8 +16,9 @@ from image import Image
 KERNEL_ARGUMENTS: str = (
     "console=ttyS0 loglevel=5 panic=-1 systemd.show_status=error"
     " norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests nowatchdog"
-    " no_timer_check tsc=reliable noreplace-smp rodata=off"
+    " no_timer_check tsc=reliable noreplace-smp rodata=off lsm=landlock,yama,apparmor"
 )
+NOISE: str = "pam_unix|mount: Deactivated|veth[0-9a-f]{8}"
 
 
 class Machine:
@@ -123,7 +124,7 @@ class Machine:
         if not self.is_running:
             return
         for script in (
-            "journalctl --no-pager --no-hostname --output short-precise --lines 150",
+            f"journalctl --no-hostname --lines 1000 | grep -vE '{NOISE}' | tail -n 100",
             "tail -n 20 /var/lib/keelson/*/node/containerd.log",
         ):
             try:
