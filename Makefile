@@ -62,6 +62,9 @@ PACKAGES += libarchive13
 PACKAGES += tzdata
 TEST_PACKAGES += python3-grpcio
 
+# The remedies of the machine checks are tried on a real ufw, which is installed disabled.
+TEST_PACKAGES += ufw
+
 # `make faults` slows a disk down with strace.
 TEST_PACKAGES += strace
 # Where `make install` puts things.

@@ -275,11 +275,20 @@ let node: [Module] = [
         "CZLIB Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
         release: "-Osize"),
     module(
+        .node, "MachineChecks", .pure, "Primitives ResourceModel ServiceModel ServiceRules",
+        release: "-Osize"),
+    module(
+        .node, "MachineInspection", .library,
+        "HostNetwork MachineChecks ResourceModel Runtimes ServiceModel ServiceRules",
+        release: "-Osize"),
+    module(.node, "MachineChecksTests", .tests, "MachineChecks ResourceModel ServiceModel", exclude: ["Recorded"]),
+    module(
         .node, "NodeAgent", .library,
         """
         APIClient Environment Gateway GatewayModel HTTPClient HostNetwork Logging NIOCore
         NIOPosix NameServer NameService ObjectStorage Planning PodModel Primitives
         Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy ServiceRules
+        MachineChecks MachineInspection
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -357,7 +366,7 @@ let cli: [Module] = [
         APIClient APIServer ArgumentParser BackupService CBuildInfo Certificates Commands Console
         Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer Gateway
         HTTPClient HostNetwork Joining Logging NIOCore NameServer NodeAgent Planning PodModel
-        StoreModel Transport Wire
+        MachineChecks MachineInspection StoreModel Transport Wire
         Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
         """,
         release: "-Onone"),
@@ -382,6 +391,7 @@ let cli: [Module] = [
         APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
         GatewayModel HTTPClient HostNetwork Kinds Manifests NIOCore NIOPosix Patching Planning
         Primitives Printing ResourceModel Transport Wire
+        Containerd MachineChecks MachineInspection Runtimes ServiceRules
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

@@ -127,6 +127,7 @@ struct ControlPlane: Sendable {
             bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
         settings.startSeconds = Self.clockwork.wall().seconds
         settings.podsMax = machine.podsMax
+        settings.pauseImage = PauseImage.name
         settings.eviction = machine.eviction
         return settings
     }

@@ -19,7 +19,7 @@ struct Keelson: ParsableCommand {
                 name: "Cluster",
                 subcommands: [
                     UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self,
-                    ImageCommand.self, SnapshotCommand.self,
+                    ImageCommand.self, SnapshotCommand.self, DoctorCommand.self,
                 ]),
             CommandGroup(name: "Object", subcommands: ClusterCommands.all),
             CommandGroup(
@@ -36,6 +36,7 @@ struct Keelson: ParsableCommand {
         ContainerShim.runIfAsked(CommandLine.arguments)
         GatewayMain.runIfAsked(CommandLine.arguments)
         DNSMain.runIfAsked(CommandLine.arguments)
+        TrialServer.runIfAsked(CommandLine.arguments)
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(
             ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))

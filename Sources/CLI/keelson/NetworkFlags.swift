@@ -105,6 +105,7 @@ extension NodeSettings {
     func on(_ network: ServiceAgentSettings) -> NodeSettings {
         var settings: NodeSettings = self
         settings.address = "\(network.nodeAddress)"
+        settings.apiPort = network.hasAPIServer ? network.apiPort : nil
         settings.resolverFile = network.resolvConf
         settings.clusterDNS = "\(network.network.dnsAddress)"
         // In loopback mode port 443 needs root, and all clusters of a machine share the address.

@@ -4,6 +4,8 @@ internal import Containerd
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
+internal import MachineChecks
+internal import MachineInspection
 
 // SAFETY: `open` and `waitpid` are given a string and a variable that outlive the calls.
 
@@ -81,7 +83,7 @@ struct UpCommand: ParsableCommand {
             StandardStream.error.offer("keelson did not start: \(Self.reason(in: log))\n")
             throw ExitCode(exitCode)
         case .ready(let url):
-            for warning in usesContainerd ? PodNetworkHost.firewallWarnings() : [] {
+            for warning in usesContainerd ? FirewallInspection.problems().map(\.message) : [] {
                 StandardStream.error.offer("warning: \(warning)\n")
             }
             if !usesContainerd, PrivilegedPorts.lowestAllowed > 53 {

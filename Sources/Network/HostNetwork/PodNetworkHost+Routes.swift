@@ -6,7 +6,6 @@ package import ServiceRules
 /// A node's tunnel endpoint has the first address of its subnet, and a MAC address made from that,
 /// so nodes need to tell each other nothing but subnet and InternalIP.
 extension PodNetworkHost {
-    private static let tunnelPort: String = "8472"
     private static let tunnelOverheadBytes: Int = 50
 
     /// Routes the other nodes' subnets to their addresses, and removes routes to nodes that left.
@@ -60,8 +59,8 @@ extension PodNetworkHost {
             try HostCommand.run([
                 "ip", "link", "add", device, "address", Self.mac(of: node.subnet), "mtu",
                 "\(Self.mtu(toward: first) - Self.tunnelOverheadBytes)", "type", "vxlan", "id",
-                NodeNetwork.routeProtocol, "local", "\(node.address)", "dstport", Self.tunnelPort,
-                "nolearning", "noudpcsum",
+                NodeNetwork.routeProtocol, "local", "\(node.address)", "dstport",
+                "\(NodeNetwork.tunnelPort)", "nolearning", "noudpcsum",
             ])
         }
         var routes: String =
@@ -79,6 +78,12 @@ extension PodNetworkHost {
         }
         try HostCommand.run(["bridge", "-batch", "-"], input: forwarding)
         try HostCommand.run(["ip", "-4", "-batch", "-"], input: routes)
+    }
+
+    /// Whether an address is behind a router, so that the pods of its node need the tunnel.
+    package static func isRouted(_ address: String) -> Bool {
+        guard IPv4Address(address) != nil else { return false }
+        return (try? HostCommand.run(["ip", "route", "get", address]))?.contains(" via ") ?? false
     }
 
     private static func mac(of subnet: IPv4Range) -> String {

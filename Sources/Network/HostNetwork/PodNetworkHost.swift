@@ -15,14 +15,20 @@ package struct PodNetworkHost: Sendable {
         self.nodeDirectory = nodeDirectory
     }
 
-    /// Why this node cannot have the pod network; nil if it can.
-    package func obstacle() -> String? {
+    /// What must be installed for the pod network; nil if nothing.
+    package static func missingProgram() -> String? {
         let packages: [(program: String, name: String)] = [
             ("nft", "nftables"), ("ip", "iproute2"), ("conntrack", "conntrack"),
         ]
         for (program, name) in packages where HostCommand.find(program) == nil {
             return "the pod network needs \(program): install the package \(name)"
         }
+        return nil
+    }
+
+    /// Why this node cannot have the pod network; nil if it can.
+    package func obstacle() -> String? {
+        if let missing = Self.missingProgram() { return missing }
         if geteuid() != 0 { return "the pod network needs root" }
         if let other = otherOwner() {
             return "this machine's pod network belongs to another data directory. Remove it with: "
@@ -73,20 +79,6 @@ package struct PodNetworkHost: Sendable {
         var warnings: [String] = []
         if let collision = HostRoute.collision(of: network, with: (try? routes()) ?? []) {
             warnings.append(collision + " and --migrate-network")
-        }
-        return warnings + firewallWarnings()
-    }
-
-    package static func firewallWarnings() -> [String] {
-        var warnings: [String] = []
-        if let listing = try? HostCommand.run(["nft", "--terse", "list", "ruleset"]) {
-            warnings += HostListings.droppingFirewalls(in: listing)
-        }
-        // Listing a legacy table that is not loaded would load it.
-        if read("/proc/net/ip_tables_names").contains("filter"),
-            let listing = try? HostCommand.run(["iptables-legacy", "-S"])
-        {
-            warnings += HostListings.droppingLegacyFirewalls(in: listing)
         }
         return warnings
     }

@@ -39,65 +39,6 @@ package enum HostListings {
         lines(listing).first.flatMap { value(of: key, in: $0) }
     }
 
-    /// A warning with the remedy for each firewall in `nft list ruleset` that drops the pods'
-    /// packets. An accept in Keelson's own table would not override a drop in another.
-    package static func droppingFirewalls(in listing: String) -> [String] {
-        let bridge: String = NodeNetwork.bridge
-        var warnings: [String] = []
-        for table in ("\n" + listing).split(separator: "\ntable ") {
-            let all: [[String]] = lines(String(table))
-            guard let head = all.first, head.count == 3, ["ip", "inet"].contains(head[0]),
-                head[1] != "keelson"
-            else { continue }
-            let name: String = "\(head[0]) \(head[1])"
-            if head[1] == "firewalld", !table.contains(bridge) {
-                warnings.append(
-                    "firewalld rejects the pods' packets. Run: firewall-cmd --permanent "
-                        + "--zone=trusted --add-interface=\(bridge) && firewall-cmd --reload")
-            }
-            var chain: String = ""
-            let exempts: [String: Bool] = [
-                "input": table.contains("iifname \"\(bridge)\""),
-                "forward": table.contains("oifname \"\(bridge)\""),
-            ]
-            for words in all {
-                if words.first == "chain", words.count > 1 { chain = words[1] }
-                guard value(of: "policy", in: words) == "drop;",
-                    let hook = value(of: "hook", in: words), exempts[hook] == false
-                else { continue }
-                warnings.append(
-                    name == "ip filter" && chain == hook.uppercased()
-                        ? iptablesWarning("iptables", chain: chain)
-                        : nftWarning(table: name, chain: chain, hook: hook))
-            }
-        }
-        return warnings
-    }
-
-    /// The same for `iptables-legacy -S`, whose rules `nft` does not list.
-    package static func droppingLegacyFirewalls(in listing: String) -> [String] {
-        [("INPUT", "-i"), ("FORWARD", "-o")].filter { chain, option in
-            listing.contains("-P \(chain) DROP")
-                && !listing.contains("\(option) \(NodeNetwork.bridge)")
-        }.map { iptablesWarning("iptables-legacy", chain: $0.0) }
-    }
-
-    private static func iptablesWarning(_ program: String, chain: String) -> String {
-        let commands: [String] = (chain == "INPUT" ? ["-i"] : ["-i", "-o"]).map {
-            "\(program) -I \(chain) \($0) \(NodeNetwork.bridge) -j ACCEPT"
-        }
-        return "the iptables chain \(chain) drops the pods' packets. Run: "
-            + commands.joined(separator: " && ")
-    }
-
-    private static func nftWarning(table: String, chain: String, hook: String) -> String {
-        let commands: [String] = (hook == "input" ? ["iifname"] : ["iifname", "oifname"]).map {
-            "nft insert rule \(table) \(chain) \($0) \(NodeNetwork.bridge) accept"
-        }
-        return "the nftables chain \(table) \(chain) drops the pods' packets. Run: "
-            + commands.joined(separator: " && ")
-    }
-
     private static func destination(of words: [String]) -> IPv4Range? {
         // A route type, such as `unreachable`, may come first.
         words.prefix(2).lazy.compactMap { word -> IPv4Range? in

@@ -5,6 +5,9 @@ package struct NodeNetwork: Equatable, Sendable {
     package static let bridge: String = "kbr0"
     /// The VXLAN device, which exists only while a node is on another link.
     package static let tunnel: String = "kvx0"
+    package static let tunnelPort: UInt16 = 8_472
+    /// Where the DNS server listens, on the bridge's address.
+    package static let dnsPort: UInt16 = 10_053
     /// Marks Keelson's routes (`ip route show proto 107`).
     package static let routeProtocol: String = "107"
 

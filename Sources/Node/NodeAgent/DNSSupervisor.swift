@@ -4,11 +4,12 @@ internal import NameServer
 internal import Reconciliation
 internal import Runtimes
 internal import ServiceModel
+internal import ServiceRules
 
 /// Keeps the pod network's DNS process running, and its configuration current.
 actor DNSSupervisor {
     /// The port on the bridge. Port 53 is often taken on all addresses.
-    static let port: UInt16 = 10_053
+    static let port: UInt16 = NodeNetwork.dnsPort
 
     private let settings: ServiceAgentSettings
     private let directory: String

@@ -73,6 +73,7 @@ package actor NodeService {
         await withDiscardingTaskGroup { group in
             group.addTask { [heart] in await heart.run() }
             group.addTask { await pressure.run { Array(await self.workers.values) } }
+            group.addTask { await self.monitorMachine() }
             group.addTask { await keeper.run() }
             group.addTask { await usage.run() }
             group.addTask { await self.models.run() }
@@ -87,6 +88,13 @@ package actor NodeService {
                 }
             }
         }
+    }
+
+    private nonisolated func monitorMachine() async {
+        var monitor = MachineMonitor(
+            settings, client: client, runtime: runtime, recorder: recorder, clockwork: clockwork,
+            log: log)
+        await monitor.run { Array(await self.workers.values) }
     }
 
     private func learn(_ news: Informer.News) async {

@@ -14,6 +14,10 @@ package struct NodeSettings: Sendable {
     package var kubernetesService: (host: String, port: Int)? = nil
     /// The resolv.conf that pods take the machine's part from; nil for /etc/resolv.conf.
     package var resolverFile: String? = nil
+    /// The port of this machine's API server; nil on an agent.
+    package var apiPort: UInt16? = nil
+    /// The name of the built-in pause image.
+    package var pauseImage: String = ""
     /// Processors, in whole ones.
     package var processors: Int
     /// Memory, in bytes.

@@ -8,7 +8,9 @@ import Testing
 /// Clusters of several machines, each a network namespace.
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
-    @Test(arguments: ["cluster", "joining", "certificates", "guards", "restore", "stuck-log"])
+    @Test(arguments: [
+        "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
+    ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test func `a minute of faults loses nothing`() throws {

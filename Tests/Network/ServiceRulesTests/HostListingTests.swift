@@ -24,25 +24,6 @@ import Testing
         #expect(expected.map { collision?.contains($0) == true } ?? (collision == nil))
     }
 
-    @Test func `a dropping firewall is reported until it lets the bridge pass`() {
-        func docker(_ rule: String) -> [String] {
-            HostListings.droppingFirewalls(
-                in: """
-                    table ip filter {
-                    \tchain FORWARD {
-                    \t\ttype filter hook forward priority filter; policy drop;
-                    \t\t\(rule)
-                    \t}
-                    }
-                    """)
-        }
-        #expect(docker("").first?.contains("iptables -I FORWARD -o kbr0 -j ACCEPT") == true)
-        #expect(docker("oifname \"kbr0\" counter accept").isEmpty)
-        #expect(
-            HostListings.droppingLegacyFirewalls(in: "-P INPUT ACCEPT\n-P FORWARD DROP\n").count
-                == 1)
-    }
-
     @Test(arguments: [
         ("10.96.0.0/12", "10.96.0.0/16", "overlaps"), ("127.0.0.0/16", "10.96.0.0/16", "unicast"),
         ("10.244.0.0/25", "10.96.0.0/16", "mask-size"),

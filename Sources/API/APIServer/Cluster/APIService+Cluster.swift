@@ -18,6 +18,9 @@ extension APIService {
         guard path.count <= 2 else { throw .pageNotFound }
         switch route {
         case "GET ca": return .text(await cluster.certificates.cluster.identity.certificate)
+        case "GET time":
+            let time: JSON = ["time": .string(Timestamp.text(seconds: surroundings.now()))]
+            return Answer(body: time.encoded)
         case "POST join": return Answer(body: try await join(request, cluster).encoded)
         case "POST node" where user.registration != nil:
             return Answer(body: try await checkIn(request, user, cluster).encoded)

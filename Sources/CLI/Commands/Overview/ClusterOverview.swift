@@ -1,3 +1,4 @@
+internal import MachineChecks
 internal import ResourceModel
 
 /// What a cluster looks like, from its objects.
@@ -81,6 +82,11 @@ struct ClusterOverview {
         let lost = nodes.filter { !Readiness.hasCondition($0, "Ready", "True") }.map { node in
             "node/\(node.objectName): not ready" + Self.because(condition("Ready", of: node))
         }
+        // What a lost node reported last may be out of date.
+        let machines = nodes.filter { Readiness.hasCondition($0, "Ready", "Unknown") == false }
+            .flatMap { node in
+                MachineProblem.all(of: node).map { "node/\(node.objectName): \($0.message)" }
+            }
         let tooFew = (workloads + models).filter { workload in
             guard let copies = ObjectState.copies(workload) else { return false }
             if Readiness.stall(workload) != nil { return true }
@@ -109,7 +115,7 @@ struct ClusterOverview {
             return "\(Self.place(service)): no ready endpoints"
         }
         let missed = workloads.filter { $0["kind"] == "CronJob" }.compactMap(failure(ofCronJob:))
-        return lost + short + missed + failing + empty
+        return lost + machines + short + missed + failing + empty
     }
 
     /// The ports of loopback Services that a server without privileges cannot listen on.

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import MachineChecks
 internal import ResourceModel
 
 /// What each server of a Keelson cluster says of itself and of its store member.
@@ -14,6 +15,7 @@ struct ServerReports {
         options.requestTimeout = given.requestTimeout ?? "10s"
         let servers: [JSON] = Self.get("servers", options)["items"].arrayValue ?? []
         count = servers.count
+        var skews: [(name: String, skew: ClockSkew)] = []
         for (index, server) in servers.enumerated() {
             let url: String = server["url"].stringValue ?? ""
             let name: String = server["node"].stringValue ?? url
@@ -25,6 +27,12 @@ struct ServerReports {
                     "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
                 )
                 continue
+            }
+            let sent: Int64 = Standard.nowSeconds
+            if let time = Timestamp.seconds(Self.get("time", options)["time"].stringValue ?? "") {
+                let skew: ClockSkew = ClockSkew(
+                    sent: sent, remote: time, received: Standard.nowSeconds)
+                skews.append((name, skew))
             }
             for problem in report["problems"].arrayValue ?? [] {
                 let message: String = problem["message"].stringValue ?? ""
@@ -41,6 +49,7 @@ struct ServerReports {
                 "\(member["term"].integerValue ?? 0)",
             ])
         }
+        problems += ClockSkew.problems(ofServers: skews)
         store.rows.sort { $0[0] < $1[0] }
     }
 

@@ -1,0 +1,27 @@
+internal import Glibc
+internal import Synchronization
+
+/// Turns SIGINT, SIGTERM and SIGHUP into an error of the next wait, so that what was started is
+/// removed.
+enum Interruption {
+    private static let hasHappened: Atomic<Bool> = Atomic(false)
+
+    static func catchSignals() {
+        // The first use initialises the flag, which a handler must not do.
+        hasHappened.store(false, ordering: .relaxed)
+        for number in [SIGINT, SIGTERM, SIGHUP] {
+            signal(number) { _ in Interruption.hasHappened.store(true, ordering: .relaxed) }
+        }
+    }
+
+    /// Polls until `step` has a result; nil after the timeout.
+    static func wait<Value>(_ timeout: Duration, for step: () throws -> Value?) throws -> Value? {
+        let deadline: ContinuousClock.Instant = .now + timeout
+        repeat {
+            if hasHappened.load(ordering: .relaxed) { throw CommandFailure("interrupted") }
+            if let value = try step() { return value }
+            Standard.pause(.milliseconds(250))
+        } while .now < deadline
+        return nil
+    }
+}

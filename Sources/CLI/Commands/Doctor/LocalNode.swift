@@ -1,0 +1,40 @@
+internal import HostNetwork
+internal import ResourceModel
+internal import Runtimes
+internal import ServiceRules
+
+/// The node that runs on this machine.
+enum LocalNode {
+    /// Containers of one kernel share its boot ID, so the address decides too, and then the name.
+    static func find(among nodes: [JSON]) -> JSON? {
+        let addresses: String? = try? HostCommand.run(["ip", "-4", "-o", "address", "show"])
+        let candidates: [JSON] = nodes.filter { node in
+            node["status"]["nodeInfo"]["bootID"].stringValue == kernelValue("random/boot_id")
+        }
+        let reachable: [JSON] = candidates.filter { node in
+            (node["status"]["addresses"].arrayValue ?? []).contains {
+                addresses?.contains(" inet \($0["address"].stringValue ?? "")/") ?? true
+            }
+        }
+        let name: String = kernelValue("hostname").lowercased()
+        // A node whose address is stale is still this machine's.
+        return reachable.first { $0.objectName == name } ?? reachable.first
+            ?? candidates.first { $0.objectName == name }
+    }
+
+    static func runsImages(_ node: JSON) -> Bool {
+        node["status"]["nodeInfo"]["containerRuntimeVersion"].stringValue?.hasPrefix("process")
+            == false
+    }
+
+    static var hasPodNetwork: Bool {
+        (try? HostCommand.run(["ip", "link", "show", NodeNetwork.bridge])) != nil
+    }
+
+    /// The path of this program.
+    static var program: String { HostFiles.link("/proc/self/exe") ?? "keelson" }
+
+    private static func kernelValue(_ name: String) -> String {
+        String((HostFiles.text("/proc/sys/kernel/" + name) ?? "").prefix { $0 != "\n" })
+    }
+}

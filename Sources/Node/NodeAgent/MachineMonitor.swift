@@ -1,0 +1,127 @@
+internal import APIClient
+internal import HostNetwork
+internal import Logging
+internal import MachineChecks
+internal import MachineInspection
+internal import Planning
+internal import Reconciliation
+internal import ResourceModel
+internal import Runtimes
+
+/// Checks the node's machine for as long as the node runs, and reports what is wrong in the Node's
+/// conditions, as Events and in the log.
+struct MachineMonitor {
+    private static let intervalMilliseconds: Int64 = 10_000
+
+    private let settings: NodeSettings
+    private let client: ObjectClient
+    private let recorder: EventRecorder
+    private let clockwork: Clockwork
+    private let log: Logger
+    private let hasPodNetwork: Bool
+    private var canary: RuntimeCanary
+    /// A module that was there once stays, or is loaded on demand. Only br_netfilter is not.
+    private var unproven: [KernelModule] = KernelModule.allCases.filter { $0 != .bridgeNetfilter }
+    private var clockProblem: MachineProblem?
+    private var logged: [MachineProblem] = []
+    /// Nil until the Node was read: it may have the problems of before a restart.
+    private var reported: [MachineProblem]?
+
+    init(
+        _ settings: NodeSettings, client: ObjectClient, runtime: any ContainerRuntime,
+        recorder: EventRecorder, clockwork: Clockwork, log: Logger
+    ) {
+        self.settings = settings
+        self.client = client
+        self.recorder = recorder
+        self.clockwork = clockwork
+        self.log = log
+        hasPodNetwork = runtime.images != nil
+        canary = RuntimeCanary(runtime, settings: settings, clockwork: clockwork)
+    }
+
+    /// Runs until the task is cancelled.
+    /// - Parameter workers: those of the node's pods.
+    mutating func run(workers: () async -> [PodWorker]) async {
+        while true {
+            // Also at first: the pod network is being set up.
+            await clockwork.pause(milliseconds: Self.intervalMilliseconds)
+            await checkClock()
+            var problems: [MachineProblem] = [clockProblem].compactMap { $0 }
+            if hasPodNetwork {
+                problems += await networkProblems()
+                await canary.check(beside: await workers())
+                problems += [canary.problem].compactMap { $0 }
+            }
+            if Task.isCancelled { return }
+            for problem in problems where !logged.contains(problem) {
+                log.warning("machine check failed", metadata: ["reason": "\(problem.message)"])
+            }
+            logged = problems
+            // What the API does not take now is reported by the next round.
+            try? await report(problems)
+        }
+    }
+
+    private mutating func networkProblems() async -> [MachineProblem] {
+        let (modules, port): ([KernelModule], UInt16?) = (unproven, settings.apiPort)
+        let isSetUp: Bool = !HostFiles.names(in: settings.dataFolder + "/cni").isEmpty
+        // The closure does not throw.
+        let found: ([KernelModule], [MachineProblem])? = try? await HostCommand.offload {
+            let disabled: [MachineProblem] = isSetUp ? KernelInspection.disabledFeatures() : []
+            return (
+                KernelInspection.missing(of: modules),
+                disabled + FirewallInspection.problems(apiPort: port)
+            )
+        }
+        guard let (missing, others) = found else { return [] }
+        unproven = missing
+        let needsTunnel: Bool = missing.contains(.vxlan) ? await hasDistantNode() : false
+        return missing.filter { $0 != .vxlan || needsTunnel }.map(KernelInspection.problem) + others
+    }
+
+    private func hasDistantNode() async -> Bool {
+        // Without the API nothing can be reported anyway.
+        let list: JSON? = try? await client.call(APIRequest("GET", "/api/v1/nodes"))
+        let addresses: [String] = (list["items"].arrayValue ?? [])
+            .flatMap { $0["status"]["addresses"].arrayValue ?? [] }
+            .filter { $0["type"] == "InternalIP" }.compactMap { $0["address"].stringValue }
+        return
+            (try? await HostCommand.offload { addresses.contains(where: PodNetworkHost.isRouted) })
+            ?? false
+    }
+
+    /// Servers compare their clocks in `keelson status`.
+    private mutating func checkClock() async {
+        guard settings.apiPort == nil else { return }
+        let sent: Int64 = clockwork.wall().seconds
+        // A server that is away, or of an earlier release, leaves the last verdict standing.
+        let response: JSON? = try? await client.call(APIRequest("GET", "/keelson/v1/time"))
+        guard let remote = Timestamp.seconds(response["time"].stringValue ?? "") else { return }
+        clockProblem =
+            ClockSkew(sent: sent, remote: remote, received: clockwork.wall().seconds).problem
+    }
+
+    /// Reads the Node in each round with a problem, since it may have been deleted or restored.
+    private mutating func report(_ problems: [MachineProblem]) async throws(APIFailure) {
+        guard !problems.isEmpty || reported != [] else { return }
+        var address: ObjectClient.Address = ObjectClient.Address(.node, name: settings.name)
+        var node: JSON = try await client.get(address)
+        let before: [MachineProblem] = MachineProblem.all(of: node)
+        let old: [JSON] = node["status"]["conditions"].arrayValue ?? []
+        let new: [JSON] = MachineProblem.conditions(
+            old, reporting: problems, at: clockwork.wall().json)
+        if new != old {
+            node["status"]["conditions"] = .array(new)
+            address.subresource = "status"
+            _ = try await client.update(node, at: address)
+        }
+        reported = problems
+        for problem in problems where !before.contains(problem) {
+            await recorder.tell(
+                EventNote(
+                    about: Resource(node).reference, uid: Resource(node).uid, type: .warning,
+                    reason: problem.kind.rawValue, message: problem.message, component: "kubelet"))
+        }
+    }
+}
