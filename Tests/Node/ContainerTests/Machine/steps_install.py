@@ -89,7 +89,7 @@ def removal(lab: Lab) -> None:
 def remove_package(machine: Machine, node: str) -> None:
     follow(machine, "remove")
     leftovers: str = (
-        "pgrep -a 'keelson|containerd|pause|httpd|busybox';"
+        "ps -eo pid,comm | grep -E 'keelson|containerd|pause|httpd|busybox';"
         " ip -o link | grep -E 'kbr0|kvx0|veth'; ip route show proto 107; ip netns;"
         " nft list tables | grep keelson; grep -E 'keelson|containerd' /proc/mounts;"
         " find /etc/systemd /run/systemd/system -name '*keelson*';"
