@@ -18,6 +18,7 @@ def install(lab: Lab) -> None:
     # Installing containerd starts Debian's own, which must not be in the way.
     machine.run("systemctl start containerd")
     follow(machine, "install")
+    follow(machine, "check")
     follow(machine, "start")
     lab.connect()
     expect_in("condition met", follow(machine, "first-pod"))
