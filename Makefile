@@ -61,6 +61,8 @@ PACKAGES += libarchive13
 # Time zones of CronJobs and CEL.
 PACKAGES += tzdata
 TEST_PACKAGES += python3-grpcio
+# CRI and device plugin messages are decoded with their own .proto files; power cuts need ext4.
+TEST_PACKAGES += debian-archive-keyring e2fsprogs protobuf-compiler python3-protobuf
 
 # The remedies of the machine checks are tried on a real ufw, which is installed disabled.
 TEST_PACKAGES += ufw
@@ -154,6 +156,10 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	@$(call conda,kubernetes,$(KUBERNETES))
 	@[ -d $(TOOLS)/patroni ] || $(PIP) --target $(TOOLS)/patroni 'patroni[etcd3]~=4.0' psycopg2-binary
 	@$(call conda,postgresql,postgresql=17)
+	@[ -s $(TOOLS)/cri.proto ] || $(MACHINE)/debian.py trixie golang-github-kubernetes-cri-api \
+	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'
+	@[ -s $(TOOLS)/deviceplugin.proto ] || $(MACHINE)/debian.py bookworm kubernetes \
+	    $(TOOLS)/deviceplugin.proto '*/staging/src/k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1/api.proto'
 
 seaweedfs: ## Fetches the S3 server for the suites named Full...
 	@$(call conda,seaweedfs,seaweedfs)

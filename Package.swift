@@ -300,7 +300,9 @@ let node: [Module] = [
         ResourceModel ServiceModel
         """,
         exclude: ["Support/server.py"]),
-    module(.node, "ContainerTests", .liveTests, "Containerd ResourceModel", exclude: ["Machine"]),
+    module(
+        .node, "ContainerTests", .liveTests, "Containerd Logging PodModel ResourceModel Runtimes",
+        exclude: ["Machine", "Support/proto_peer.py"]),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
     module(.node, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.

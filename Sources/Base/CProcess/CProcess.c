@@ -8,6 +8,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
@@ -75,6 +76,16 @@ static void mount_folders(const struct keelson_process *process, struct progress
     }
 }
 
+/* The kernel leaves the parent's score alone for a child of vfork. A lower score than the caller's
+   needs CAP_SYS_RESOURCE; without it the caller's stays. */
+static void set_oom_score(const char *score) {
+    if (score[0] == 0) return;
+    int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+    if (file >= 0 && write(file, score, strlen(score)) < 0) return;
+}
+
+int keelson_sync_file_system(int descriptor) { return syncfs(descriptor); }
+
 __attribute__((noreturn))
 static void become(
     const struct keelson_process *process, struct progress *progress, pid_t parent
@@ -94,6 +105,7 @@ static void become(
         progress->index = index;
         NEED(write(process->cgroups[index], "0", 1));
     }
+    set_oom_score(process->oom_score);
     AT(NAMESPACE);
     for (int index = 0; index < process->namespace_count; index += 1) {
         NEED(setns(process->namespaces[index], 0));

@@ -16,6 +16,11 @@ package enum SystemdNotifier {
 
     package static func ready() { send("READY=1") }
 
+    /// Asks systemd to wait so much longer for the start or stop that is under way.
+    package static func extendTimeout(by time: Duration) {
+        send("EXTEND_TIMEOUT_USEC=\(time.components.seconds * 1_000_000)")
+    }
+
     private static func send(_ state: String) {
         guard var name: [UInt8] = path.map({ Array($0.utf8) }), !name.isEmpty else { return }
         var address: sockaddr_un = sockaddr_un()

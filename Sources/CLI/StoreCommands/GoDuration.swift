@@ -1,9 +1,9 @@
-internal import NIOCore
+package import NIOCore
 
 /// Durations as etcdctl reads and writes them.
-enum GoDuration {
+package enum GoDuration {
     /// Reads `5s`, `1m30s`, `1.5h`, `100ms`; nil for other texts and for what is not positive.
-    static func parse(_ text: String) -> TimeAmount? {
+    package static func parse(_ text: String) -> TimeAmount? {
         var rest = Substring(text)
         var nanoseconds = 0.0
         while !rest.isEmpty {

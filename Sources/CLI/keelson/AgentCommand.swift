@@ -33,6 +33,7 @@ struct AgentCommand: ParsableCommand {
             Glibc.exit(2)
         }
         OpenFiles.allowMany()
+        OOMScore.protectSelf()
         let log: Logger = LineLog.logger(level: options.logLevel)
         try runToEnd {
             do {
@@ -88,6 +89,7 @@ struct AgentCommand: ParsableCommand {
             group.addTask {
                 guard let signal = try? await signals.next() else { return true }
                 log.info("received signal", metadata: ["signal": "\(signal)"])
+                await plane.stopPodsIfMachineShutsDown()
                 stop.finish()
                 return false
             }
@@ -97,7 +99,7 @@ struct AgentCommand: ParsableCommand {
             }
             for try await endsOthers in group where endsOthers { group.cancelAll() }
         }
-        if await session.isRemoved || machine.endsPods { await pods.endAll(log) }
+        if await session.isRemoved || plane.endsPods { await pods.endAll(log) }
     }
 }
 

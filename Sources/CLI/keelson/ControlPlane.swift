@@ -62,8 +62,8 @@ struct ControlPlane: Sendable {
             }
             group.cancelAll()
         }
-        if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/gateway") }
-        if machine.endsPods { GatewayProcess.stop(directory: nodeFolder + "/dns") }
+        if endsPods { GatewayProcess.stop(directory: nodeFolder + "/gateway") }
+        if endsPods { GatewayProcess.stop(directory: nodeFolder + "/dns") }
     }
 
     private func removeOrphanedPods() async {
@@ -89,7 +89,7 @@ struct ControlPlane: Sendable {
             if machine.runtime.usesContainerd {
                 engine = try ContainerdHost.open(
                     nodeDirectory: nodeFolder, endpoint: machine.runtime.endpoint,
-                    registries: machine.runtime.registries, hosts: processes, log: log)
+                    settings: machine.runtime.containerd, hosts: processes, log: log)
             }
         } catch {
             log.error("failed to start the container runtime", metadata: ["reason": "\(error)"])
@@ -129,6 +129,7 @@ struct ControlPlane: Sendable {
         settings.podsMax = machine.podsMax
         settings.pauseImage = PauseImage.name
         settings.eviction = machine.eviction
+        settings.reserved = machine.reserved
         return settings
     }
 
@@ -164,6 +165,9 @@ struct MachineSettings: Sendable {
     var runtime = RuntimeSettings()
     var network: NetworkFlags = NetworkFlags()
     var eviction: Eviction = Eviction()
+    var reserved: SystemReserved = SystemReserved()
+    /// The most that pods get to stop when the machine shuts down.
+    var shutdownGracePeriod: Duration = .seconds(120)
 
     /// The name of this process among those that run controllers; the same when it comes back.
     var instance: String { "\(nodeName)_\(memberName)" }

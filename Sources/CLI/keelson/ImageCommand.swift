@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Console
 internal import Containerd
 internal import Glibc
+internal import Logging
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
@@ -100,19 +101,28 @@ struct ImageCommand: ParsableCommand {
             let name: String? = try name.map { try fullName($0) }
             let client: CRIClient = try await node.client()
             let file: String = file
-            let result: (changed: [String], hasImages: Bool)
+            let library: ImageLibrary = ImageLibrary(
+                client, paths: ContainerdPaths(socket: client.socket), log: Logger(label: "keelson")
+            )
+            let read: @Sendable (ImageImport) throws(RuntimeFailure) -> ImageImport.Loaded = {
+                (engine) throws(RuntimeFailure) in
+                let archive: ArchiveReader = try host { () throws(HostFailure) in
+                    try ArchiveReader(file == "-" ? "/dev/stdin" : file)
+                }
+                var bar: ProgressBar = ProgressBar(totalBytes: archive.sizeBytes)
+                defer { bar.clear() }
+                return try engine.load(name: name) {
+                    () throws(HostFailure) in
+                    bar.show(archive.readBytes)
+                    return try archive.next()
+                }
+            }
+            var result: ImageLibrary.Imported
             do throws(RuntimeFailure) {
-                result = try await offPool { () throws(RuntimeFailure) in
-                    let archive: ArchiveReader = try host { () throws(HostFailure) in
-                        try ArchiveReader(file == "-" ? "/dev/stdin" : file)
-                    }
-                    var bar: ProgressBar = ProgressBar(totalBytes: archive.sizeBytes)
-                    defer { bar.clear() }
-                    return try ImageImport(socket: client.socket).load(name: name) {
-                        () throws(HostFailure) in
-                        bar.show(archive.readBytes)
-                        return try archive.next()
-                    }
+                result = try await library.load(read)
+                // A pipe cannot be read again.
+                if !result.removed.isEmpty, HostFiles.status(file)?.st_size ?? 0 > 0, file != "-" {
+                    result = try await library.load(read)
                 }
             } catch {
                 let isCut: Bool = error.description.contains("unexpected EOF")
@@ -120,6 +130,11 @@ struct ImageCommand: ParsableCommand {
                     description: "cannot import \(file): "
                         + (isCut ? "the archive is truncated or not a tar file" : error.description)
                 )
+            }
+            guard result.removed.isEmpty else {
+                throw Failure(
+                    description: "removed the damaged \(result.removed.joined(separator: ", ")): "
+                        + "run the import again")
             }
             guard result.hasImages else {
                 throw Failure(description: "\(file) names no image: give it a name with --name")
@@ -131,7 +146,10 @@ struct ImageCommand: ParsableCommand {
                 }
                 print("imported \(image)")
             }
-            if result.changed.isEmpty { print("the images of \(file) are present already") }
+            for image in result.repaired { print("repaired \(image)") }
+            if result.changed.isEmpty, result.repaired.isEmpty {
+                print("the images of \(file) are present already")
+            }
         }
     }
 

@@ -15,11 +15,20 @@ final class LocalPods: PodStreams {
     }
 
     private let way: Mutex<Way?> = Mutex(nil)
+    private let isOver: Atomic<Bool> = Atomic(false)
     private let ports = ConnectionMaker()
 
     /// The node agent is there.
     func serve(_ node: NodeService, _ runtime: any ContainerRuntime, _ daemon: ContainerdDaemon?) {
         way.withLock { $0 = Way(node: node, runtime: runtime, daemon: daemon) }
+    }
+
+    var hasShutDown: Bool { isOver.load(ordering: .relaxed) }
+
+    /// Stops the pods with their hooks and grace periods; `endAll` takes what is left.
+    func shutDown(within bound: Duration) async {
+        isOver.store(true, ordering: .relaxed)
+        await way.withLock { $0 }?.node.shutDown(within: bound)
     }
 
     /// Ends all that runs in pods of this machine, at once; for a server that has stopped. How

@@ -6,7 +6,7 @@ struct RuntimeSettings: Sendable {
     var usesContainerd: Bool = false
     /// The socket of an engine that is managed elsewhere; nil for a containerd of the node's own.
     var endpoint: String?
-    var registries: RegistrySettings = RegistrySettings()
+    var containerd: ContainerdSettings = ContainerdSettings()
 }
 
 /// The server's flags for the container runtime.
@@ -21,7 +21,8 @@ enum RuntimeFlags {
     static func take(from arguments: [String]) throws -> (RuntimeSettings, rest: [String]) {
         var settings: RuntimeSettings = RuntimeSettings()
         let (values, others): ([String: String], [String]) = try OwnFlags.take(
-            ["runtime", "container-runtime-endpoint"], from: arguments)
+            ["runtime", "container-runtime-endpoint", "default-runtime", "containerd-config-dir"],
+            from: arguments)
         var rest: [String] = others
         if let text = values["container-runtime-endpoint"] {
             settings.endpoint = try socket(text)
@@ -41,7 +42,7 @@ enum RuntimeFlags {
             guard url.wholeMatch(of: #/https?://[^/\s@]+(/\S*)?/#) != nil else {
                 throw WrongValue(flag: "registry-mirror", text: url, expected: mirrorForm)
             }
-            settings.registries.mirrors[registry, default: []].append(url)
+            settings.containerd.registries.mirrors[registry, default: []].append(url)
         }
         for (registry, file) in try pairs("registry-ca", "HOST[:PORT]=FILE", from: &rest) {
             guard let path = HostMounts.canonical(file),
@@ -50,13 +51,22 @@ enum RuntimeFlags {
                 throw WrongValue(
                     flag: "registry-ca", text: file, expected: "a PEM certificate file")
             }
-            settings.registries.authorities[registry] = path
+            settings.containerd.registries.authorities[registry] = path
+        }
+        if let handler = values["default-runtime"] { settings.containerd.defaultRuntime = handler }
+        if let text = values["containerd-config-dir"] {
+            guard let path = HostMounts.canonical(text), HostFiles.isFolder(path) else {
+                throw WrongValue(flag: "containerd-config-dir", text: text, expected: "a directory")
+            }
+            settings.containerd.dropInDirectory = path
         }
         if !settings.usesContainerd || settings.endpoint != nil {
-            guard settings.registries == RegistrySettings() else {
+            guard settings.containerd == ContainerdSettings() else {
                 throw Obstacle(
-                    description: "--registry-mirror and --registry-ca need --runtime containerd, "
-                        + "without --container-runtime-endpoint")
+                    description:
+                        "--default-runtime, --containerd-config-dir, --registry-mirror and "
+                        + "--registry-ca need --runtime containerd, without --container-runtime-endpoint"
+                )
             }
         } else if let obstacle = ContainerdHost.obstacle() {
             throw Obstacle(description: obstacle)

@@ -36,6 +36,7 @@ struct ServerCommand: ParsableCommand {
         let signals = TerminationSignals()
         let options = parsed()
         OpenFiles.allowMany()
+        OOMScore.protectSelf()
         try runToEnd {
             let log = LineLog.logger(for: options.store)
             do {
@@ -125,7 +126,7 @@ struct ServerCommand: ParsableCommand {
                         + HostCommand.describe(error.errnoCode))
             }
         }
-        if machine.endsPods { await pods.endAll(log) }
+        if plane.endsPods { await pods.endAll(log) }
     }
 
     /// Serves until a signal comes.
@@ -160,6 +161,7 @@ struct ServerCommand: ParsableCommand {
             group.addTask {
                 let signal = try await signals.next()
                 log.info("received signal", metadata: ["signal": "\(signal)"])
+                await plane.stopPodsIfMachineShutsDown()
                 // The controllers need the server to hand over.
                 isServing.finish()
                 stop.finish()

@@ -4,8 +4,10 @@ internal import EtcdServer
 internal import FoundationEssentials
 internal import HostNetwork
 internal import Joining
+internal import NIOCore
 internal import PodModel
 internal import ServiceModel
+internal import StoreCommands
 
 /// The flags of `keelson server`.
 struct ServerOptions: Sendable {
@@ -125,7 +127,10 @@ extension MachineSettings {
         let (network, others): (NetworkFlags, [String]) = try NetworkFlags.take(from: remaining)
         let values: [String: String]
         (values, arguments) = try OwnFlags.take(
-            ["node-name", "pods-on-exit", "max-pods", "model-cache", "eviction-hard"], from: others)
+            [
+                "system-reserved", "shutdown-grace-period", "node-name", "pods-on-exit", "max-pods",
+                "model-cache", "eviction-hard",
+            ], from: others)
         self.init(
             nodeName: values["node-name"] ?? ProcessInfo.processInfo.hostName.lowercased(),
             memberName: "agent", roles: .agent,
@@ -133,6 +138,10 @@ extension MachineSettings {
             podsMax: try MachineSettings.podsMax(values["max-pods"]),
             modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]),
             runtime: runtime, network: network)
+        if let text = values["system-reserved"] { reserved = try Self.reserved(text) }
+        if let text = values["shutdown-grace-period"] {
+            shutdownGracePeriod = try Self.gracePeriod(text)
+        }
         guard let text = values["eviction-hard"] else { return }
         guard let given = Eviction(flag: text) else {
             throw WrongValue(
@@ -140,5 +149,33 @@ extension MachineSettings {
                 expected: "thresholds such as memory.available<100Mi,nodefs.available<10%")
         }
         eviction = given
+    }
+
+    private static func reserved(_ text: String) throws(WrongValue) -> SystemReserved {
+        let machine: ProcessInfo = ProcessInfo.processInfo
+        guard let reserved = SystemReserved(flag: text) else {
+            throw WrongValue(
+                flag: "system-reserved", text: text,
+                expected: "a list such as cpu=500m,memory=1Gi,ephemeral-storage=10Gi")
+        }
+        guard reserved.cpuThousandths < machine.activeProcessorCount * 1_000,
+            reserved.memoryBytes < machine.physicalMemory
+        else {
+            throw WrongValue(
+                flag: "system-reserved", text: text,
+                expected: "less than this machine's \(machine.activeProcessorCount) CPUs and "
+                    + "\(machine.physicalMemory >> 20)Mi of memory")
+        }
+        return reserved
+    }
+
+    private static func gracePeriod(_ text: String) throws(WrongValue) -> Duration {
+        // systemd forces a reboot that takes 30 minutes.
+        guard let time = GoDuration.parse(text).map({ Duration.nanoseconds($0.nanoseconds) }),
+            (.zero ... .seconds(1_500)).contains(time)
+        else {
+            throw WrongValue(flag: "shutdown-grace-period", text: text, expected: "0s to 25m")
+        }
+        return time
     }
 }

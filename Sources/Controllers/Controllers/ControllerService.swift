@@ -52,7 +52,7 @@ package struct ControllerService: Sendable {
         DeploymentPlanner(), ReplicaSetPlanner(), StatefulSetPlanner(), DaemonSetPlanner(),
         JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
-        DisruptionPlanner(),
+        DisruptionPlanner(), RuntimeClassPlanner(),
         ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
         ModelDeploymentPlanner(), ModelPlanner(), GarbageCollector(),
     ]

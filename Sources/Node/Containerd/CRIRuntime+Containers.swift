@@ -1,42 +1,49 @@
 package import Runtimes
-internal import Wire
 
 extension CRIRuntime {
     package func makeContainer(_ spec: ContainerSpec) async throws(RuntimeFailure) -> String {
-        guard let sandbox = spec.sandbox else { throw .invalid("the container has no sandbox") }
+        guard var sandbox = spec.sandbox else { throw .invalid("the container has no sandbox") }
+        let cgroup: String? = try await cgroup(of: spec.sandboxID, sandbox)
         if spec.image.isEmpty {
             var process: ContainerSpec = spec
+            sandbox.cgroupParent = cgroup ?? ""
+            process.sandbox = sandbox
             process.namespaces = try await namespaces(of: spec.sandboxID)
             _ = try await hosts.makeSandbox(sandbox, id: spec.sandboxID)
             return try await hosts.makeContainer(process)
         }
+        let legacy: String = try await legacyCgroup()
         let requests: CRIRequests = try await engine().requests
         try host { () throws(HostFailure) in
             try HostFiles.makeFolder(sandbox.logDirectory + "/" + spec.name)
         }
-        return try await client.call("CreateContainer") {
-            $0.write(1, spec.sandboxID)
-            $0.message(2) { requests.write(spec, in: sandbox, to: &$0) }
-            $0.message(3) { requests.write(sandbox, to: &$0) }
-        }.text(1)
+        try await library.prepare()
+        return try await client.call(CRI.CreateContainerRequest.self) {
+            $0.podSandboxID = spec.sandboxID
+            $0.config = requests.config(of: spec, in: sandbox)
+            $0.sandboxConfig = requests.config(of: sandbox, cgroup: cgroup ?? legacy)
+        }.containerID
     }
 
     package func startContainer(_ id: String) async throws(RuntimeFailure) {
         if await hosts.has(id) { return try await hosts.startContainer(id) }
-        try await client.call("StartContainer", about: id) { $0.write(1, id) }
+        try await client.call(CRI.StartContainerRequest.self, about: id) { $0.containerID = id }
     }
 
     package func stopContainer(_ id: String, grace: Duration) async throws(RuntimeFailure) {
         if await hosts.has(id) { return try await hosts.stopContainer(id, grace: grace) }
         let seconds: Int64 = (grace + .milliseconds(900)).components.seconds
-        try await client.dispose("StopContainer", id, timeout: grace + CRIClient.timeout) {
-            $0.write(2, seconds)
+        try await client.dispose(
+            CRI.StopContainerRequest.self, id, timeout: grace + CRIClient.timeout
+        ) {
+            $0.containerID = id
+            $0.timeout = seconds
         }
     }
 
     package func removeContainer(_ id: String) async throws(RuntimeFailure) {
         if await hosts.has(id) { return try await hosts.removeContainer(id) }
-        try await client.dispose("RemoveContainer", id)
+        try await client.dispose(CRI.RemoveContainerRequest.self, id) { $0.containerID = id }
     }
 
     package func containers() async throws(RuntimeFailure) -> [ContainerRecord] {
@@ -44,40 +51,48 @@ extension CRIRuntime {
     }
 
     package func containers(in sandbox: String) async throws(RuntimeFailure) -> [ContainerRecord] {
-        try await records(listContainers { $0.write(3, sandbox) }) + hosts.containers(in: sandbox)
+        try await records(listContainers(sandbox: sandbox)) + hosts.containers(in: sandbox)
     }
 
     package func container(_ id: String) async throws(RuntimeFailure) -> ContainerRecord {
         if await hosts.has(id) { return try await hosts.container(id) }
-        guard let record = try await records(listContainers { $0.write(1, id) }).first else {
+        guard let record = try await records(listContainers(id: id)).first else {
             throw .unknown(id: id)
         }
         return record
     }
 
     func listContainers(
-        _ filter: (inout ProtobufWriter) -> Void = { _ in }
-    ) async throws(RuntimeFailure) -> [CRIMessage] {
-        var writer: ProtobufWriter = ProtobufWriter()
-        filter(&writer)
-        writer.map(4, [CRIRequests.ownerLabel: nodeDirectory])
-        let bytes: [UInt8] = writer.bytes
-        return try await client.call("ListContainers") { $0.write(1, bytes) }.messages(1)
+        id: String = "", sandbox: String = ""
+    ) async throws(RuntimeFailure) -> [ProtobufMessage<CRI.Container>] {
+        let owner: String = nodeDirectory
+        return try await client.call(CRI.ListContainersRequest.self) {
+            $0.filter = ProtobufMessage {
+                $0.id = id
+                $0.podSandboxID = sandbox
+                $0.labelSelector = [CRIRequests.ownerLabel: owner]
+            }
+        }.containers
     }
 
-    private func records(_ items: [CRIMessage]) async throws(RuntimeFailure) -> [ContainerRecord] {
+    private func records(_ items: [ProtobufMessage<CRI.Container>]) async throws(RuntimeFailure)
+        -> [ContainerRecord]
+    {
         var records: [ContainerRecord] = []
         for item in items {
-            let id: String = item.text(1)
-            if let known = containerDetails[id], known.state == item.number(6) {
+            let id: String = item.id
+            if let known = containerDetails[id], known.state == item.state {
                 records.append(known.record)
                 continue
             }
             do throws(RuntimeFailure) {
-                let status: CRIMessage = try await client.call("ContainerStatus", about: id) {
-                    $0.write(1, id)
-                }.message(1)
-                var record: ContainerRecord = Self.record(status, sandbox: item.text(2))
+                let status: ProtobufMessage<CRI.ContainerStatus> = try await client.call(
+                    CRI.ContainerStatusRequest.self, about: id
+                ) { $0.containerID = id }.status
+                var record: ContainerRecord = Self.record(status, sandbox: item.podSandboxID)
+                if record.state.exit?.suggestsDamagedImage == true {
+                    await library.suspect(item.image.image)
+                }
                 record.runtimeName = try await engine().name
                 // The engine may learn of an OOM kill just after the exit.
                 let mayChange: Bool =
@@ -85,7 +100,7 @@ extension CRIRuntime {
                         $0.reason == .error && $0.code == 137
                             && HostClock.now() - $0.finishedAt < 2_000_000_000
                     } ?? false
-                if !mayChange { containerDetails[id] = (status.number(3), record) }
+                if !mayChange { containerDetails[id] = (status.state, record) }
                 records.append(record)
             } catch {
                 guard case .unknown = error else { throw error }
@@ -94,34 +109,36 @@ extension CRIRuntime {
         return records.sorted { $0.createdAt < $1.createdAt }
     }
 
-    private static func record(_ status: CRIMessage, sandbox: String) -> ContainerRecord {
+    private static func record(_ status: ProtobufMessage<CRI.ContainerStatus>, sandbox: String)
+        -> ContainerRecord
+    {
         var spec: ContainerSpec = ContainerSpec(
-            sandboxID: sandbox, name: status.message(2).text(1),
-            attempt: Int(status.message(2).number(2)), command: [],
-            log: LogPolicy(path: status.text(15)))
-        spec.image = status.message(8).text(1)
-        spec.labels = status.map(12)
+            sandboxID: sandbox, name: status.metadata.name,
+            attempt: Int(status.metadata.attempt), command: [],
+            log: LogPolicy(path: status.logPath))
+        spec.image = status.image.image
+        spec.labels = status.labels
         spec.hasInput = spec.labels[CRIRequests.inputLabel] == "true"
         spec.hasTerminal = spec.labels[CRIRequests.terminalLabel] == "true"
-        let code: Int32 = Int32(truncatingIfNeeded: status.number(7))
+        let code: Int32 = Int32(truncatingIfNeeded: status.exitCode)
         let state: ContainerState =
-            switch status.number(3) {
-            case 0: .created
-            case 1: .running(process: 0, startedAt: status.number(5))
-            case 2:
+            switch status.state {
+            case .created: .created
+            case .exited:
                 .exited(
                     ContainerExit(
                         code: code,
-                        reason: ContainerExit.Reason(rawValue: status.text(10))
+                        reason: ContainerExit.Reason(rawValue: status.reason)
                             ?? (code == 0 ? .completed : .unknown),
-                        message: status.text(11), startedAt: status.number(5),
-                        finishedAt: status.number(6)))
-            // It may still run. Counted as running it is probed, and stopped before it is replaced.
-            default: .running(process: 0, startedAt: status.number(5))
+                        message: status.message, startedAt: status.startedAt,
+                        finishedAt: status.finishedAt))
+            // An unknown one may still run. Counted as running it is probed, and stopped before it is
+            // replaced.
+            case .running, .unknown: .running(process: 0, startedAt: status.startedAt)
             }
         var record: ContainerRecord = ContainerRecord(
-            id: status.text(1), spec: spec, createdAt: status.number(4), state: state)
-        record.imageReference = status.text(9)
+            id: status.id, spec: spec, createdAt: status.createdAt, state: state)
+        record.imageReference = status.imageRef
         return record
     }
 
@@ -133,21 +150,21 @@ extension CRIRuntime {
             // The caller's timer ends first, and words the failure.
             let seconds: Int64 = timeout.components.seconds + 1
             return FinishedCommand(
-                try await client.call("ExecSync", about: id, timeout: nil) {
-                    $0.write(1, id)
-                    $0.write(2, spec.command)
-                    $0.write(3, seconds)
+                try await client.call(CRI.ExecSyncRequest.self, about: id, timeout: nil) {
+                    $0.containerID = id
+                    $0.cmd = spec.command
+                    $0.timeout = seconds
                 })
         }
-        let response: CRIMessage = try await client.call("Exec", about: id) {
-            $0.write(1, id)
-            $0.write(2, spec.command)
-            $0.write(3, spec.hasTerminal)
-            $0.write(4, spec.hasInput)
-            $0.write(5, true)
-            $0.write(6, !spec.hasTerminal)
-        }
-        return try await stream(response, hasInput: spec.hasInput, hasTerminal: spec.hasTerminal)
+        let url: String = try await client.call(CRI.ExecRequest.self, about: id) {
+            $0.containerID = id
+            $0.cmd = spec.command
+            $0.tty = spec.hasTerminal
+            $0.stdin = spec.hasInput
+            $0.stdout = true
+            $0.stderr = !spec.hasTerminal
+        }.url
+        return try await stream(url, hasInput: spec.hasInput, hasTerminal: spec.hasTerminal)
     }
 
     package func attach(
@@ -156,22 +173,22 @@ extension CRIRuntime {
         let spec: ContainerSpec = try await container(id).spec
         if spec.image.isEmpty { return nil }
         let hasInput: Bool = withInput && spec.hasInput
-        let response: CRIMessage = try await client.call("Attach", about: id) {
-            $0.write(1, id)
-            $0.write(2, hasInput)
-            $0.write(3, spec.hasTerminal)
-            $0.write(4, true)
-            $0.write(5, !spec.hasTerminal)
-        }
-        return try await stream(response, hasInput: hasInput, hasTerminal: spec.hasTerminal)
+        let url: String = try await client.call(CRI.AttachRequest.self, about: id) {
+            $0.containerID = id
+            $0.stdin = hasInput
+            $0.tty = spec.hasTerminal
+            $0.stdout = true
+            $0.stderr = !spec.hasTerminal
+        }.url
+        return try await stream(url, hasInput: hasInput, hasTerminal: spec.hasTerminal)
     }
 
     private func stream(
-        _ response: CRIMessage, hasInput: Bool, hasTerminal: Bool
+        _ url: String, hasInput: Bool, hasTerminal: Bool
     ) async throws(RuntimeFailure) -> any ExecStream {
         do {
             return try await RemoteCommand(
-                url: response.text(1), hasInput: hasInput, hasTerminal: hasTerminal)
+                url: url, hasInput: hasInput, hasTerminal: hasTerminal)
         } catch {
             throw error as? RuntimeFailure ?? .engine("cannot open the runtime's stream: \(error)")
         }
@@ -200,18 +217,29 @@ extension CRIRuntime {
 
     package func stats(_ id: String) async throws(RuntimeFailure) -> ContainerStats {
         if await hosts.has(id) { return try await hosts.stats(id) }
-        let stats: CRIMessage = try await client.call("ContainerStats", about: id) {
-            $0.write(1, id)
-        }.message(1)
+        let given: ProtobufMessage<CRI.ContainerStats> = try await client.call(
+            CRI.ContainerStatsRequest.self, about: id
+        ) { $0.containerID = id }.stats
         // CRI counts no processes of a container.
-        return ContainerStats(
-            cpuNanoseconds: stats.message(2).message(2).number(1),
-            memoryBytes: stats.message(3).message(2).number(1), processes: 0)
+        var stats: ContainerStats = ContainerStats(
+            cpuNanoseconds: given.cpu.usageCoreNanoSeconds.value,
+            memoryBytes: given.memory.workingSetBytes.value, processes: 0)
+        stats.writableLayerBytes = given.writableLayer.usedBytes.value
+        return stats
     }
 
     package func stats(of ids: [String]) async -> [String: ContainerStats] {
         var all: [String: ContainerStats] = await hosts.stats(of: ids)
         for id in ids where all[id] == nil { all[id] = try? await stats(id) }
         return all
+    }
+}
+
+extension ContainerExit {
+    /// An empty or truncated program or library fails at once.
+    fileprivate var suggestsDamagedImage: Bool {
+        reason == .startError
+            || reason == .error && code != 137 && code != 143
+                && finishedAt - startedAt < 10_000_000_000
     }
 }

@@ -2,7 +2,6 @@ internal import Glibc
 internal import Logging
 internal import PodModel
 internal import Runtimes
-internal import Wire
 
 /// SAFETY: the kernel fills a local.
 extension CRIRuntime {
@@ -20,7 +19,9 @@ extension CRIRuntime {
             }
             group.addTask { await self.every(.seconds(10)) { try await self.rotateLogs() } }
             // Another's engine has images that are not ours to remove.
-            if daemon != nil { group.addTask { await self.collectImages() } }
+            guard daemon != nil else { return }
+            group.addTask { await self.collectImages() }
+            group.addTask { await self.library.run() }
         }
     }
 
@@ -55,6 +56,7 @@ extension CRIRuntime {
                 (outage, hasReported) = (nil, false)
                 if isFirst { try await removeHostStrangers() }
                 isFirst = false
+                if daemonProblem != nil { await superviseDaemon() }
             } catch {
                 if Task.isCancelled { return }
                 let since: ContinuousClock.Instant = outage?.since ?? .now
@@ -72,19 +74,23 @@ extension CRIRuntime {
     }
 
     private struct PolledState: Equatable {
-        var state: Int64
+        /// Nil for a sandbox.
+        var state: CRI.ContainerState?
+        var isReady: Bool = false
         var uid: String?
     }
 
     private func pollStates() async throws(RuntimeFailure) -> [String: PolledState] {
         var states: [String: PolledState] = [:]
-        for item in try await listSandboxes() {
-            states[item.text(1)] = PolledState(state: item.number(3), uid: item.message(2).text(2))
+        let sandboxes: [ProtobufMessage<CRI.PodSandbox>] = try await listSandboxes()
+        for item in sandboxes {
+            states[item.id] = PolledState(isReady: item.state == .ready, uid: item.metadata.uid)
         }
         for item in try await listContainers() {
-            states[item.text(1)] = PolledState(
-                state: item.number(6), uid: item.map(8)[CRIRequests.uidLabel])
+            states[item.id] = PolledState(state: item.state, uid: item.labels[CRIRequests.uidLabel])
         }
+        // `limitPods` reports why the cgroups cannot be set; the next poll tries again.
+        try? await updateClassShares(sandboxes)
         return states
     }
 
@@ -106,7 +112,7 @@ extension CRIRuntime {
     /// changed its runtime. Their pods start again in new sandboxes.
     private func removeHostStrangers() async throws(RuntimeFailure) {
         let present: [SandboxRecord] = await hosts.sandboxes()
-        let known: Set<String> = Set(try await listSandboxes().map { $0.text(1) })
+        let known: Set<String> = Set(try await listSandboxes().map { $0.id })
         for sandbox in present where !known.contains(sandbox.id) {
             try await hosts.removeSandbox(sandbox.id)
         }
@@ -125,7 +131,9 @@ extension CRIRuntime {
                 }
             }
             // It fails for a container that has just ended; else it is tried again.
-            try? await client.dispose("ReopenContainerLog", id)
+            try? await client.dispose(CRI.ReopenContainerLogRequest.self, id) {
+                $0.containerID = id
+            }
         }
     }
 

@@ -22,12 +22,13 @@ struct NodeHeart {
     let clockwork: Clockwork
     let log: Logger
     var pressure: NodePressure?
+    var isShuttingDown: @Sendable () async -> Bool = { false }
 
     /// Beats until the task is cancelled.
     func run() async {
         while !Task.isCancelled {
             do throws(APIFailure) {
-                let runtime = await runtime.status()
+                let runtime = await runtimeStatus()
                 try await register(runtime)
                 try await renew()
                 await clockwork.pause(
@@ -44,6 +45,26 @@ struct NodeHeart {
                 await clockwork.pause(milliseconds: Self.retryMilliseconds)
             }
         }
+    }
+
+    /// Says at once that the node takes no more pods.
+    func announceShutdown() async {
+        // The next beat says it too.
+        try? await register(runtimeStatus())
+    }
+
+    private func runtimeStatus() async -> RuntimeStatus {
+        var status: RuntimeStatus = await runtime.status()
+        if await isShuttingDown() { status.problem = "node is shutting down" }
+        guard status.problem == nil else { return status }
+        do throws(RuntimeFailure) {
+            try await runtime.limitPods(to: NodeResources(settings).podLimits)
+        } catch {
+            // The runtime's status tells of an engine that stays away.
+            if case .unavailable = error { return status }
+            status.problem = "cannot set up the cgroups of pods: \(error)"
+        }
+        return status
     }
 
     private var address: ObjectClient.Address {
@@ -81,15 +102,13 @@ struct NodeHeart {
         of node: JSON, _ runtime: RuntimeStatus, _ pressed: Set<Eviction.Signal>
     ) -> JSON {
         var status = node["status"] ?? .emptyObject
-        let amounts: JSON = [
-            "cpu": .string(String(settings.processors)),
-            "memory": .string("\(settings.memoryBytes / 1024)Ki"),
-            "pods": .string(String(settings.podsMax)),
-        ]
-        for list in ["capacity", "allocatable"] {
+        let resources: NodeResources = NodeResources(settings)
+        for (list, amounts) in [("capacity", resources.capacity), ("allocatable", resources.allocatable)] {
             let extended = (status[list].objectValue?.members ?? []).filter { $0.name.contains("/") }
             status[list] = extended.reduce(into: amounts) { $0[$1.name] = $1.value }
         }
+        status["runtimeHandlers"] =
+            runtime.handlers.isEmpty ? nil : .array(runtime.handlers.map { ["name": .string($0)] })
         status["addresses"] = [
             ["type": "InternalIP", "address": .string(settings.address)],
             ["type": "Hostname", "address": .string(settings.name)],

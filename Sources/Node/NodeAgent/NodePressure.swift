@@ -48,7 +48,10 @@ actor NodePressure {
 
     /// - Returns: the kubelet's message for an eviction; nil while there is enough.
     private func check(_ signal: Eviction.Signal) -> String? {
-        guard let (available, capacity) = signal == .memory ? Self.memory() : disk() else {
+        guard
+            let (available, capacity) = signal == .memory
+                ? Self.memory() : Self.disk(of: settings.dataFolder)
+        else {
             return nil
         }
         let threshold: Int64 = settings.eviction.threshold(of: signal, capacity: capacity)
@@ -65,7 +68,7 @@ actor NodePressure {
             + "Threshold quantity: \(threshold), available: \(available >> 10)Ki."
     }
 
-    private static func memory() -> (Int64, Int64)? {
+    private static func memory() -> (available: Int64, capacity: Int64)? {
         let text: String = (try? String(contentsOfFile: "/proc/meminfo", encoding: .utf8)) ?? ""
         func bytes(_ name: String) -> Int64? {
             text.split(separator: "\n").first { $0.hasPrefix(name) }
@@ -78,9 +81,9 @@ actor NodePressure {
     }
 
     // SAFETY: `statvfs` fills the structure that is passed to it.
-    private func disk() -> (Int64, Int64)? {
+    static func disk(of path: String) -> (available: Int64, capacity: Int64)? {
         var facts: statvfs = statvfs()
-        guard unsafe statvfs(settings.dataFolder, &facts) == 0, facts.f_blocks > 0 else {
+        guard unsafe statvfs(path, &facts) == 0, facts.f_blocks > 0 else {
             return nil
         }
         return (
@@ -97,10 +100,7 @@ extension PodWorker {
         guard rejection == nil, !isTerminating, phase != "Succeeded", phase != "Failed" else {
             return nil
         }
-        guard signal == .memory else {
-            let paths: [String] = [folder + "/volumes", logFolder]
-            return try? await offPool { paths.map(VolumeTree.usedBytes).reduce(0, +) }
-        }
+        guard signal == .memory else { return await ephemeralStorage().totalBytes }
         guard let sandboxID, let records = try? await runtime.containers(in: sandboxID) else {
             return nil
         }

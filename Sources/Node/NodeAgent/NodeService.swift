@@ -24,6 +24,8 @@ package actor NodeService {
 
     /// The pods of this node by uid.
     private var workers: [String: PodWorker] = [:]
+    private var heart: NodeHeart?
+    private var isShuttingDown: Bool = false
     private var addresses = PodAddresses()
     private let starts: AsyncStream<PodWorker>
     private let start: AsyncStream<PodWorker>.Continuation
@@ -62,6 +64,9 @@ package actor NodeService {
         var heart = NodeHeart(
             settings: settings, client: client, runtime: runtime, clockwork: clockwork, log: log)
         heart.pressure = pressure
+        heart.isShuttingDown = { await self.isShuttingDown }
+        self.heart = heart
+        defer { self.heart = nil }
         let informer = Informer(
             client, .pod, fieldSelector: "spec.nodeName=\(settings.name)", clockwork: clockwork,
             log: log)
@@ -97,6 +102,42 @@ package actor NodeService {
         await monitor.run { Array(await self.workers.values) }
     }
 
+    /// Stops all pods with their hooks and grace periods, and takes no new ones. Critical pods stop
+    /// last, and a quarter of `bound` is kept for them.
+    package func shutDown(within bound: Duration) async {
+        isShuttingDown = true
+        let start: ContinuousClock.Instant = .now
+        var stages: [[PodWorker]] = [[], []]
+        for worker in workers.values { stages[await worker.isCritical ? 1 : 0].append(worker) }
+        await withTaskGroup { all in
+            all.addTask { [heart] in await heart?.announceShutdown() }
+            for (stage, end) in zip(stages, [stages[1].isEmpty ? bound : bound * 3 / 4, bound]) {
+                let left: Duration = max(.zero, end - start.duration(to: .now))
+                await Self.run(atMost: left + .seconds(5)) {
+                    await withDiscardingTaskGroup { group in
+                        for worker in stage { group.addTask { await worker.shutDown(within: left) } }
+                    }
+                }
+            }
+            await Self.run(atMost: .seconds(5)) { [stages] in
+                for worker in stages.joined() {
+                    while await !worker.hasReportedShutdown, (try? await Task.sleep(for: .milliseconds(20))) != nil {}
+                }
+            }
+            all.cancelAll()
+        }
+    }
+
+    private static func run(atMost time: Duration, _ work: @escaping @Sendable () async -> Void) async {
+        await withTaskGroup { group in
+            group.addTask(operation: work)
+            // Cancelled when the work is done.
+            group.addTask { try? await Task.sleep(for: time) }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
     private func learn(_ news: Informer.News) async {
         switch news {
         case .list(let pods, _):
@@ -122,6 +163,7 @@ package actor NodeService {
             await worker.update(pod)
             return
         }
+        if isShuttingDown { return }
         let isOnHost = pod.value(at: "spec.hostNetwork") == true
         let address =
             isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""

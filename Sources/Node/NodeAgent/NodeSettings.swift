@@ -27,6 +27,7 @@ package struct NodeSettings: Sendable {
     package var eviction: Eviction = Eviction()
     /// When this process started, in seconds since 1970.
     package var startSeconds: Int64 = .max
+    package var reserved: SystemReserved = SystemReserved()
     /// keelson's version.
     package var version: String
     /// As in `6.1.0`.

@@ -79,6 +79,7 @@ extension PodWorker {
             waiting[name] = nil
             removeOldAttempts(name, attempt, records)
             if refreshDue == .zero { refreshDue = now + .milliseconds(Self.refreshMilliseconds) }
+            if isShuttingDown { return }
             try await runtime.startContainer(id)
             await tell(.normal, "Started", "Started container \(name)")
             await runStartHook(of: container, name, id)
@@ -157,7 +158,7 @@ extension PodWorker {
 
     /// Ends a container: its hook first, both within the grace period. As in Kubernetes a process
     /// has two seconds to end even if its hook took all the time.
-    private func end(
+    func end(
         _ record: ContainerRecord, _ reason: PodAction.StopReason, by deadline: Duration
     ) async {
         let name = record.spec.name
@@ -172,8 +173,10 @@ extension PodWorker {
         await tell(.normal, "Killing", message)
         if reason == .podEnds {
             // Its process hears of the end when nobody is led to it any more.
-            await services?.gateway?.drain(podAddress, atMostMilliseconds: graceSeconds * 900)
-            let time = min(Self.drainMilliseconds, graceSeconds * 1_000 / 2)
+            // At shutdown its endpoints may never leave, so hook and signal keep most of the time.
+            let spare: Int64 = isShuttingDown ? min(Self.drainMilliseconds, (deadline - now).milliseconds / 6) : .max
+            await services?.gateway?.drain(podAddress, atMostMilliseconds: min(spare, graceSeconds * 900))
+            let time = min(spare, Self.drainMilliseconds, graceSeconds * 1_000 / 2)
             await services?.drain(podAddress, atMostMilliseconds: time)
         }
         guard let container, graceSeconds > 0 else { return await stop(record, by: deadline) }
@@ -182,7 +185,7 @@ extension PodWorker {
     }
 
     /// Asks a container to end, unless it was asked before, and makes it at the deadline.
-    private func stop(_ record: ContainerRecord, by deadline: Duration) async {
+    func stop(_ record: ContainerRecord, by deadline: Duration) async {
         do {
             try await runtime.stopContainer(record.id, grace: max(.zero, deadline - now))
         } catch {
@@ -198,7 +201,7 @@ extension PodWorker {
 
     private static let secondsBehindHook: Int64 = 2
 
-    private var graceSeconds: Int64 {
+    var graceSeconds: Int64 {
         let seconds =
             pod.value(at: "metadata.deletionGracePeriodSeconds").integerValue
             ?? pod.value(at: "spec.terminationGracePeriodSeconds").integerValue ?? 30

@@ -57,7 +57,9 @@ extension PodWorker {
             of: pod, host: hostResolver, clusterDNS: settings.clusterDNS)
         spec.hostPorts = HostPort.all(of: pod)
         spec.isolation = try PodIsolation(of: pod)
+        spec.resources = PodResources(of: pod)
         if let sandboxID { return (sandboxID, spec) }
+        spec.runtimeHandler = try await runtimeHandler()
         do throws(RuntimeFailure) {
             let id: String = try await runtime.makeSandbox(spec)
             if hasEngine, !isOnHostNetwork {

@@ -63,7 +63,7 @@ extension PodWorker {
         return bytes
     }
 
-    /// Fails a pod that is past `activeDeadlineSeconds`, or over the `sizeLimit` of an emptyDir.
+    /// Fails a pod that is past `activeDeadlineSeconds`, or over a limit of its ephemeral storage.
     func enforceLimits() async {
         guard rejection == nil else { return }
         if let seconds = pod.value(at: "spec.activeDeadlineSeconds").integerValue {
@@ -78,25 +78,11 @@ extension PodWorker {
             }
             lookAgain(inMilliseconds: min(left, 3_600) * 1_000)
         }
-        let limited: [JSON] = (pod.value(at: "spec.volumes").arrayValue ?? []).filter {
-            VolumeContent.sizeLimit(of: $0) != nil
-                && ($0["emptyDir"]["medium"] != "Memory" || !ProcessRuntime.mayMount)
-        }
-        guard !limited.isEmpty else { return }
+        guard EphemeralStorage.isLimited(pod) else { return }
         defer { lookAgain(inMilliseconds: (usageDue - now).milliseconds) }
         guard now >= usageDue else { return }
         usageDue = now + .milliseconds(Self.refreshMilliseconds)
-        for volume in limited {
-            let name: String = volume["name"].stringValue ?? ""
-            let path: String = "\(folder)/volumes/\(name)"
-            // Measuring does not throw.
-            let used: Int64 = (try? await offPool { VolumeTree.usedBytes(path) }) ?? 0
-            guard used > VolumeContent.sizeLimit(of: volume) ?? .max else { continue }
-            let limit: String = GoText.quoted(volume["emptyDir"]["sizeLimit"].stringValue ?? "")
-            return await reject(
-                "Evicted",
-                "Usage of EmptyDir volume \(GoText.quoted(name)) exceeds the limit \(limit).")
-        }
+        if let excess = await ephemeralStorage().excess(of: pod) { await evict(excess) }
     }
 
     private func reject(_ reason: String, _ message: String) async {

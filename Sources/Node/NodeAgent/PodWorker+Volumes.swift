@@ -115,10 +115,7 @@ extension PodWorker {
         surroundings.secrets = sources.secrets.mapValues(text)
         surroundings.hostAddress = settings.address
         surroundings.podAddress = podAddress
-        surroundings.allocatable = [
-            "cpu": .string(String(settings.processors)),
-            "memory": .string(String(settings.memoryBytes)),
-        ]
+        surroundings.allocatable = NodeResources(settings).allocatable
         return (surroundings, sources)
     }
 
@@ -157,6 +154,9 @@ extension PodWorker {
                 isProjected = true
                 content = .files(
                     files.map { VolumeFile(path: $0.path, bytes: $0.bytes, mode: $0.mode | 0o440) })
+            }
+            if case .memory(let limit) = content {
+                content = .memory(sizeBytes: tmpfsBytes(sizeLimit: limit))
             }
             if case .memory = content, !ProcessRuntime.mayMount {
                 await warnOnce("FailedMount", Self.lacksPrivilege("the tmpfs of volume \(name)"))

@@ -41,6 +41,8 @@ actor PodWorker {
     /// It is not in the API any more.
     private(set) var isGone = false
     private var isDone = false
+    /// The machine shuts down: nothing is started, and the pod is not ready.
+    var isShuttingDown: Bool = false
     var sandboxID: String?
     /// Containers that are being ended, and until when they may take for it.
     var ending: [String: Duration] = [:]
@@ -215,6 +217,7 @@ actor PodWorker {
             isDone = true
             return
         }
+        if isShuttingDown { return try await report(observations) }
         if !isFinal, !isTerminating {
             await tendModels()
             await tendPulls()
@@ -271,6 +274,8 @@ actor PodWorker {
 
     /// Tells what happens to the pod.
     func tell(_ type: EventNote.Kind, _ reason: String, _ message: String) async {
+        // An API server that has gone first must not take the pod's time.
+        if isShuttingDown { return }
         let pod = Resource(pod)
         await recorder.tell(
             EventNote(
@@ -285,11 +290,11 @@ actor PodWorker {
         if warnings.insert(message).inserted { await tell(.warning, reason, message) }
     }
 
-    private func observations(_ records: [ContainerRecord]) -> [ContainerObservation] {
+    func observations(_ records: [ContainerRecord]) -> [ContainerObservation] {
         ContainerObservation.observations(
             records, waiting: waiting,
             isStarted: { self.probers[$0.spec.name]?.isStarted ?? false },
-            isReady: { self.probers[$0.spec.name]?.isReady ?? false })
+            isReady: { !self.isShuttingDown && self.probers[$0.spec.name]?.isReady == true })
     }
 
     private func report(_ observations: [ContainerObservation]) async throws(APIFailure) {

@@ -20,7 +20,7 @@ package struct Eviction: Sendable, Equatable {
     /// A pod that uses less than this frees nothing worth an eviction.
     private static let bytesMin: Int64 = 1 << 20
     /// That of `system-cluster-critical`.
-    private static let criticalPriority: Int64 = 2_000_000_000
+    package static let criticalPriority: Int64 = 2_000_000_000
 
     private var thresholds: [Signal: Threshold] = [
         .memory: Threshold(bytes: 100 << 20), .disk: Threshold(bytes: 1 << 30, percent: 5),

@@ -57,7 +57,8 @@ package enum PodFieldSupport {
             topologySpreadConstraints
             """),
         rows(.honoured, .honoured, "overhead preemptionPolicy schedulingGates"),
-        rows(.refused, .refused, "resourceClaims runtimeClassName"),
+        rows(.refused, .refused, "resourceClaims"),
+        rows(.refused, .honoured, "runtimeClassName"),
         rows(.refused, .refused, "hostUsers", unless: true),
     ]
 
@@ -109,7 +110,7 @@ package enum PodFieldSupport {
             .warned, .honoured, in: "containers.volumeMounts.", "mountPropagation", unless: "None"),
         rows(
             .warned, .warned, in: "containers.",
-            "lifecycle.stopSignal resizePolicy resources.limits.ephemeral-storage restartPolicyRules"
+            "lifecycle.stopSignal resizePolicy restartPolicyRules"
         ),
         rows(
             .refused, .refused, in: "containers.",

@@ -15,6 +15,9 @@ package protocol ContainerRuntime: Sendable {
     /// nobody reads, so that a reader lists everything now and then as well. For one reader.
     var changes: AsyncStream<String> { get }
 
+    /// Takes what all pods together may use, where they have a common cgroup.
+    func limitPods(to allocatable: CgroupLimits) async throws(RuntimeFailure)
+
     /// Makes a sandbox and answers its identifier.
     func makeSandbox(_ spec: SandboxSpec) async throws(RuntimeFailure) -> String
     /// Ends all containers of a sandbox at once; it takes no new ones.
@@ -90,6 +93,8 @@ package struct RuntimeStatus: Sendable, Equatable {
     package var features: [Feature]
     /// The engine's version; nil for Keelson's own runtime.
     package var version: String?
+    /// The names that a RuntimeClass may give as its handler.
+    package var handlers: [String] = []
     /// Why no pod can be started now.
     package var problem: String?
 

@@ -56,7 +56,7 @@ import Testing
 
     @Test(
         arguments: [
-            ("runtimeClassName", "gvisor", true), ("hostUsers", false, true),
+            ("runtimeClassName", "gvisor", false), ("hostUsers", false, true),
             ("hostUsers", true, false),
         ] as [(String, JSON, Bool)])
     func `isolation that nodes do not offer draws a warning`(

@@ -33,6 +33,9 @@ struct PodNetworkTests {
     @Test(arguments: ["services", "lifecycle", "policies", "workloads", "doctor"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
+    @Test(arguments: ["resources", "power-cuts", "shutdown"])
+    func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
+
     @Test(arguments: ["process", "containerd"])
     func `a pod gets its token, names, restrictions and probes`(runtime: String) throws {
         try Scenario.run("pods", runtime)

@@ -4,7 +4,7 @@ internal import ResourceModel
 /// The admission chain. A write goes through `mutated`, then schema validation, then `validate`;
 /// quotas come last, in the transaction that stores the object.
 extension APIService {
-    /// LimitRange defaults, ServiceAccount, tolerations, pod priority, then mutating webhooks.
+    /// LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
     func mutated(
         _ given: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
     ) async throws(APIFailure) -> JSON {
@@ -46,6 +46,7 @@ extension APIService {
         request.object = pod
         try await completePod(&request, call)
         try PodPriority.admit(&request, classes: admission.objects(.priorityClasses))
+        try PodRuntimeClass.admit(&request, classes: admission.objects(.runtimeClasses))
     }
 
     /// LimitRange bounds, Pod Security, ValidatingAdmissionPolicies, then validating webhooks.

@@ -15,6 +15,7 @@ final class AdmissionState: Sendable {
         case policies = "validatingadmissionpolicies"
         case bindings = "validatingadmissionpolicybindings"
         case priorityClasses = "priorityclasses"
+        case runtimeClasses = "runtimeclasses"
         case apiServices = "apiservices"
         case limitRanges = "limitranges"
         case quotas = "resourcequotas"
@@ -31,6 +32,7 @@ final class AdmissionState: Sendable {
             switch self {
             case .limitRanges, .quotas, .namespaces: ""
             case .priorityClasses: "scheduling.k8s.io"
+            case .runtimeClasses: "node.k8s.io"
             case .apiServices: "apiregistration.k8s.io"
             default: "admissionregistration.k8s.io"
             }

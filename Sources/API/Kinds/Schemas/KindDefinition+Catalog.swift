@@ -144,7 +144,6 @@ extension KindTraits {
         "ResourceClaim": "does not allocate devices",
         "ResourceClaimTemplate": "does not allocate devices",
         "ResourceSlice": "does not allocate devices",
-        "RuntimeClass": "does not run pods with other runtime handlers",
         "ServiceCIDR": "does not allocate Service addresses by them",
         "VolumeAttachment": "does not call CSI drivers",
         "VolumeAttributesClass": "does not call CSI drivers",

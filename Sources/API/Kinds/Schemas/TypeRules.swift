@@ -21,7 +21,7 @@ PodSpec schedulerName default="default-scheduler"
 PodSpec schedulingGates,resourceClaims unique
 PodSpec overhead keyFormat=containerResource min=0
 PodSpec runtimeClassName subdomain
-PodSpec resourceClaims,hostnameOverride,runtimeClassName inert
+PodSpec resourceClaims,hostnameOverride inert
 PodSpec hostUsers inert=true
 PodSchedulingGate name qualifiedName
 PodReadinessGate conditionType qualifiedName

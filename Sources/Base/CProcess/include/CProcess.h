@@ -49,6 +49,8 @@ struct keelson_process {
     int has_read_only_root;
     /* Whether keelson_filter_system_calls applies. */
     int has_seccomp_filter;
+    /* For /proc/self/oom_score_adj, in decimal; empty keeps the caller's. */
+    const char *oom_score;
 };
 
 /* The step of a start that failed. */
@@ -137,5 +139,33 @@ int keelson_bind_mount(const char *source, const char *target);
 /* A size of 0 is the kernel's default. */
 int keelson_mount_tmpfs(const char *target, int64_t size_bytes);
 int keelson_detach_mount(const char *target);
+int keelson_sync_file_system(int descriptor);
+
+/* Calls to systemd's manager. They return 0, or an errno value with the reason in the text. */
+
+#define KEELSON_SYSTEMD_SOCKET "/run/systemd/private"
+
+struct keelson_systemd_text {
+    char bytes[256];
+};
+
+/* UINT64_MAX is no limit. */
+struct keelson_unit_limits {
+    uint64_t memory_max;
+    uint64_t cpu_weight;
+    uint64_t cpu_microseconds_per_second;
+};
+
+/* EEXIST if the unit is loaded already. */
+int keelson_systemd_start_slice(
+    const char *unit, struct keelson_unit_limits limits, struct keelson_systemd_text *failure);
+int keelson_systemd_start_scope(
+    const char *unit, const char *slice, pid_t process, struct keelson_systemd_text *failure);
+int keelson_systemd_set_limits(
+    const char *unit, struct keelson_unit_limits limits, struct keelson_systemd_text *failure);
+/* ENOENT if the unit is not loaded. */
+int keelson_systemd_stop(const char *unit, struct keelson_systemd_text *failure);
+/* Puts SystemState into the text, as `systemctl is-system-running` prints it. */
+int keelson_systemd_state(struct keelson_systemd_text *text);
 
 #endif

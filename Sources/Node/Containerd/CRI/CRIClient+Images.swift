@@ -1,59 +1,57 @@
 package import PodModel
 package import Runtimes
-internal import Wire
 
-extension CRIClient: ImageStore {
+extension CRIClient {
+    /// The image of a name or ID; nil if it is not on the node.
     package func image(_ name: String) async throws(RuntimeFailure) -> ImageRecord? {
-        let response: CRIMessage = try await call("ImageStatus") {
-            $0.message(1) { $0.write(1, name) }
-        }
-        return response.has(1) ? Self.record(response.message(1)) : nil
+        let response: ProtobufMessage<CRI.ImageStatusResponse> = try await call(
+            CRI.ImageStatusRequest.self
+        ) { $0.image.image = name }
+        return response.has(\.image) ? Self.record(response.image) : nil
     }
 
     package func allImages() async throws(RuntimeFailure) -> [ImageRecord] {
-        try await call("ListImages").messages(1).map(Self.record)
+        try await call(CRI.ListImagesRequest.self).images.map(Self.record)
     }
 
-    /// Has no time limit: images may be huge.
+    /// Has no time limit: images may be huge. The image is not durable yet: see `ImageLibrary`.
     package func pull(_ name: String, credential: RegistryCredential?) async throws(RuntimeFailure)
     {
-        try await call("PullImage", timeout: nil) {
-            $0.message(1) { $0.write(1, name) }
+        try await call(CRI.PullImageRequest.self, timeout: nil) {
+            $0.image.image = name
             guard let credential else { return }
-            $0.message(2) {
-                $0.write(1, credential.userName)
-                $0.write(2, credential.password)
-                $0.write(5, credential.identityToken)
-            }
+            $0.auth.username = credential.userName
+            $0.auth.password = credential.password
+            $0.auth.identityToken = credential.identityToken
         }
     }
 
     /// Removes an image with all its names.
     package func removeImage(_ name: String) async throws(RuntimeFailure) {
-        try await call("RemoveImage") { $0.message(1) { $0.write(1, name) } }
+        try await call(CRI.RemoveImageRequest.self) { $0.image.image = name }
     }
 
     /// The IDs and digests of the images that containers were made from.
     package func imagesInUse() async throws(RuntimeFailure) -> Set<String> {
         Set(
-            try await call("ListContainers").messages(1)
-                .flatMap { [$0.message(4).text(1), $0.text(5)] })
+            try await call(CRI.ListContainersRequest.self).containers
+                .flatMap { [$0.image.image, $0.imageRef] })
     }
 
-    /// A directory on the file system that holds the images.
+    /// The snapshotter's directory, on the file system that holds the images.
     func imageDirectory() async throws(RuntimeFailure) -> String {
-        try await call("ImageFsInfo").message(1).message(2).text(1)
+        try await call(CRI.ImageFsInfoRequest.self).imageFilesystems.first?.fsID.mountpoint ?? ""
     }
 
-    private static func record(_ image: CRIMessage) -> ImageRecord {
-        var record: ImageRecord = ImageRecord(id: image.text(1))
-        record.tags = image.texts(2)
-        record.digests = image.texts(3)
-        record.sizeBytes = image.number(4)
-        record.user = image.has(5) ? image.message(5).number(1) : nil
-        record.userName = image.text(6)
+    private static func record(_ image: ProtobufMessage<CRI.Image>) -> ImageRecord {
+        var record: ImageRecord = ImageRecord(id: image.id)
+        record.tags = image.repoTags
+        record.digests = image.repoDigests
+        record.sizeBytes = image.size
+        record.user = image.has(\.uid) ? image.uid.value : nil
+        record.userName = image.username
         // containerd 1.6 does not pin its sandbox image.
-        record.isPinned = image.number(8) != 0 || record.tags.contains(PauseImage.name)
+        record.isPinned = image.pinned || record.tags.contains(PauseImage.name)
         return record
     }
 }

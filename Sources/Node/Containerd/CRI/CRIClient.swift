@@ -1,8 +1,6 @@
 internal import Runtimes
 internal import Wire
 
-typealias CRIMessage = ProtobufFields
-
 /// The calls of CRI v1 (`runtime.v1`) on a Unix socket.
 package struct CRIClient: Sendable {
     /// The kubelet's `runtimeRequestTimeout`.
@@ -18,15 +16,17 @@ package struct CRIClient: Sendable {
 
     /// - Parameter id: what the call is about; NOT_FOUND then is `.unknown`.
     @discardableResult
-    func call(
-        _ method: String, about id: String? = nil, timeout: Duration? = CRIClient.timeout,
-        _ request: (inout ProtobufWriter) -> Void = { _ in }
-    ) async throws(RuntimeFailure) -> CRIMessage {
+    nonisolated(nonsending) func call<Request: ProtobufRequest>(
+        _ type: Request.Type, about id: String? = nil, timeout: Duration? = CRIClient.timeout,
+        _ build: (inout ProtobufMessage<Request>) -> Void = { _ in }
+    ) async throws(RuntimeFailure) -> ProtobufMessage<Request.Response> {
+        let method: Substring = "\(type)".dropLast("Request".count)
         let service: String = method.contains("Image") ? "ImageService" : "RuntimeService"
+        let request: ProtobufMessage<Request> = ProtobufMessage(build)
         let response: ProtobufReader
         do throws(GRPCStatus) {
             response = try await channel.call(
-                "/runtime.v1.\(service)/\(method)", timeout: timeout, request)
+                "/runtime.v1.\(service)/\(method)", timeout: timeout, request.encode)
         } catch {
             if Task.isCancelled { throw .cancelled }
             if error.code == .notFound, let id { throw .unknown(id: id) }
@@ -38,22 +38,19 @@ package struct CRIClient: Sendable {
             throw .unavailable("container runtime at \(socket) is unavailable: \(error.message)")
         }
         do {
-            return try CRIMessage(response)
+            return try ProtobufMessage(decoding: response)
         } catch {
             throw .engine("invalid response to \(method): \(error)")
         }
     }
 
     /// A call that names one thing and has nothing to do if that is gone.
-    func dispose(
-        _ method: String, _ id: String, timeout: Duration = CRIClient.timeout,
-        _ more: (inout ProtobufWriter) -> Void = { _ in }
+    nonisolated(nonsending) func dispose<Request: ProtobufRequest>(
+        _ type: Request.Type, _ id: String, timeout: Duration = CRIClient.timeout,
+        _ build: (inout ProtobufMessage<Request>) -> Void
     ) async throws(RuntimeFailure) {
         do throws(RuntimeFailure) {
-            try await call(method, about: id, timeout: timeout) {
-                $0.write(1, id)
-                more(&$0)
-            }
+            try await call(type, about: id, timeout: timeout, build)
         } catch {
             guard case .unknown = error else { throw error }
         }

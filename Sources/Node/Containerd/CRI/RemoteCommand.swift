@@ -174,9 +174,9 @@ actor FinishedCommand: ExecStream {
     private var outputs: [ExecOutput: Bytes]
     private let code: Int32
 
-    init(_ response: CRIMessage) {
-        outputs = [.stdout: response.bytes(1), .stderr: response.bytes(2)]
-        code = Int32(truncatingIfNeeded: response.number(3))
+    init(_ response: ProtobufMessage<CRI.ExecSyncResponse>) {
+        outputs = [.stdout: response.stdout.run, .stderr: response.stderr.run]
+        code = Int32(truncatingIfNeeded: response.exitCode)
     }
 
     func read(_ stream: ExecOutput) -> [UInt8]? { outputs.removeValue(forKey: stream) }

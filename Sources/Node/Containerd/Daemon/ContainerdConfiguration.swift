@@ -1,5 +1,5 @@
 internal import Primitives
-internal import Runtimes
+package import Runtimes
 
 /// Where a node's own containerd keeps its files.
 package struct ContainerdPaths: Sendable {
@@ -17,6 +17,12 @@ package struct ContainerdPaths: Sendable {
         run = "\(Self.runRoot)/\(digest.text.prefix(12))"
     }
 
+    /// Nil for the socket of an engine that is not a node's own.
+    package init?(socket: String) {
+        guard let node = HostFiles.link(BytePath(socket).directory + "/node") else { return nil }
+        self.init(nodeDirectory: node)
+    }
+
     package var socket: String { run + "/containerd.sock" }
     package var root: String { node + "/containerd" }
     package var configuration: String { node + "/containerd.toml" }
@@ -24,6 +30,8 @@ package struct ContainerdPaths: Sendable {
     /// Not in the data directory, whose path may hold the colon that separates several.
     var registries: String { run + "/registries" }
     var cni: String { node + "/cni" }
+    /// One file for each pull or import whose files are not synced yet.
+    var pendingImages: String { node + "/pending-images" }
 }
 
 /// How registries are reached.
@@ -57,24 +65,110 @@ package struct RegistrySettings: Sendable, Equatable {
     }
 }
 
+/// What the flags decide about a node's own containerd.
+package struct ContainerdSettings: Sendable, Equatable {
+    package static let standardDropInDirectory: String = "/etc/keelson/containerd.d"
+
+    package var registries: RegistrySettings = RegistrySettings()
+    /// Holds the user's `*.toml` files.
+    package var dropInDirectory: String = ContainerdSettings.standardDropInDirectory
+    /// The handler of pods without a RuntimeClass.
+    package var defaultRuntime: String = "runc"
+
+    package init() {}
+}
+
 /// containerd's configuration file: version 2 for containerd 1.6 and 1.7, version 3 from 2.0 on,
 /// where the CRI plugin is split in two.
 package enum ContainerdConfiguration {
-    /// - Parameter restrictsOOMScores: the server lacks CAP_SYS_RESOURCE, without which no process
-    ///   can get a lower OOM score than its own.
+    /// What the configuration depends on of the machine.
+    package struct Machine: Sendable {
+        package var version: (major: Int, minor: Int)
+        package var pluginDirectory: String
+        /// The server lacks CAP_SYS_RESOURCE, without which no process can get a lower OOM score
+        /// than its own.
+        package var restrictsOOMScores: Bool = false
+        package var usesSystemd: Bool = false
+        /// The programs that stand in for runc, by the name of their handler.
+        package var runtimes: [String: String] = [:]
+
+        package init(version: (major: Int, minor: Int), pluginDirectory: String) {
+            self.version = version
+            self.pluginDirectory = pluginDirectory
+        }
+    }
+
+    private static let runcType: String = "\"io.containerd.runc.v2\""
+    /// By these the node finds its containerd.
+    private static let fixedKeys: [[String]] = [
+        ["root"], ["state"], ["grpc", "address"], ["imports"],
+    ]
+
+    /// Our settings with the user's over them, key by key. containerd's own `imports` would not do:
+    /// before 2.0 a file that names the CRI plugin replaces all its settings.
+    /// - Parameter dropIns: files in the order in which they apply.
     package static func text(
-        _ paths: ContainerdPaths, version: (major: Int, minor: Int), pluginDirectory: String,
-        restrictsOOMScores: Bool
-    ) -> String {
+        _ paths: ContainerdPaths, _ machine: Machine, defaultRuntime: String = "runc",
+        dropIns: [(path: String, text: String)] = []
+    ) throws(RuntimeFailure) -> String {
+        var document: TOMLDocument = try TOMLDocument(
+            own(paths, machine, defaultRuntime: defaultRuntime), path: paths.configuration)
+        let plugin: String = runtimePlugin(machine)
+        for (path, text) in dropIns {
+            let dropIn: TOMLDocument = try TOMLDocument(text, path: path)
+            for key in fixedKeys where dropIn[key] != nil {
+                throw .invalid("\(path): \(key.joined(separator: ".")) cannot be set; remove it")
+            }
+            let version: String = document[["version"]] ?? ""
+            let isSplit: Bool = machine.version.major >= 2
+            let misplaced: [String]? = dropIn.keys.first { key in
+                guard key.count > 2, key[0] == "plugins" else { return false }
+                guard isSplit else { return key[1].hasPrefix("io.containerd.cri.v1.") }
+                return key[1] == "io.containerd.grpc.v1.cri" && key.count > 3
+            }
+            guard dropIn[["version"]] ?? version == version, misplaced == nil else {
+                throw .invalid(
+                    "\(path): containerd \(machine.version.major).\(machine.version.minor) is configured "
+                        + "with version = \(version), whose runtimes are in plugins.\"\(plugin)\"")
+            }
+            document.merge(dropIn)
+        }
+        let runtimes: [String] = ["plugins", plugin, "containerd", "runtimes"]
+        let handlers: Set<String> = Set(
+            document.keys.filter { $0.starts(with: runtimes) && $0.count > 4 }.map { $0[4] })
+        for handler in handlers.sorted()
+        where document[runtimes + [handler, "runtime_type"]] != nil {
+            let type: String? = document[runtimes + [handler, "runtime_type"]]
+            guard type?.replacing("'", with: "\"") == runcType else { continue }
+            // All handlers share the pods' cgroups, and so their driver.
+            document[runtimes + [handler, "options", "SystemdCgroup"]] = "\(machine.usesSystemd)"
+        }
+        guard handlers.contains(defaultRuntime) else {
+            throw .invalid(
+                "--default-runtime \(defaultRuntime): this node has only "
+                    + handlers.sorted().joined(separator: ", "))
+        }
+        return "# Written by keelson at each start; settings of your own go in a drop-in file.\n"
+            + document.text
+    }
+
+    private static func runtimePlugin(_ machine: Machine) -> String {
+        machine.version.major >= 2 ? "io.containerd.cri.v1.runtime" : "io.containerd.grpc.v1.cri"
+    }
+
+    private static func own(_ paths: ContainerdPaths, _ machine: Machine, defaultRuntime: String)
+        -> String
+    {
+        let version: (major: Int, minor: Int) = machine.version
         let isSplit: Bool = version.major >= 2
         // From 2.1 on `bin_dir` is deprecated, and pulls go through the transfer service by default.
         let isRecent: Bool = version >= (2, 1)
-        let plugins: String = tomlString(pluginDirectory)
-        let runtime: String = isSplit ? "io.containerd.cri.v1.runtime" : "io.containerd.grpc.v1.cri"
+        let plugins: String = tomlString(machine.pluginDirectory)
+        let runtime: String = runtimePlugin(machine)
         let images: String = isSplit ? "io.containerd.cri.v1.images" : runtime
         let pause: String = tomlString(PauseImage.name)
         var lines: [String] = [
-            "# Written by keelson at each start.", "version = \(isSplit ? 3 : 2)",
+            "version = \(isSplit ? 3 : 2)",
             "root = \(tomlString(paths.root))", "state = \(tomlString(paths.run + "/state"))",
             "[grpc]", "address = \(tomlString(paths.socket))",
             "[debug]", "level = \"warn\"",
@@ -82,9 +176,10 @@ package enum ContainerdConfiguration {
             "path = \(tomlString(paths.root + "/opt"))",
             // Its socket has one path for the whole machine.
             "[plugins.\"io.containerd.nri.v1.nri\"]", "disable = true",
-            "[plugins.\"\(runtime)\"]", "restrict_oom_score_adj = \(restrictsOOMScores)",
+            "[plugins.\"\(runtime)\"]", "restrict_oom_score_adj = \(machine.restrictsOOMScores)",
             "enable_unprivileged_ports = true", "enable_unprivileged_icmp = true",
         ]
+        if version >= (1, 7) { lines.append("enable_cdi = true") }
         if isRecent { lines += ["[plugins.\"\(images)\"]", "use_local_image_pull = true"] }
         if isSplit {
             lines += ["[plugins.\"\(images)\".pinned_images]", "sandbox = \(pause)"]
@@ -96,7 +191,16 @@ package enum ContainerdConfiguration {
             isRecent ? "bin_dirs = [\(plugins)]" : "bin_dir = \(plugins)",
             "conf_dir = \(tomlString(paths.cni))",
             "[plugins.\"\(images)\".registry]", "config_path = \(tomlString(paths.registries))",
+            "[plugins.\"\(runtime)\".containerd]",
+            "default_runtime_name = \(tomlString(defaultRuntime))",
+            "runtimes.runc.runtime_type = \(runcType)",
         ]
+        for (handler, program) in machine.runtimes.sorted(by: { $0.key < $1.key }) {
+            lines += [
+                "runtimes.\(handler).runtime_type = \(runcType)",
+                "runtimes.\(handler).options.BinaryName = \(tomlString(program))",
+            ]
+        }
         return lines.map { $0 + "\n" }.joined()
     }
 
@@ -109,7 +213,7 @@ package enum ContainerdConfiguration {
     }
 }
 
-private func tomlString(_ text: String) -> String {
+func tomlString(_ text: String) -> String {
     let escaped: [String] = text.unicodeScalars.map { scalar in
         guard scalar.value < 0x20 || "\"\\\u{7F}".unicodeScalars.contains(scalar) else {
             return String(scalar)

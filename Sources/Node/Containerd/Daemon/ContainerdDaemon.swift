@@ -9,10 +9,12 @@ package actor ContainerdDaemon {
     private static let logBytesMax: Int = 10 << 20
 
     package nonisolated let paths: ContainerdPaths
-    private let registries: RegistrySettings
+    private let settings: ContainerdSettings
     /// Starting and importing block; one at a time.
     private nonisolated let executor: QueueExecutor = QueueExecutor(label: "keelson.containerd")
     private var program: HostProgram?
+    /// Why it could not be configured lately; a corrected drop-in file takes effect by itself.
+    private var refusal: (failure: RuntimeFailure, at: ContinuousClock.Instant)?
     private var child: (process: Int32, startedAt: ContinuousClock.Instant)?
     /// Starts in a row after which it ended soon.
     private var failedStarts: Int = 0
@@ -22,15 +24,35 @@ package actor ContainerdDaemon {
         unsafe executor.asUnownedSerialExecutor()
     }
 
-    package init(nodeDirectory: String, registries: RegistrySettings) {
+    package init(nodeDirectory: String, settings: ContainerdSettings) {
         paths = ContainerdPaths(nodeDirectory: nodeDirectory)
-        self.registries = registries
+        self.settings = settings
+    }
+
+    /// Goes on with the configuration of the last server, whose flags the caller does not know.
+    func keepConfiguration() throws(RuntimeFailure) {
+        // A power cut may have left the file empty.
+        guard HostFiles.status(paths.configuration)?.st_size ?? 0 > 0 else { return }
+        try host { () throws(HostFailure) in try HostFiles.makeFolder(paths.run) }
+        program = HostProgram("containerd")
+    }
+
+    /// Writes the configuration once, and ends a containerd that runs with another.
+    func ensureConfigured() throws(RuntimeFailure) {
+        guard program == nil else { return }
+        if let refusal, refusal.at.duration(to: .now) < .seconds(5) { throw refusal.failure }
+        do throws(RuntimeFailure) {
+            program = try configure()
+        } catch {
+            refusal = (error, .now)
+            throw error
+        }
     }
 
     /// Starts containerd unless it runs with the present configuration.
     /// - Returns: the process, if one was started.
     func ensureRunning() throws(RuntimeFailure) -> Int32? {
-        if program == nil { program = try configure() }
+        try ensureConfigured()
         guard let program, running() == nil else { return nil }
         if let child {
             waitpid(child.process, nil, WNOHANG)
@@ -47,6 +69,7 @@ package actor ContainerdDaemon {
                 try HostFiles.rename(paths.log, to: paths.log + ".1")
             }
         }
+        removeTornNetworkRecords()
         let process: Int32 = try program.startDaemon(
             ["--config", paths.configuration], log: paths.log)
         child = (process, .now)
@@ -75,23 +98,84 @@ package actor ContainerdDaemon {
                 in: try program.run(["--version"]).output),
             version >= (1, 6)
         else { throw .unsupported("containerd 1.6 or later is required") }
-        let text: String = ContainerdConfiguration.text(
-            paths, version: version, pluginDirectory: plugins,
-            restrictsOOMScores: !ProcessRuntime.hasCapability(24))
+        var machine: ContainerdConfiguration.Machine = ContainerdConfiguration.Machine(
+            version: version, pluginDirectory: plugins)
+        machine.restrictsOOMScores = !ProcessRuntime.hasCapability(24)
+        machine.usesSystemd = Systemd.isManageable
+        machine.runtimes = ContainerdHost.runtimes
+        let dropIns: [(path: String, text: String)] = try readDropIns()
+        let text: String = try ContainerdConfiguration.text(
+            paths, machine, defaultRuntime: settings.defaultRuntime, dropIns: dropIns)
+        let hasChanged: Bool = HostFiles.text(paths.configuration) != text
+        if hasChanged, !dropIns.isEmpty { try check(text, with: program) }
         // Containers go on while it restarts.
-        if HostFiles.text(paths.configuration) != text { stop() }
+        if hasChanged { stop() }
         try host { () throws(HostFailure) in
             for directory in [paths.cni, paths.run] { try HostFiles.makeFolder(directory) }
-            try HostFiles.replace(paths.configuration, with: Bytes(text.utf8))
+            if hasChanged {
+                try HostFiles.replaceDurably(paths.configuration, with: Bytes(text.utf8))
+            }
+            // It leads `keelson image` from the socket to the images' files.
+            try HostFiles.remove(paths.run + "/node")
+            try HostFiles.makeLink(paths.run + "/node", to: paths.node)
             // containerd reads these at each pull.
             try HostFiles.removeTree(paths.registries)
-            for (registry, file) in registries.hostFiles {
+            for (registry, file) in settings.registries.hostFiles {
                 let directory: String = paths.registries + "/" + registry
                 try HostFiles.makeFolder(directory)
                 try HostFiles.replace(directory + "/hosts.toml", with: Bytes(file.utf8))
             }
         }
         return program
+    }
+
+    private func readDropIns() throws(RuntimeFailure) -> [(path: String, text: String)] {
+        try host { () throws(HostFailure) in
+            try HostFiles.names(in: settings.dropInDirectory).filter { $0.hasSuffix(".toml") }
+                .map { (name) throws(HostFailure) in
+                    let path: String = settings.dropInDirectory + "/" + name
+                    return (path, String(decoding: try HostFiles.read(path), as: UTF8.self))
+                }
+        }
+    }
+
+    /// Has containerd read a configuration before the running one is given up for it.
+    private func check(_ text: String, with program: HostProgram) throws(RuntimeFailure) {
+        let draft: String = paths.configuration + ".rejected"
+        try host { () throws(HostFailure) in try HostFiles.replace(draft, with: Bytes(text.utf8)) }
+        let (code, output): (Int32, String) = try program.run(["--config", draft, "config", "dump"])
+        // containerd 2 only warns of a misspelt key.
+        let unknown: Substring? = output.split(separator: "\n").first {
+            $0.contains("Ignoring unknown key")
+        }
+        guard code == 0, unknown == nil else {
+            throw .invalid(
+                "containerd refuses the settings of \(settings.dropInDirectory), merged in \(draft): "
+                    + (unknown ?? output.split(separator: "\n").last ?? ""))
+        }
+        try host { () throws(HostFailure) in try HostFiles.remove(draft) }
+    }
+
+    /// The CNI plugins sync nothing. After a power cut an empty lease holds its address for ever, and
+    /// an empty cached result keeps its sandbox from being stopped.
+    private func removeTornNetworkRecords() {
+        let cache: String = "/var/lib/cni/results"
+        let leases: String = paths.node + "/ipam/keelson"
+        let files: [String] =
+            HostFiles.names(in: cache).filter {
+                $0.hasPrefix("keelson-") || $0.hasPrefix("cni-loopback-")
+            }
+            .map { cache + "/" + $0 }
+            + HostFiles.names(in: leases).filter { $0 != "lock" }.map { leases + "/" + $0 }
+        for file in files {
+            // Another containerd may be writing a new one.
+            guard let status = HostFiles.status(file), status.st_size == 0,
+                file.hasPrefix(leases)
+                    || HostClock.now() / 1_000_000_000 - Int64(status.st_mtim.tv_sec) > 2
+            else { continue }
+            // One that stays shows as FailedKillPod.
+            try? HostFiles.remove(file)
+        }
     }
 
     /// The containerd of this node, found by its arguments, so that no record of it can be lost.
@@ -114,22 +198,5 @@ package actor ContainerdDaemon {
             poll(nil, 0, 10)
         }
         child = nil
-    }
-
-    private var pauseImportedAt: ContinuousClock.Instant?
-
-    /// Sandboxes need the pause image, which no registry has.
-    func ensurePauseImage(_ client: CRIClient) async throws(RuntimeFailure) {
-        for _ in 0..<600 {
-            if try await client.image(PauseImage.name) != nil { return }
-            // CRI learns of an imported image a moment later.
-            if pauseImportedAt.map({ $0.duration(to: .now) > .seconds(10) }) ?? true {
-                var archive: Bytes? = PauseImage.archive
-                _ = try ImageImport(socket: paths.socket).load { archive.take() }
-                pauseImportedAt = .now
-            }
-            guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { throw .cancelled }
-        }
-        throw .engine("containerd does not list the imported image \(PauseImage.name)")
     }
 }

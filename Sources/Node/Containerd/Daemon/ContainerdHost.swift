@@ -13,6 +13,16 @@ package enum ContainerdHost {
         pluginDirectories.first { missingPlugins(in: $0).isEmpty }
     }
 
+    /// The runtimes that are installed beside runc, by handler. NVIDIA's GPU operator installs the
+    /// toolkit outside the search path.
+    static var runtimes: [String: String] {
+        let toolkit: String = "/usr/local/nvidia/toolkit/nvidia-container-runtime"
+        let nvidia: String? =
+            HostFiles.status(toolkit) != nil
+            ? toolkit : HostProgram("nvidia-container-runtime")?.path
+        return nvidia.map { ["nvidia": $0] } ?? [:]
+    }
+
     private static func missingPlugins(in directory: String) -> [String] {
         plugins.filter { HostFiles.status(directory + "/" + $0) == nil }
     }
@@ -53,12 +63,12 @@ package enum ContainerdHost {
     /// The runtime of a node; its `run` starts and supervises the daemon.
     /// - Parameter endpoint: the socket of an engine that is managed elsewhere.
     package static func open(
-        nodeDirectory: String, endpoint: String?, registries: RegistrySettings,
+        nodeDirectory: String, endpoint: String?, settings: ContainerdSettings,
         hosts: ProcessRuntime, log: Logger
     ) throws(HostFailure) -> (runtime: CRIRuntime, daemon: ContainerdDaemon?) {
         let directory: String = HostMounts.canonical(nodeDirectory) ?? nodeDirectory
         let own: ContainerdDaemon = ContainerdDaemon(
-            nodeDirectory: directory, registries: registries)
+            nodeDirectory: directory, settings: settings)
         let daemon: ContainerdDaemon? = endpoint == nil ? own : nil
         let socket: String = endpoint ?? own.paths.socket
         try HostFiles.remove(endpointLink(directory))
@@ -78,7 +88,7 @@ package enum ContainerdHost {
         try await hosts.recover()
         for sandbox in await hosts.sandboxes() { try await hosts.removeSandbox(sandbox.id) }
         let daemon: ContainerdDaemon = ContainerdDaemon(
-            nodeDirectory: nodeDirectory, registries: RegistrySettings())
+            nodeDirectory: nodeDirectory, settings: ContainerdSettings())
         let isOwn: Bool = HostFiles.status(daemon.paths.configuration) != nil
         var sockets: [String] = isOwn ? [daemon.paths.socket] : []
         if let last = HostFiles.link(endpointLink(nodeDirectory)), last != daemon.paths.socket {
@@ -88,7 +98,10 @@ package enum ContainerdHost {
             let runtime: CRIRuntime = CRIRuntime(
                 socket: socket, daemon: nil, hosts: hosts, nodeDirectory: nodeDirectory,
                 log: Logger(label: "keelson"))
-            if isOwn, socket == daemon.paths.socket { try await daemon.awaitReady(runtime) }
+            if isOwn, socket == daemon.paths.socket {
+                try await daemon.keepConfiguration()
+                try await daemon.awaitReady(runtime)
+            }
             let sandboxes: [SandboxRecord] = try await runtime.sandboxes()
             try await withThrowingDiscardingTaskGroup { group in
                 for sandbox in sandboxes {
@@ -100,8 +113,8 @@ package enum ContainerdHost {
             await daemon.stop()
             try PodFolders.remove(daemon.paths.run)
             try HostMounts.detachAll(below: daemon.paths.root)
-            removeCgroupParents()
         }
+        removeCgroupParents()
         try HostMounts.detachAll(below: nodeDirectory + "/pods")
     }
 
@@ -111,6 +124,8 @@ package enum ContainerdHost {
     }
 
     private static func removeCgroupParents() {
+        PodCgroups(.cgroupfs).removeUnusedLevels()
+        if Systemd.isManageable { PodCgroups(.systemd).removeUnusedLevels() }
         for hierarchy in HostFiles.names(in: "/sys/fs/cgroup") + ["."] {
             // It stays while another node of this machine has pods.
             try? HostFiles.removeFolder("/sys/fs/cgroup/\(hierarchy)/keelson-pods")

@@ -198,7 +198,7 @@ actor DeviceManager {
     }
 
     private func save() throws {
-        try JSONEncoder().encode(ledger).write(to: URL(filePath: ledgerPath), options: .atomic)
+        try HostFiles.replaceDurably(ledgerPath, with: [UInt8](JSONEncoder().encode(ledger)))
     }
 
     private func saveOrWarn() {

@@ -46,9 +46,9 @@ struct IngressCertificates {
         // A new name for each version makes the gateway load it.
         let path: String = "\(directory)/\(secret.uid)-\(secret.resourceVersion).pem"
         do {
-            if HostFiles.status(path) == nil {
+            if HostFiles.status(path)?.st_size ?? 0 == 0 {
                 try HostFiles.makeFolder(directory)
-                try HostFiles.replace(path, with: chain + [0x0A] + privateKey)
+                try HostFiles.replaceDurably(path, with: chain + [0x0A] + privateKey)
             }
         } catch {
             return .unusable("cannot be stored on a node: \(error)")

@@ -6,6 +6,28 @@ package struct CgroupLayout: Equatable, Sendable {
     package private(set) var unifiedMount: String?
     /// Our own groups in the hierarchies of version 1, by controller.
     package private(set) var controllers: [String: String] = [:]
+    /// Where the hierarchies of version 1 are mounted, by controller.
+    package private(set) var controllerMounts: [String: String] = [:]
+
+    private static let limiting: [String] = ["cpu", "memory", "pids"]
+
+    package static var current: CgroupLayout {
+        CgroupLayout(
+            mounts: HostFiles.text("/proc/self/mountinfo", bytesMax: 64 << 20) ?? "",
+            groups: HostFiles.text("/proc/self/cgroup") ?? "")
+    }
+
+    var allMounts: [String] { Set(controllerMounts.values).sorted() + (unifiedMount.map { [$0] } ?? []) }
+
+    /// The hierarchies that have the controllers for limits.
+    var limitingMounts: [String] {
+        Set(Self.limiting.compactMap { controllerMounts[$0] ?? unifiedMount }).sorted()
+    }
+
+    /// Our own groups in the unified hierarchy and in those with controllers for limits.
+    var ownGroups: [String] {
+        Set(Self.limiting.compactMap { controllers[$0] } + (unified.map { [$0] } ?? [])).sorted()
+    }
 
     /// Reads `/proc/self/mountinfo` and `/proc/self/cgroup`.
     package init(mounts: String, groups: String) {
@@ -35,6 +57,7 @@ package struct CgroupLayout: Equatable, Sendable {
                 for option in kind[2].split(separator: ",") {
                     guard let group = own[String(option)] else { continue }
                     controllers[String(option)] = Self.path(of: group, root: root, place: place)
+                    controllerMounts[String(option)] = place
                 }
             default: break
             }

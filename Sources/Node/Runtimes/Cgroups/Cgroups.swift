@@ -18,12 +18,13 @@ package struct Cgroups: Sendable {
     private(set) var problem = ""
 
     /// Tries it out.
-    package init(_ layout: CgroupLayout) {
+    /// - Parameter hasSystemd: systemd owns the tree, so that its root is not ours to write to.
+    package init(_ layout: CgroupLayout, hasSystemd: Bool = false) {
         self.layout = layout
         // Only the root may have both processes and controllers for its children. Elsewhere `memory`
         // is refused, and `cpu` or `pids` turns the group into a thread root, whose children take no
         // process. So limits need the root, and our own group serves only to find processes.
-        if let root = layout.unifiedMount, HostFiles.status(root + "/cgroup.type") == nil,
+        if !hasSystemd, let root = layout.unifiedMount, HostFiles.status(root + "/cgroup.type") == nil,
             HostFiles.text(root + "/cgroup.controllers")?.contains("memory") == true,
             (try? Self.makeFolder(in: root)) != nil
         {
@@ -53,10 +54,25 @@ package struct Cgroups: Sendable {
 
     /// What there is on this machine.
     static func probe() -> Cgroups {
-        Cgroups(
-            CgroupLayout(
-                mounts: HostFiles.text("/proc/self/mountinfo") ?? "",
-                groups: HostFiles.text("/proc/self/cgroup") ?? ""))
+        Systemd.isManageable
+            ? Cgroups(inScopes: .current) : Cgroups(.current, hasSystemd: Systemd.isRunning)
+    }
+
+    /// What the scopes of containers will offer; nothing is created.
+    private init(inScopes layout: CgroupLayout) {
+        self.layout = layout
+        unifiedParent = layout.unified
+        let offered: String? = layout.unifiedMount.flatMap { HostFiles.text($0 + "/cgroup.controllers") }
+        unifiedControllers = Set((offered ?? "").split(whereSeparator: \.isWhitespace).map(String.init))
+        writable = Set(layout.controllers.keys)
+    }
+
+    /// Offers the controllers for limits to the children of a cgroup of version 2.
+    static func enableControllers(below group: String) {
+        for controller in ["memory", "cpu", "pids"] {
+            // Version 1 has no such file, and a controller that is missing shows in the status.
+            try? HostFiles.append("+\(controller)", to: group + "/cgroup.subtree_control")
+        }
     }
 
     /// Whether a controller can hold containers to a limit.

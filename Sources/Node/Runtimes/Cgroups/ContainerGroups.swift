@@ -4,12 +4,18 @@ internal import Primitives
 /// The groups of one container.
 struct ContainerGroups: Sendable {
     let paths: [String]
+    var isInPod: Bool = false
 
     /// Makes the groups and sets the limits, those that a group has a file for.
-    func create(_ limits: ContainerLimits) throws(HostFailure) {
+    func create(_ limits: ContainerLimits, cpuRequestThousandths: Int64) throws(HostFailure) {
+        let share: CgroupLimits = CgroupLimits(cpuRequestThousandths: cpuRequestThousandths)
+        // Outside a pod's cgroup the siblings are the machine's own processes.
+        let shares: [(String, String)] =
+            isInPod ? [("cpu.weight", "\(share.cpuWeight)"), ("cpu.shares", "\(share.cpuShares)")] : []
         for path in paths {
             try HostFiles.makeFolder(path, mode: 0o755)
-            for (file, value) in Self.settings(limits) {
+            if isInPod { Cgroups.enableControllers(below: path + "/..") }
+            for (file, value) in Self.settings(limits) + shares {
                 guard HostFiles.status(path + "/" + file) != nil else { continue }
                 try HostFiles.append(value, to: path + "/" + file)
             }

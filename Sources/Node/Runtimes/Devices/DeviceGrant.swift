@@ -20,20 +20,24 @@ package struct DeviceGrant: Sendable, Equatable {
 
     /// Adds a `ContainerAllocateResponse`. Of two entries for one place the first stays.
     package mutating func add(response bytes: [UInt8]) throws {
-        let response: ProtobufFields = try ProtobufFields(ProtobufReader(bytes))
-        variables.merge(response.map(1)) { first, _ in first }
-        for mount in response.messages(2)
-        where !mounts.contains(where: { $0.target == mount.text(1) }) {
+        let response: ProtobufMessage<DevicePluginAPI.ContainerAllocateResponse> =
+            try ProtobufMessage(decoding: ProtobufReader(bytes))
+        variables.merge(response.envs) { first, _ in first }
+        for mount in response.mounts
+        where !mounts.contains(where: { $0.target == mount.containerPath }) {
             mounts.append(
                 Mount(
-                    source: mount.text(2), target: mount.text(1), isReadOnly: mount.number(3) != 0))
+                    source: mount.hostPath, target: mount.containerPath, isReadOnly: mount.readOnly)
+            )
         }
-        for file in response.messages(3)
-        where !files.contains(where: { $0.target == file.text(1) }) {
+        for file in response.devices
+        where !files.contains(where: { $0.target == file.containerPath }) {
             files.append(
-                File(source: file.text(2), target: file.text(1), permissions: file.text(3)))
+                File(
+                    source: file.hostPath, target: file.containerPath, permissions: file.permissions
+                ))
         }
-        annotations.merge(response.map(4)) { first, _ in first }
-        cdiNames += response.messages(5).map { $0.text(1) }
+        annotations.merge(response.annotations) { first, _ in first }
+        cdiNames += response.cdiDevices.map { $0.name }
     }
 }

@@ -11,6 +11,8 @@ package final class DevicePlugin: Sendable {
         package var description: String
     }
 
+    private typealias API = DevicePluginAPI
+
     private static let timeout: Duration = .seconds(30)
 
     package let resource: String
@@ -24,9 +26,11 @@ package final class DevicePlugin: Sendable {
     package func close() { channel.close() }
 
     package func options() async throws -> Options {
-        let response: ProtobufFields = try await call("GetDevicePluginOptions") { _ in }
+        let response: ProtobufMessage<API.DevicePluginOptions> = try await call(
+            "GetDevicePluginOptions", ProtobufMessage<API.Empty>())
         return Options(
-            needsPreStart: response.number(1) != 0, hasPreferences: response.number(2) != 0)
+            needsPreStart: response.preStartRequired,
+            hasPreferences: response.getPreferredAllocationAvailable)
     }
 
     /// Reports each list of devices, with their health by ID, until the plugin ends the stream.
@@ -36,12 +40,15 @@ package final class DevicePlugin: Sendable {
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask {
                 defer { sink.finish() }
-                _ = try await self.call("ListAndWatch", stream: sink) { _ in }
+                let _: ProtobufMessage<API.Empty> = try await self.call(
+                    "ListAndWatch", ProtobufMessage<API.Empty>(), stream: sink)
             }
             for await list in lists {
-                let devices: [ProtobufFields] = try ProtobufFields(list).messages(1)
+                let devices: [ProtobufMessage<API.Device>] = try ProtobufMessage<
+                    API.ListAndWatchResponse
+                >(decoding: list).devices
                 await report(
-                    Dictionary(devices.map { ($0.text(1), $0.text(2) == "Healthy") }) { $0 && $1 })
+                    Dictionary(devices.map { ($0.id, $0.health == "Healthy") }) { $0 && $1 })
             }
         }
     }
@@ -49,43 +56,45 @@ package final class DevicePlugin: Sendable {
     package func preferred(_ count: Int, of available: [String], including required: [String])
         async throws -> [String]
     {
-        let response: ProtobufFields = try await call("GetPreferredAllocation") { request in
-            request.message(1) {
-                $0.write(1, available)
-                $0.write(2, required)
-                $0.write(3, Int64(count))
-            }
-        }
-        return response.message(1).texts(1)
+        var container: ProtobufMessage<API.ContainerPreferredAllocationRequest> = ProtobufMessage()
+        container.availableDeviceIDs = available
+        container.mustIncludeDeviceIDs = required
+        container.allocationSize = Int64(count)
+        let response: ProtobufMessage<API.PreferredAllocationResponse> = try await call(
+            "GetPreferredAllocation",
+            ProtobufMessage<API.PreferredAllocationRequest> { $0.containerRequests = [container] })
+        return response.containerResponses.last?.deviceIDs ?? []
     }
 
     /// - Returns: the `ContainerAllocateResponse`, for `DeviceGrant`.
     package func allocate(_ devices: [String]) async throws -> [UInt8] {
-        let response: ProtobufFields = try await call("Allocate") { request in
-            request.message(1) { $0.write(1, devices) }
-        }
-        guard response.has(1) else {
+        var request: ProtobufMessage<API.AllocateRequest> = ProtobufMessage()
+        request.containerRequests = [ProtobufMessage { $0.devicesIDs = devices }]
+        let response: ProtobufMessage<API.AllocateResponse> = try await call("Allocate", request)
+        guard let container = response.containerResponses.last else {
             throw Failure(description: "Allocate returned no container response")
         }
-        return response.bytes(1)
+        return container.run
     }
 
     package func preStart(_ devices: [String]) async throws {
-        _ = try await call("PreStartContainer") { $0.write(1, devices) }
+        let _: ProtobufMessage<API.Empty> = try await call(
+            "PreStartContainer",
+            ProtobufMessage<API.PreStartContainerRequest> { $0.devicesIDs = devices })
     }
 
-    private func call(
-        _ method: String, stream: AsyncStream<ProtobufReader>.Continuation? = nil,
-        _ request: (inout ProtobufWriter) -> Void
-    ) async throws -> ProtobufFields {
+    private func call<Request, Response>(
+        _ method: String, _ request: ProtobufMessage<Request>,
+        stream: AsyncStream<ProtobufReader>.Continuation? = nil
+    ) async throws -> ProtobufMessage<Response> {
         let response: ProtobufReader
         do throws(GRPCStatus) {
             response = try await channel.call(
                 "/v1beta1.DevicePlugin/" + method, timeout: stream == nil ? Self.timeout : nil,
-                stream: stream, request)
+                stream: stream, request.encode)
         } catch {
             throw Failure(description: "\(method) failed: \(error.message)")
         }
-        return try ProtobufFields(response)
+        return try ProtobufMessage(decoding: response)
     }
 }

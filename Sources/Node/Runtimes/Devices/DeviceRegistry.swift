@@ -50,11 +50,12 @@ package final class DeviceRegistry: @unchecked Sendable {
 
     private func register(_ message: ProtobufReader, on call: GRPCCall) {
         func refuse(_ text: String) { call.finish(GRPCStatus(.invalidArgument, text)) }
-        guard let request = try? ProtobufFields(message) else {
+        guard let request = try? ProtobufMessage<DevicePluginAPI.RegisterRequest>(decoding: message)
+        else {
             return refuse("invalid RegisterRequest")
         }
-        let (endpoint, resource): (String, String) = (request.text(2), request.text(3))
-        guard request.text(1) == Self.version else {
+        let (endpoint, resource): (String, String) = (request.endpoint, request.resourceName)
+        guard request.version == Self.version else {
             return refuse("unsupported API version; this node supports \(Self.version)")
         }
         guard DeviceLedger.isExtendedResource(resource) else {

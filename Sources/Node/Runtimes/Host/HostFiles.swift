@@ -67,7 +67,7 @@ package enum HostFiles {
 
     /// Gives a file its content in one step: readers see the old one or the whole new one.
     package static func replace(
-        _ path: String, with bytes: Bytes, mode: mode_t = 0o600
+        _ path: String, with bytes: Bytes, mode: mode_t = 0o600, syncs: Bool = false
     ) throws(HostFailure) {
         let draft = path + ".new"
         // Not emptied first: what `reserve` has taken of the disk must not be lost to others.
@@ -75,6 +75,7 @@ package enum HostFiles {
         try HostCalls.check("chmod", draft) { fchmod(file.number, mode) }
         try write(bytes, to: file.number, path: draft)
         try HostCalls.check("truncate", draft) { ftruncate(file.number, bytes.count) }
+        if syncs { try HostCalls.check("fsync", draft) { fsync(file.number) } }
         try rename(draft, to: path)
     }
 

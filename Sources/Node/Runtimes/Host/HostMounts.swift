@@ -98,6 +98,19 @@ package enum HostMounts {
     }
 }
 
+extension HostFiles {
+    /// Opens a regular file for reading; nil if there is none, or if the path leaves the directory.
+    package static func openRegularFile(_ path: String, beneath directory: Descriptor)
+        -> Descriptor?
+    {
+        let number: Int32 = unsafe keelson_open_beneath(directory.number, path)
+        guard number >= 0 else { return nil }
+        let place: Descriptor = Descriptor(number)
+        guard status(of: number)?.st_mode.kind == S_IFREG else { return nil }
+        return withExtendedLifetime(place) { try? open(place.path, O_RDONLY) }
+    }
+}
+
 extension Descriptor {
     /// Leads to exactly this file while the descriptor is open.
     var path: String { "/proc/self/fd/\(number)" }

@@ -27,6 +27,8 @@ struct ProcessStart {
     /// Network and UTS namespaces to enter.
     var namespaces: [Descriptor] = []
     var security = ContainerSecurity()
+    /// Nil keeps ours.
+    var oomScoreAdjustment: Int64?
 
     /// Starts it and answers its number; when it cannot, nothing is left of it.
     func start() throws(RuntimeFailure) -> Int32 {
@@ -59,9 +61,10 @@ struct ProcessStart {
     // from exec on, and until then the caller stands still.
     private func perform() -> keelson_start {
         let mountTexts = mounts.flatMap { [$0.source, $0.target] }
+        let score: String = oomScoreAdjustment.map { "\($0)" } ?? ""
         return unsafe withCStrings(arguments) { arguments in
             unsafe withCStrings(environment) { environment in
-                unsafe withCStrings([path, workingDirectory] + mountTexts) { texts in
+                unsafe withCStrings([path, workingDirectory] + mountTexts + [score]) { texts in
                     let places = unsafe mounts.indices.map { index in
                         unsafe keelson_mount(
                             source: texts[2 + 2 * index], target: texts[3 + 2 * index],
@@ -85,7 +88,8 @@ struct ProcessStart {
                                 dropped_capabilities: security.droppedCapabilityMask,
                                 has_no_new_privileges: security.hasNoNewPrivileges ? 1 : 0,
                                 has_read_only_root: security.hasReadOnlyRoot ? 1 : 0,
-                                has_seccomp_filter: security.seccomp == .runtimeDefault ? 1 : 0)
+                                has_seccomp_filter: security.seccomp == .runtimeDefault ? 1 : 0,
+                                oom_score: texts[2 + mountTexts.count])
                             return unsafe launch(&process)
                         }
                     }

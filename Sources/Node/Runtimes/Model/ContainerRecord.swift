@@ -126,6 +126,8 @@ package struct ContainerStats: Sendable, Equatable {
     package var memoryBytes: Int64
     /// Processes.
     package var processes: Int
+    /// What it has written to its image's file system; 0 without an image.
+    package var writableLayerBytes: Int64 = 0
 
     package init(cpuNanoseconds: Int64, memoryBytes: Int64, processes: Int) {
         self.cpuNanoseconds = cpuNanoseconds

@@ -53,7 +53,6 @@ extension ContainerSpec {
             hasInput = container["stdin"].boolValue == true
             hasInputOnce = container["stdinOnce"].boolValue == true
             hasTerminal = container["tty"].boolValue == true
-            weigh(container, of: pod, nodeMemoryBytes: ground.memoryBytes)
         } else {
             self.command += arguments
             let image = container["image"].stringValue ?? ""
@@ -70,6 +69,7 @@ extension ContainerSpec {
             }
             if workingDirectory.isEmpty { workingDirectory = "/" }
         }
+        weigh(container, of: pod, nodeMemoryBytes: ground.memoryBytes)
         let readOnly = (pod.value(at: "spec.volumes").arrayValue ?? [])
             .filter { $0["persistentVolumeClaim"]["readOnly"] == true }
             .compactMap { $0["name"].stringValue }
@@ -105,6 +105,9 @@ extension ContainerSpec {
             case "Burstable": min(999, max(3, 1_000 - share))
             default: 1_000
             }
+        if pod.value(at: "spec.priorityClassName") == "system-node-critical" {
+            oomScoreAdjustment = -997
+        }
     }
 
     private static func quantity(_ value: JSON?) -> Quantity? {

@@ -146,6 +146,11 @@ package struct SandboxSpec: Sendable, Equatable {
     package var resolver = ResolverConfiguration()
     package var hostPorts: [HostPort] = []
     package var isolation = PodIsolation()
+    package var resources: PodResources = PodResources()
+    /// The handler of its RuntimeClass; empty for the runtime's default.
+    package var runtimeHandler: String = ""
+    /// The pod's cgroup, where an engine keeps it; empty if its sandbox has none.
+    package var cgroupParent: String?
 
     /// A sandbox for a pod.
     package init(

@@ -40,7 +40,7 @@ package actor ModelDraft {
     private var part: Part?
     /// By the path of their parts.
     private var finished: [String: (name: String, sha256: String, sizeBytes: Int64)] = [:]
-    private var archive: (reader: ArchiveReader, sha256: String)?
+    private var archive: (reader: ModelArchive, sha256: String)?
     private var entries: Int = 0
     private let executor = QueueExecutor(label: "keelson.model")
     private let busy: Atomic<Bool> = Atomic(false)
@@ -131,7 +131,7 @@ package actor ModelDraft {
         guard sha256.isEmpty || packed.hash.text == sha256 else {
             throw .mismatch(expected: sha256, found: packed.hash.text)
         }
-        archive = (try ArchiveReader(packed.path), packed.hash.text)
+        archive = (try ModelArchive(packed.path), packed.hash.text)
         part = nil
     }
 
@@ -185,24 +185,31 @@ package actor ModelDraft {
         try HostFiles.removeTree(tree)
         // Any user that a container runs as may read it where it is mounted.
         try HostFiles.makeFolder(tree, mode: 0o755)
+        var directories: Set<String> = [tree]
         for (place, file) in finished {
             let target: String = file.name.isEmpty ? root : root + "/" + file.name
             let slash: String.Index = target.utf8.lastIndex(of: UInt8(ascii: "/")) ?? target.endIndex
             try HostFiles.makeFolder(String(decoding: target.utf8[..<slash], as: UTF8.self), mode: 0o755)
             try HostFiles.rename(place, to: target)
+            for end in target.utf8.indices.dropFirst(root.utf8.count) where target.utf8[end] == 0x2F {
+                directories.insert(String(decoding: target.utf8[..<end], as: UTF8.self))
+            }
             try HostCalls.check("chmod", target) { unsafe chmod(target, 0o444) }
         }
         if model.form != .file {
             try HostFiles.write(
                 Bytes(String(model.sizeBytes).utf8), at: tree + "/" + ModelFolder.sizeName, mode: 0o444)
-            let directory: Descriptor = try HostFiles.open(tree, O_RDONLY)
-            try HostCalls.check("fsync", tree) { fsync(directory.number) }
+            try HostFiles.sync(tree + "/" + ModelFolder.sizeName)
+        } else {
+            try ModelFolder(shelf).noteSize(of: model)
         }
+        for directory in directories { try HostFiles.sync(directory) }
         do throws(HostFailure) {
             try HostFiles.rename(tree, to: shelf + "/" + model.name)
         } catch where error.code == ENOTEMPTY || error.code == EEXIST {
             // The same model came from elsewhere meanwhile.
         }
+        try HostFiles.sync(shelf, shelf + "/..")
     }
 
     /// Removes what was written.

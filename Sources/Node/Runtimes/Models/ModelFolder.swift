@@ -10,6 +10,8 @@ package struct ModelFolder: Sendable {
     static let fileName = "model"
     /// Beside a directory, its size in bytes.
     static let sizeName: String = ".size"
+    /// The size of each model that is one file, whose directory holds nothing else.
+    private static let sizes: String = "sizes"
     private static let partial: String = "partial"
     private static let partialSecondsMax: Int64 = 24 * 3_600
 
@@ -41,6 +43,7 @@ package struct ModelFolder: Sendable {
         var stored: [(model: StoredModel, lastUse: Int)] = []
         for name in HostFiles.names(in: path) where name.prefix(while: { $0 != "." }).utf8.count == 64 {
             guard let status = HostFiles.status(file(name)), let size = size(of: name),
+                isWhole(name, sizeBytes: size),
                 let model = StoredModel(name: name, sizeBytes: size)
             else {
                 try remove(name)
@@ -82,6 +85,26 @@ package struct ModelFolder: Sendable {
         return HostFiles.text(folder(of: name) + "/" + Self.sizeName).flatMap { Int64($0) }
     }
 
+    /// Whether the files have the size that they were stored with. Releases that recorded none for a
+    /// single file could lose all of it, not a part.
+    private func isWhole(_ name: String, sizeBytes: Int64) -> Bool {
+        func total(_ path: String) -> Int64 {
+            guard HostFiles.isFolder(path) else { return Int64(HostFiles.status(path)?.st_size ?? 0) }
+            return HostFiles.names(in: path).reduce(0) { $0 + total(path + "/" + $1) }
+        }
+        if HostFiles.isFolder(file(name)) { return total(file(name)) == sizeBytes }
+        guard let noted = HostFiles.text("\(path)/\(Self.sizes)/\(name)") else {
+            return sizeBytes > 0 || name == Digest().text
+        }
+        return noted == String(sizeBytes)
+    }
+
+    func noteSize(of model: StoredModel) throws(HostFailure) {
+        try HostFiles.makeFolder("\(path)/\(Self.sizes)")
+        try HostFiles.replaceDurably(
+            "\(path)/\(Self.sizes)/\(model.name)", with: Bytes(String(model.sizeBytes).utf8))
+    }
+
     /// Remembers that a file is used now.
     package func touch(_ sha256: String) {
         HostFiles.touch(file(sha256))
@@ -93,7 +116,7 @@ package struct ModelFolder: Sendable {
         hash.update(Bytes(uri.utf8))
         let note = path + "/" + Self.addresses + "/" + hash.text
         try host { () throws(HostFailure) in
-            try HostFiles.replace(note, with: Bytes((sha256 + " " + uri).utf8))
+            try HostFiles.replaceDurably(note, with: Bytes((sha256 + " " + uri).utf8))
         }
     }
 
@@ -103,6 +126,7 @@ package struct ModelFolder: Sendable {
             // First what marks a directory as whole, should this be interrupted.
             try HostFiles.remove(folder(of: sha256) + "/" + Self.sizeName)
             try HostFiles.removeTree(folder(of: sha256))
+            try HostFiles.remove("\(path)/\(Self.sizes)/\(sha256)")
         }
     }
 

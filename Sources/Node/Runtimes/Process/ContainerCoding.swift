@@ -1,3 +1,4 @@
+internal import PodModel
 internal import Primitives
 internal import ResourceModel
 
@@ -28,6 +29,8 @@ extension ContainerSpec {
         ]
         json["user"] = user.map { .integer($0) }
         json["group"] = group.map { .integer($0) }
+        json["oomScoreAdjustment"] = .integer(oomScoreAdjustment)
+        json["cpuRequestThousandths"] = .integer(cpuRequestThousandths)
         json["namespaces"] = .strings(namespaces)
         json["security"] = [
             "supplementalGroups": .array(security.supplementalGroups.map { .integer($0) }),
@@ -67,6 +70,8 @@ extension ContainerSpec {
         limits.processesMax = json["limits"]["processes"].integerValue
         user = json["user"].integerValue
         group = json["group"].integerValue
+        oomScoreAdjustment = json["oomScoreAdjustment"].integerValue ?? 0
+        cpuRequestThousandths = json["cpuRequestThousandths"].integerValue ?? 0
         namespaces = json["namespaces"].strings ?? []
         let given = json["security"]
         security.supplementalGroups =
@@ -82,11 +87,16 @@ extension ContainerSpec {
 
 extension SandboxSpec {
     var json: JSON {
-        [
+        var json: JSON = [
             "name": .string(name), "namespace": .string(namespace), "uid": .string(uid),
             "attempt": .integer(Int64(attempt)), "address": .string(address),
-            "labels": .strings(labels),
+            "labels": .strings(labels), "qosClass": .string(resources.qosClass.rawValue),
+            "cpuRequestThousandths": .integer(resources.cpuRequestThousandths),
         ]
+        json["cpuThousandths"] = resources.cpuThousandthsMax.map { .integer($0) }
+        json["memoryBytes"] = resources.memoryBytesMax.map { .integer($0) }
+        json["cgroupParent"] = cgroupParent.map { .string($0) }
+        return json
     }
 
     init?(_ json: JSON?) {
@@ -97,6 +107,12 @@ extension SandboxSpec {
         self.init(
             name: name, namespace: namespace, uid: uid, attempt: Int(attempt), address: address,
             labels: json["labels"].stringMap)
+        resources.qosClass =
+            json["qosClass"].stringValue.flatMap(PodResources.QOSClass.init) ?? .bestEffort
+        resources.cpuRequestThousandths = json["cpuRequestThousandths"].integerValue ?? 0
+        resources.cpuThousandthsMax = json["cpuThousandths"].integerValue
+        resources.memoryBytesMax = json["memoryBytes"].integerValue
+        cgroupParent = json["cgroupParent"].stringValue
     }
 }
 

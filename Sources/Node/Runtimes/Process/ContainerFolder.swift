@@ -69,7 +69,15 @@ struct ContainerFolder: Sendable {
     }
 
     func write(_ exit: ContainerExit) throws(HostFailure) {
-        try HostFiles.replace(exitPath, with: exit.json.encoded)
+        try HostFiles.replaceDurably(exitPath, with: exit.json.encoded)
+    }
+
+    /// Makes the records of a container that is about to run survive a power cut. Without them one
+    /// that must not be restarted would run a second time.
+    func sync(sandbox: String) throws(HostFailure) {
+        let sandboxes: String = path + "/../../sandboxes"
+        try HostFiles.sync(
+            specPath, startMarkPath, "\(sandboxes)/\(sandbox).json", path, path + "/..", sandboxes)
     }
 
     /// Takes the lock that a shim holds as long as it lives; nil if one does.

@@ -34,6 +34,7 @@ extension ProcessRuntime {
         start.user = container.user
         start.group = container.group
         start.security = container.security
+        start.oomScoreAdjustment = container.oomScoreAdjustment
         // The mount namespace that it enters is read-only already.
         start.security.hasReadOnlyRoot = false
         start.namespaces = try container.openNamespaces()

@@ -18,6 +18,7 @@ extension ProcessRuntime {
             try HostFiles.makeFolder(sandboxesFolder)
         }
         cgroups = .probe()
+        if Systemd.isManageable { podCgroups = PodCgroups(.systemd) }
         recoverSandboxes()
         for id in HostFiles.names(in: containersFolder) {
             let folder = folder(of: id)

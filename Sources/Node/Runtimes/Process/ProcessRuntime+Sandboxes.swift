@@ -1,3 +1,4 @@
+internal import PodModel
 internal import Primitives
 internal import ResourceModel
 
@@ -22,10 +23,21 @@ extension ProcessRuntime {
         guard var record = knownSandboxes[id] else { return }
         if record.isReady {
             record.isReady = false
-            try write(record)
+            try write(record, syncs: true)
             knownSandboxes[id] = record
         }
         for container in containers(in: id) { try await stopContainer(container.id, grace: .zero) }
+        try removePodCgroup(of: record.spec)
+    }
+
+    /// Takes the pod's present resources, which a sandbox of an earlier release does not record.
+    func update(_ spec: SandboxSpec?, of id: String) throws(RuntimeFailure) {
+        guard let spec, var record = knownSandboxes[id],
+            (record.spec.resources, record.spec.cgroupParent) != (spec.resources, spec.cgroupParent)
+        else { return }
+        (record.spec.resources, record.spec.cgroupParent) = (spec.resources, spec.cgroupParent)
+        try write(record, syncs: true)
+        knownSandboxes[id] = record
     }
 
     /// Stops a sandbox and removes it with its containers.
@@ -63,13 +75,13 @@ extension ProcessRuntime {
 
     private func path(of id: String) -> String { sandboxesFolder + "/" + id + ".json" }
 
-    private func write(_ record: SandboxRecord) throws(RuntimeFailure) {
+    private func write(_ record: SandboxRecord, syncs: Bool = false) throws(RuntimeFailure) {
         let json: JSON = [
             "spec": record.spec.json, "createdAt": .integer(record.createdAt),
             "ready": .bool(record.isReady),
         ]
         try host { () throws(HostFailure) in
-            try HostFiles.replace(path(of: record.id), with: json.encoded)
+            try HostFiles.replace(path(of: record.id), with: json.encoded, syncs: syncs)
         }
     }
 }

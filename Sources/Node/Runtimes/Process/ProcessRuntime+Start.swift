@@ -12,7 +12,7 @@ extension ProcessRuntime {
         }
         let ready: Descriptor
         do {
-            ready = try startShim(entry.folder, entry.record.spec.limits)
+            ready = try startShim(entry.folder, entry.record.spec)
         } catch {
             fail(id, entry.folder, error)
             throw .start(error.description)
@@ -33,7 +33,7 @@ extension ProcessRuntime {
     }
 
     /// Takes note of a container for which no shim could be started.
-    private func fail(_ id: String, _ folder: ContainerFolder, _ failure: HostFailure) {
+    private func fail(_ id: String, _ folder: ContainerFolder, _ failure: RuntimeFailure) {
         endOrphans(of: id, session: nil)
         folder.groups().remove()
         let exit = ContainerExit.neverStarted(failure.description, at: HostClock.now())
@@ -66,28 +66,39 @@ extension ProcessRuntime {
 
     /// Starts a container's shim; the descriptor becomes readable once it has news.
     private func startShim(
-        _ folder: ContainerFolder, _ limits: ContainerLimits
-    ) throws(HostFailure) -> Descriptor {
-        let groups = ContainerGroups(paths: cgroups?.paths(of: folder.id, limits) ?? [])
-        try folder.markStart(groups)
-        try groups.create(limits)
-        let pipe = try Pipe()
-        let null = try HostFiles.open("/dev/null", O_RDONLY)
-        let log = try HostFiles.open(folder.shimLogPath, O_WRONLY | O_CREAT | O_APPEND)
+        _ folder: ContainerFolder, _ spec: ContainerSpec
+    ) throws(RuntimeFailure) -> Descriptor {
+        func prepare(_ groups: ContainerGroups) throws(RuntimeFailure) {
+            try host { () throws(HostFailure) in
+                try folder.markStart(groups)
+                try groups.create(spec.limits, cpuRequestThousandths: spec.cpuRequestThousandths)
+            }
+        }
+        let parent: String = try prepareParent(of: spec)
+        try prepare(groups(of: folder.id, spec.limits, below: parent))
+        let (gate, pipe, log): (Pipe, Pipe, Descriptor) = try host { () throws(HostFailure) in
+            (try Pipe(), try Pipe(), try HostFiles.open(folder.shimLogPath, O_WRONLY | O_CREAT | O_APPEND))
+        }
+        // The shim starts the container once the gate is closed.
+        defer { withExtendedLifetime(gate) {} }
         let start = ProcessStart(
             path: shimProgram, arguments: [shimProgram, ContainerShim.verb, folder.path],
-            environment: [], standard: [null, pipe.writer, log])
+            environment: [], standard: [gate.reader, pipe.writer, log])
         let shim: Int32
         do { shim = try start.start() } catch {
-            try folder.write(ContainerExit.neverStarted("\(error)", at: HostClock.now()))
+            let exit = ContainerExit.neverStarted("\(error)", at: HostClock.now())
+            try host { () throws(HostFailure) in try folder.write(exit) }
             return pipe.reader
         }
-        do throws(HostFailure) {
+        do throws(RuntimeFailure) {
+            if PodCgroups.isSlice(parent) {
+                try prepare(ContainerScope.enter(shim: shim, container: folder.id, slice: parent))
+            }
             // It cannot vanish before we have waited for it.
             guard let identity = ProcessTable.facts(shim)?.identity else {
-                throw HostFailure("read", "/proc/\(shim)/stat", ENOENT)
+                throw .host(HostFailure("read", "/proc/\(shim)/stat", ENOENT))
             }
-            try watch(identity, of: folder.id)
+            try host { () throws(HostFailure) in try watch(identity, of: folder.id) }
         } catch {
             Self.endChild(shim)
             throw error

@@ -39,6 +39,10 @@ package actor ProcessRuntime: ContainerRuntime {
     var knownSandboxes: [String: SandboxRecord] = [:]
     /// Found out by `recover`.
     var cgroups: Cgroups?
+    /// Set by `recover` where systemd owns the cgroup tree and takes units from us.
+    var podCgroups: PodCgroups?
+    var allocatable: CgroupLimits?
+    var appliedShares: (allocatable: CgroupLimits, burstableCPUThousandths: Int64)?
     var lastWaiter: UInt64 = 0
     /// Follow the processes of `exec`, by their numbers.
     var execs: [Int32: any DispatchSourceRead] = [:]
@@ -79,6 +83,7 @@ package actor ProcessRuntime: ContainerRuntime {
         }
         guard sandbox.isReady else { throw .invalid("sandbox \"\(sandbox.id)\" is stopped") }
         try check(spec)
+        try update(spec.sandbox, of: sandbox.id)
         let id = makeID()
         let folder = folder(of: id)
         let now = HostClock.now()

@@ -36,6 +36,8 @@ package enum ContainerShim {
                 try Supervision.finish(folder, ProcessEnd(status))
                 return 0
             }
+            // The agent closes it once the container's cgroups are there.
+            _ = try HostFiles.read(from: STDIN_FILENO, path: "stdin", bytesMax: 1)
             let signals = try HostCalls.check("signalfd", "") { keelson_watch_children() }
             let children = Descriptor(signals)
             try HostCalls.check("prctl", "") { keelson_adopt_orphans() }

@@ -24,6 +24,7 @@ struct Supervision {
         policy = spec.log
         let standard: [Descriptor]
         do throws(HostFailure) {
+            try folder.sync(sandbox: spec.sandboxID)
             try folder.keepRoomForExit()
             if let parent = BytePath(spec.log.path).parent {
                 try HostFiles.makeFolder(parent)
@@ -56,6 +57,7 @@ struct Supervision {
         start.user = spec.user
         start.group = spec.group
         start.security = spec.security
+        start.oomScoreAdjustment = spec.oomScoreAdjustment
         start.namespaces = try spec.openNamespaces()
         return try start.start()
     }

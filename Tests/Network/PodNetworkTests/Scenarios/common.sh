@@ -24,6 +24,7 @@ fail() {
     timeout 20 "$KEELSON" get pods,services -A -o wide
     timeout 20 "$KEELSON" get events -A | grep Warning | tail
     tail -n 30 "$DATA/server.log"
+    ! declare -F diagnose > /dev/null || diagnose
     exit 1
 }
 finish() {

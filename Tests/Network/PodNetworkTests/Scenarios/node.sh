@@ -109,7 +109,7 @@ boot() {
 }
 boot first_boot
 # A real reboot also clears the cgroups.
-for task in $(cat "$T/tasks"); do rmdir /sys/fs/cgroup/{,*/}keelson-pods/"$task" 2> /dev/null; done
+for task in $(cat "$T/tasks"); do rmdir /sys/fs/cgroup/{,*/}keelson/kubepods/*/*/"$task" 2> /dev/null; done
 boot second_boot
 boot full_disk
 boot existing_containerd

@@ -1,20 +1,7 @@
 # docs/INSTALLING.md with the real package under systemd: install, run, restore, remove.
 . "$(dirname "$0")/common.sh"
-group=keelson-test-$RANDOM$RANDOM
-halt() {
-    kill -9 "$boot"
-    for _ in $(seq 100); do
-        find /sys/fs/cgroup -depth -type d -path "*/$group*" -exec rmdir {} + 2> /dev/null && break
-        sleep 0.2
-    done
-    finish
-}
 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/package"
-mkdir "$T/machine"
-bash "$HERE/systemd-boot.sh" "$T/machine" "$group" &
-boot=$!
-trap halt EXIT
-inside() { nsenter --all --target "$(pgrep --parent "$boot" --exact systemd)" env HOME=/root "$@"; }
+. "$HERE/systemd-machine.sh"
 as_user() { inside setpriv --reuid nobody --regid nogroup --clear-groups env HOME=/tmp "$@"; }
 hello_responds() {
     inside $CURL --max-time 5 "http://$(inside keelson get service hello -o 'jsonpath={.spec.clusterIP}')/" |
@@ -22,7 +9,6 @@ hello_responds() {
 }
 D=/var/lib/keelson/server
 quickstart=/usr/share/doc/keelson/manifests/quickstart
-eventually says '^running$' inside systemctl is-system-running
 
 step "install and start"
 must inside tee /tmp/keelson.deb < "$T"/package/keelson_*.deb

@@ -1,6 +1,5 @@
 internal import Glibc
-internal import PodModel
-internal import Primitives
+package import Primitives
 
 /// Reads tar and zip archives with libarchive, which is loaded at first use. Only the entries'
 /// names and bytes are taken from it: it never touches the file system.
@@ -8,7 +7,19 @@ internal import Primitives
 /// SAFETY: the library is never unloaded, and the signatures are those of archive.h. The handle is
 /// freed once, in `deinit`. Entries and strings that the library returns are copied at once.
 @safe
-final class ArchiveReader {
+package final class ArchiveEntries {
+    package struct Entry {
+        package var name: String
+        package var isDirectory: Bool
+        /// Not a link, a device or a directory.
+        package var isRegularFile: Bool
+    }
+
+    package enum Failure: Error {
+        case missingLibrary
+        case damaged(reason: String)
+    }
+
     private typealias Call = @convention(c) (OpaquePointer?) -> Int32
     private typealias Text = @convention(c) (OpaquePointer?) -> UnsafePointer<CChar>?
     private typealias Make = @convention(c) () -> OpaquePointer?
@@ -23,9 +34,11 @@ final class ArchiveReader {
     private let library: UnsafeMutableRawPointer
     private var archive: OpaquePointer?
 
-    init(_ path: String) throws(ModelFailure) {
+    package static var isAvailable: Bool { unsafe dlopen("libarchive.so.13", RTLD_NOW) != nil }
+
+    package init(_ path: String) throws(Failure) {
         guard let loaded = unsafe dlopen("libarchive.so.13", RTLD_NOW) else {
-            throw .unavailable("cannot unpack: libarchive.so.13 is missing; install libarchive13")
+            throw .missingLibrary
         }
         unsafe library = loaded
         unsafe archive = function("archive_read_new", Make.self)()
@@ -50,14 +63,13 @@ final class ArchiveReader {
         return unsafe String(cString: pointer)
     }
 
-    private var failure: ModelFailure {
+    private var failure: Failure {
         let reason: String? = unsafe text("archive_error_string", of: archive)
-        return .invalid("cannot unpack the archive: \(reason ?? "it is damaged")")
+        return .damaged(reason: reason ?? "it is damaged")
     }
 
     /// Nil at the end.
-    /// - Throws: for links and devices, which could lead outside the model's directory.
-    func nextEntry() throws(ModelFailure) -> (name: String, isDirectory: Bool)? {
+    package func next() throws(Failure) -> Entry? {
         // In the C locale libarchive drops names that are not ASCII.
         let utf8: locale_t? = unsafe newlocale(1 << LC_CTYPE, "C.UTF-8", nil)
         let before: locale_t? = unsafe uselocale(utf8)
@@ -74,20 +86,17 @@ final class ArchiveReader {
         }
         let kind: mode_t = mode_t(
             truncatingIfNeeded: unsafe function("archive_entry_filetype", Call.self)(entry))
-        guard kind == S_IFDIR || kind == S_IFREG,
-            unsafe text("archive_entry_hardlink", of: entry) == nil
-        else {
-            throw .invalid(
-                "archive entry \(name.debugDescription) is a link or a device; pack with "
-                    + "tar --dereference --hard-dereference")
-        }
-        return (name, kind == S_IFDIR)
+        let isLink: Bool = unsafe text("archive_entry_hardlink", of: entry) != nil
+        return Entry(
+            name: name, isDirectory: kind == S_IFDIR && !isLink,
+            isRegularFile: kind == S_IFREG && !isLink)
     }
 
     /// The next bytes of the entry; none at its end.
-    func read() throws(ModelFailure) -> Bytes {
-        var bytes: Bytes = Bytes(repeating: 0, count: 1 << 20)
-        let count: Int = unsafe function("archive_read_data", Read.self)(archive, &bytes, 1 << 20)
+    package func read() throws(Failure) -> Bytes {
+        let size: Int = 128 << 10
+        var bytes: Bytes = Bytes(repeating: 0, count: size)
+        let count: Int = unsafe function("archive_read_data", Read.self)(archive, &bytes, size)
         guard count >= 0 else { throw failure }
         bytes.removeLast(bytes.count - count)
         return bytes

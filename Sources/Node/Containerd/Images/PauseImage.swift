@@ -8,7 +8,7 @@ package enum PauseImage {
     package static let name: String = "localhost/keelson/pause:1"
 
     #if arch(arm64)
-    private static let architecture: JSON = "arm64"
+    static let architecture: JSON = "arm64"
     private static let machine: Int = 183
     private static let code: Bytes = [
         // rt_sigaction(SIGCHLD, {SIG_IGN}, NULL, 8)
@@ -22,7 +22,7 @@ package enum PauseImage {
         0xD280_0000, 0xD280_0BA8, 0xD400_0001,
     ].flatMap { (word: Int) in little(word, 4) }
     #else
-    private static let architecture: JSON = "amd64"
+    static let architecture: JSON = "amd64"
     private static let machine: Int = 62
     private static let code: Bytes = [
         // rt_sigaction(SIGCHLD, {SIG_IGN}, NULL, 8)

@@ -3,26 +3,28 @@ package import Runtimes
 
 /// Loads image archives into containerd. CRI has no call for that, so `ctr` does it.
 package struct ImageImport: Sendable {
-    private let socket: String
-    private let program: HostProgram
+    package struct Loaded: Sendable {
+        /// The full names of the images that are new or changed.
+        var changed: [String]
+        /// Of all images of the archive.
+        var digests: Set<String>
+        var hasImages: Bool
+    }
+
+    private let ctr: Ctr
 
     package init(socket: String) throws(RuntimeFailure) {
-        guard let program = HostProgram("ctr") else {
-            throw .unsupported("ctr is not installed: install the package containerd")
-        }
-        self.socket = socket
-        self.program = program
+        ctr = try Ctr(socket: socket)
     }
 
     /// Loads a docker or OCI archive, an uncompressed tar file. Blocks.
     /// - Parameters:
     ///   - name: a full name for the archive's image, beside those that it has.
     ///   - next: gives the next piece of the archive; nil at its end.
-    /// - Returns: the full names of the images that are new or changed.
     package func load(
         name: String? = nil, next: () throws(HostFailure) -> [UInt8]?
-    ) throws(RuntimeFailure) -> (changed: [String], hasImages: Bool) {
-        let before: [String: Substring] = try digests()
+    ) throws(RuntimeFailure) -> Loaded {
+        let before: [String: String] = try ctr.images()
         var options: [String] = name.map { ["--index-name", $0] } ?? []
         // From 2.0 on ctr imports through the transfer service by default, which prints progress
         // bars in place of names. 1.6 does not know the flag.
@@ -30,7 +32,7 @@ package struct ImageImport: Sendable {
         if help.contains("--local ") { options.append("--local") }
         let output: String = try images(["import"] + options + ["-"], input: next)
         var changed: Set<String> = []
-        for (given, digest) in try digests()
+        for (given, digest) in try ctr.images()
         where before[given] != digest && !given.hasPrefix("sha256:") {
             // An OCI archive that has only a tag gets a name that nobody would look for.
             if given.hasPrefix("import-"), !given.contains("/") {
@@ -46,7 +48,10 @@ package struct ImageImport: Sendable {
             changed.insert(full)
         }
         let isNamed: Bool = output.split(separator: "\n").contains { !$0.contains("import-2") }
-        return (changed.sorted(), !changed.isEmpty || isNamed)
+        let digests: Set<String> = Set(
+            output.matches(of: #/sha256:[0-9a-f]{64}/#).map { String($0.0) })
+        return Loaded(
+            changed: changed.sorted(), digests: digests, hasImages: !changed.isEmpty || isNamed)
     }
 
     /// Removes one name of an image.
@@ -54,26 +59,9 @@ package struct ImageImport: Sendable {
         _ = try images(["remove", name])
     }
 
-    private func digests() throws(RuntimeFailure) -> [String: Substring] {
-        var digests: [String: Substring] = [:]
-        for line in try images(["list"]).split(separator: "\n") {
-            let columns: [Substring] = line.split(separator: " ")
-            guard columns.count > 2, columns[2].hasPrefix("sha") else { continue }
-            digests[String(columns[0])] = columns[2]
-        }
-        return digests
-    }
-
     private func images(
         _ arguments: [String], input: () throws(HostFailure) -> [UInt8]? = { nil }
     ) throws(RuntimeFailure) -> String {
-        let (code, output): (Int32, String) = try program.run(
-            ["--address", socket, "--namespace", "k8s.io", "images"] + arguments, input: input)
-        guard code == 0 else {
-            let reason: Substring =
-                output.split(separator: "ctr: ").last ?? "exit code \(code)"[...]
-            throw .engine(reason.split(separator: "\n").joined(separator: " "))
-        }
-        return output
+        try ctr.run(["images"] + arguments, input: input)
     }
 }

@@ -1,0 +1,175 @@
+internal import PodModel
+internal import ResourceModel
+package import Runtimes
+
+/// Sandboxes, and the cgroups of their pods.
+extension CRIRuntime {
+    package func makeSandbox(_ spec: SandboxSpec) async throws(RuntimeFailure) -> String {
+        let engine: Engine = try await engine()
+        let handler: String = spec.runtimeHandler
+        guard handler.isEmpty || engine.handlers.isEmpty || engine.handlers.contains(handler) else {
+            throw .unsupported(
+                "this node has no runtime handler \(GoText.quoted(handler)), only "
+                    + engine.handlers.joined(separator: ", ")
+                    + ": install that runtime and restart Keelson, or choose another node")
+        }
+        // A sandbox that fails for lack of a network cannot be torn down either.
+        if !spec.isolation.hasHostNetwork, let problem = try await unmetCondition() {
+            throw .unavailable("the pod network is not ready: \(problem)")
+        }
+        try await library.prepare()
+        try host { () throws(HostFailure) in try HostFiles.makeFolder(spec.logDirectory) }
+        let cgroup: String = try await offPool { () throws(RuntimeFailure) in
+            try engine.cgroups.create(pod: spec.uid, spec.resources)
+        }
+        do throws(RuntimeFailure) {
+            return try await client.call(CRI.RunPodSandboxRequest.self, timeout: .seconds(240)) {
+                $0.config = engine.requests.config(of: spec, cgroup: cgroup)
+                $0.runtimeHandler = handler
+            }.podSandboxID
+        } catch {
+            if case .engine = error {
+                await library.suspect(PauseImage.name)
+                // The failure to report is the sandbox's.
+                try? await removeCgroup(cgroup, ofPod: spec.uid)
+            }
+            throw error
+        }
+    }
+
+    package func stopSandbox(_ id: String) async throws(RuntimeFailure) {
+        try await hosts.stopSandbox(id)
+        guard let sandbox = try await listSandboxes(id: id).first else { return }
+        try await client.dispose(CRI.StopPodSandboxRequest.self, id) { $0.podSandboxID = id }
+        guard let cgroup = sandbox.labels[CRIRequests.cgroupLabel] else { return }
+        try await removeCgroup(cgroup, ofPod: sandbox.metadata.uid)
+    }
+
+    package func removeSandbox(_ id: String) async throws(RuntimeFailure) {
+        try await hosts.removeSandbox(id)
+        try await stopSandbox(id)
+        try await client.dispose(CRI.RemovePodSandboxRequest.self, id) { $0.podSandboxID = id }
+    }
+
+    /// A later sandbox of the pod has the same cgroup.
+    private func removeCgroup(_ name: String, ofPod uid: String) async throws(RuntimeFailure) {
+        let others: [ProtobufMessage<CRI.PodSandbox>] = try await listSandboxes(
+            labels: [CRIRequests.uidLabel: uid])
+        guard !others.contains(where: { $0.state == .ready }) else { return }
+        // What the kernel still counts as in use must not keep a pod from being deleted.
+        try? await offPool { () throws(RuntimeFailure) in try PodCgroups(owning: name).remove(name)
+        }
+    }
+
+    package func limitPods(to allocatable: CgroupLimits) async throws(RuntimeFailure) {
+        self.allocatable = allocatable
+        try await updateClassShares(listSandboxes())
+    }
+
+    func updateClassShares(_ sandboxes: [ProtobufMessage<CRI.PodSandbox>])
+        async throws(RuntimeFailure)
+    {
+        guard let allocatable else { return }
+        let burstable: Int64 = sandboxes.filter { $0.state == .ready }
+            .compactMap { $0.labels[CRIRequests.burstableLabel].flatMap { Int64($0) } }
+            .reduce(0) { $0 + min($1, 1 << 32) }
+        guard appliedShares.map({ $0 != (allocatable, burstable) }) ?? true else { return }
+        let cgroups: PodCgroups = try await engine().cgroups
+        try await offPool { () throws(RuntimeFailure) in
+            try cgroups.limitAll(to: allocatable, burstableCPUThousandths: burstable)
+        }
+        appliedShares = (allocatable, burstable)
+    }
+
+    /// The cgroup that a new container of a sandbox goes below, with the pod's present limits.
+    func cgroup(of sandbox: String, _ spec: SandboxSpec) async throws(RuntimeFailure) -> String? {
+        guard let name = try await details(of: sandbox).cgroup else { return nil }
+        // It was made with the sandbox, and keeps those limits if it cannot take new ones.
+        _ = try? await offPool { () throws(RuntimeFailure) in
+            try PodCgroups(owning: name).create(pod: spec.uid, spec.resources)
+        }
+        return name
+    }
+
+    /// The common parent of containers in sandboxes that have no pod cgroup.
+    func legacyCgroup() async throws(RuntimeFailure) -> String {
+        try await engine().cgroups.driver == .systemd && daemon == nil
+            ? "keelson.slice" : "/keelson-pods"
+    }
+
+    package func sandboxes() async throws(RuntimeFailure) -> [SandboxRecord] {
+        try await sandboxes(labels: [:])
+    }
+
+    package func sandboxes(ofPod uid: String) async throws(RuntimeFailure) -> [SandboxRecord] {
+        try await sandboxes(labels: [CRIRequests.uidLabel: uid])
+    }
+
+    func listSandboxes(
+        id: String = "", labels: [String: String] = [:]
+    ) async throws(RuntimeFailure) -> [ProtobufMessage<CRI.PodSandbox>] {
+        var selector: [String: String] = labels
+        selector[CRIRequests.ownerLabel] = nodeDirectory
+        return try await client.call(CRI.ListPodSandboxRequest.self) {
+            $0.filter.id = id
+            $0.filter.labelSelector = selector
+        }.items
+    }
+
+    private func sandboxes(labels: [String: String]) async throws(RuntimeFailure) -> [SandboxRecord]
+    {
+        var records: [SandboxRecord] = []
+        for item in try await listSandboxes(labels: labels) {
+            let metadata: ProtobufMessage<CRI.PodSandboxMetadata> = item.metadata
+            var record: SandboxRecord = SandboxRecord(
+                id: item.id,
+                spec: SandboxSpec(
+                    name: metadata.name, namespace: metadata.namespace, uid: metadata.uid,
+                    attempt: Int(metadata.attempt), labels: item.labels),
+                createdAt: item.createdAt, isReady: item.state == .ready)
+            do throws(RuntimeFailure) {
+                if record.isReady { record.spec.address = try await details(of: record.id).address }
+                records.append(record)
+            } catch {
+                guard case .unknown = error else { throw error }
+            }
+        }
+        return records.sorted { ($0.spec.attempt, $0.createdAt) < ($1.spec.attempt, $1.createdAt) }
+    }
+
+    func details(of sandbox: String) async throws(RuntimeFailure) -> SandboxDetails {
+        if let known = sandboxDetails[sandbox] { return known }
+        let response: ProtobufMessage<CRI.PodSandboxStatusResponse> = try await client.call(
+            CRI.PodSandboxStatusRequest.self, about: sandbox
+        ) {
+            $0.podSandboxID = sandbox
+            $0.verbose = true
+        }
+        let status: ProtobufMessage<CRI.PodSandboxStatus> = response.status
+        // What is no JSON has no process.
+        let info: JSON? = try? JSON(parsing: [UInt8]((response.info["info"] ?? "").utf8))
+        let details: SandboxDetails = SandboxDetails(
+            address: status.network.ip,
+            process: info["pid"].integerValue.flatMap { $0 > 0 ? $0 : nil },
+            hasHostNetwork: status.linux.namespaces.options.network == .node,
+            cgroup: status.labels[CRIRequests.cgroupLabel])
+        if status.state == .ready { sandboxDetails[sandbox] = details }
+        return details
+    }
+
+    package func networkNamespace(of sandbox: String) async throws(RuntimeFailure) -> String? {
+        try await namespaces(of: sandbox).first
+    }
+
+    /// The files of the network and UTS namespaces; none for a pod on the host's network.
+    func namespaces(of sandbox: String) async throws(RuntimeFailure) -> [String] {
+        // The number of a pause process that has ended may be another's.
+        sandboxDetails[sandbox] = nil
+        let details: SandboxDetails = try await details(of: sandbox)
+        if details.hasHostNetwork { return [] }
+        guard let process = details.process else {
+            throw .engine("the runtime names no process of sandbox \(sandbox)")
+        }
+        return ["net", "uts"].map { "/proc/\(process)/ns/\($0)" }
+    }
+}

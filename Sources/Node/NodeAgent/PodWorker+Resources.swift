@@ -1,0 +1,73 @@
+internal import APIClient
+internal import PodModel
+internal import ResourceModel
+internal import Runtimes
+
+/// What a pod may take of its node, and with which runtime.
+extension PodWorker {
+    /// The handler of the pod's RuntimeClass; empty if it names none.
+    func runtimeHandler() async throws -> String {
+        guard let name = pod["spec"]["runtimeClassName"].stringValue, !name.isEmpty, hasEngine
+        else {
+            return ""
+        }
+        let kind: GroupVersionKind = GroupVersionKind(
+            group: "node.k8s.io", version: "v1", kind: "RuntimeClass")
+        guard let found = try await runtimeClass(at: ObjectClient.Address(kind, name: name)) else {
+            throw Delay(
+                reason: "FailedCreatePodSandBox",
+                message:
+                    "Failed to create pod sandbox: RuntimeClass \(GoText.quoted(name)) not found",
+                milliseconds: Self.refreshMilliseconds)
+        }
+        return found["handler"].stringValue ?? ""
+    }
+
+    private func runtimeClass(at address: ObjectClient.Address) async throws(APIFailure) -> JSON? {
+        do throws(APIFailure) {
+            return try await client.get(address)
+        } catch {
+            guard error.reason == .notFound else { throw error }
+            return nil
+        }
+    }
+
+    /// The size of a memory emptyDir: its pages count against the pod's limit.
+    func tmpfsBytes(sizeLimit: Int64?) -> Int64 {
+        let bounds: [Int64?] = [
+            sizeLimit, PodResources(of: pod).memoryBytesMax,
+            NodeResources(settings).allocatableMemoryBytes,
+        ]
+        return bounds.compactMap { $0 }.filter { $0 > 0 }.min() ?? settings.memoryBytes
+    }
+
+    /// Measures the pod's emptyDir volumes on disk, its logs and its writable layers.
+    func ephemeralStorage() async -> EphemeralStorage {
+        let volumes: [String] = (pod["spec"]["volumes"].arrayValue ?? []).filter {
+            $0["emptyDir"] != nil
+                && ($0["emptyDir"]["medium"] != "Memory" || !ProcessRuntime.mayMount)
+        }.compactMap { $0["name"].stringValue }
+        let containers: [String] = PodContainers.all(of: pod).compactMap { $0["name"].stringValue }
+        // Measuring does not throw.
+        var usage: EphemeralStorage =
+            (try? await offPool { [folder, logFolder] in
+                var usage: EphemeralStorage = EphemeralStorage()
+                for name in volumes {
+                    usage.volumeBytes[name] = VolumeTree.usedBytes("\(folder)/volumes/\(name)")
+                }
+                for name in containers {
+                    usage.containerBytes[name] = VolumeTree.usedBytes("\(logFolder)/\(name)")
+                }
+                return usage
+            }) ?? EphemeralStorage()
+        // While the engine is away the layers count as empty.
+        guard let sandboxID, let records = try? await runtime.containers(in: sandboxID) else {
+            return usage
+        }
+        for record in records where record.state.isRunning && !record.spec.image.isEmpty {
+            let bytes: Int64 = (try? await runtime.stats(record.id).writableLayerBytes) ?? 0
+            usage.containerBytes[record.spec.name, default: 0] += bytes
+        }
+        return usage
+    }
+}

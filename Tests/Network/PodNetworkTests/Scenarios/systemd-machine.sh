@@ -1,0 +1,16 @@
+# Sourced after common.sh: a machine that boots systemd in namespaces (systemd-boot.sh).
+group=keelson-test-$RANDOM$RANDOM
+halt() {
+    kill -9 "$boot" 2> /dev/null
+    for _ in $(seq 100); do
+        find /sys/fs/cgroup -depth -type d -path "*/$group*" -exec rmdir {} + 2> /dev/null && break
+        sleep 0.2
+    done
+    finish
+}
+mkdir "$T/machine"
+bash "$HERE/systemd-boot.sh" "$T/machine" "$group" &
+boot=$!
+trap halt EXIT
+inside() { nsenter --all --target "$(pgrep --parent "$boot" --exact systemd)" env HOME=/root "$@"; }
+eventually says '^running$' inside systemctl is-system-running
