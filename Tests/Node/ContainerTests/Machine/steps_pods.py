@@ -58,7 +58,7 @@ def limits(lab: Lab) -> None:
         workloads.PULLED,
         "exec sleep 100000",
         {
-            "resources": {"limits": {"memory": "64Mi", "cpu": "900m"}},
+            "resources": {"limits": {"memory": "64Mi", "cpu": "500m"}},
             "volumeMounts": [{"name": "memory", "mountPath": "/memory"}],
         },
         volumes=[{"name": "memory", "emptyDir": {"medium": "Memory"}}],
@@ -84,7 +84,7 @@ def limits(lab: Lab) -> None:
         "cd /sys/fs/cgroup; cat memory.max cpu.max memory.oom.group /proc/1/oom_score_adj;"
         " stat -fc '%b*%S' /memory",
     )
-    wanted: list[str] = [str(64 * MEBIBYTE), "90000 100000", "1", "-997", "16384*4096"]
+    wanted: list[str] = [str(64 * MEBIBYTE), "50000 100000", "1", "-997", "16384*4096"]
     compare("limits, OOM group and score, emptyDir", inside.splitlines(), wanted)
     for pod in (limited, workloads.site(lab)):
         compare("its slice", cgroup_of(lab, pod).split("/cri-containerd-")[0], pod_slice(pod))

@@ -14,8 +14,13 @@ from lab import Lab
 from workloads import GREETING
 
 GRACE_SECONDS: int = 15
-# What systemd waits for a process that nothing has stopped.
-SYSTEMD_TIMEOUT_SECONDS: int = 90
+# Room for a slow guest, yet well below systemd's timeout of 90 s.
+LONGEST_LIFE_SECONDS: int = 60
+# As ifupdown and DHCP clients do. networkd alone would leave a static address to the very end.
+DROP_ADDRESS_AT_SHUTDOWN: str = (
+    "systemd-run --unit test-address --remain-after-exit -p Before=network.target"
+    " -p 'ExecStop=ip address flush to 192.0.2.0/24' true"
+)
 POWER_CUTS: int = 10
 # About the time in which a node brings its pods back here.
 LATEST_CUT_SECONDS: int = 20
@@ -47,6 +52,7 @@ def reboot(lab: Lab) -> None:
     expect_equal("the processes", [workloads.process_of(lab, pod) for pod in pods], processes)
     expect_equal("the pod's signals after a restart", heard(), ["started"])
 
+    lab.server.run(DROP_ADDRESS_AT_SHUTDOWN)
     start: float = time.monotonic()
     console: str = lab.server.shut_down()
     took: float = time.monotonic() - start
@@ -63,7 +69,7 @@ def reboot(lab: Lab) -> None:
     compare("what systemd waited for", waits, [])
     compare(
         f"a life of {life:.0f} s after preStop being too long",
-        life >= SYSTEMD_TIMEOUT_SECONDS,
+        life >= LONGEST_LIFE_SECONDS,
         False,
     )
     if mismatches:
@@ -145,5 +151,5 @@ def power_cuts(lab: Lab) -> None:
     expect_equal("the host pod's page", workloads.response(lab, "host", "/hostname"), "one")
     for app in apps:
         expect_in("running", str(container_status(workloads.ready_pod(lab, app))["state"]))
-    expect_equal("the number of sandboxes", lab.server.run("pgrep -cx pause"), str(len(apps)))
+    eventually("one sandbox a pod", lambda: lab.server.run("pgrep -cx pause") == str(len(apps)))
     workloads.remove(lab, "imported", "host")
