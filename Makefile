@@ -236,7 +236,7 @@ stop: ## Stops what `make run` started
 # processor take the time of it that is left.
 test: ## Runs everything that a commit must pass; ends with `N passed, N failed`
 	@KEELSON='$(PROGRAM)' .ci/tally --first tools lint $(if $(KEELSON),,keelson) test-build \
-	    --then test-live test-e2e --beside test-cores simulate determinism canary
+	    --then test-reference test-live test-e2e --beside test-cores simulate determinism canary
 
 test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 	@KEELSON='$(PROGRAM)' .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
@@ -348,6 +348,12 @@ format: ## Formats those files
 golden: ## Rewrites recorded outputs; read the diff before committing it
 	@$(call build_only,tests keelson)
 	KEELSON_REWRITE_GOLDEN=1 $(TEST) --filter '[Ss]cript|[Rr]ecorded|[Gg]olden'
+
+reference: $(if $(KEELSON),,keelson) ## Rewrites docs/CLI.md from the binary's help (KEELSON=)
+	@/usr/bin/python3 .ci/reference.py '$(PROGRAM)'
+
+test-reference: $(if $(KEELSON),,keelson) ## Checks that docs/CLI.md matches the binary's help (KEELSON=)
+	@/usr/bin/python3 .ci/reference.py --check '$(PROGRAM)'
 
 simulate: $(SIMULATE) ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
 	@for consensus in $(if $(filter paxos,$(CONSENSUS)),multi-paxos leaderless-paxos,$(CONSENSUS)); do \
