@@ -51,7 +51,7 @@ struct StatusCommand: ClusterCommand {
             "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],
             overview.workloadRows)
         show(
-            "Models", ["NAMESPACE", "NAME", "STATE", "MODEL", "COPIES", "URL"],
+            "Models", ["NAMESPACE", "NAME", "STATE", "MODEL", "REPLICAS", "URL"],
             overview.modelRows)
         show(
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
