@@ -52,9 +52,11 @@ enum ObjectState {
         }
         for container in containers {
             let waiting = container["state"]["waiting"]
-            guard let reason = waiting["reason"].stringValue, !usual.contains(reason) else {
-                continue
-            }
+            // A volume that has lost its directory does not come back by waiting.
+            let lacksVolume: Bool =
+                waiting["message"].stringValue?.hasPrefix("persistentvolumeclaim ") == true
+            guard let reason = waiting["reason"].stringValue, lacksVolume || !usual.contains(reason)
+            else { continue }
             let last = container["lastState"]["terminated"]
             let ended = last["exitCode"].integerValue.map { ", last exit code \($0)" } ?? ""
             return [reason, waiting["message"].stringValue].compactMap { $0 }

@@ -54,6 +54,7 @@ eventually lines 3 k endpoint health --cluster
 for node in s1 s2; do pod read-$node $node "echo files: \$(ls $T/mnt)."; done
 eventually says 'files: orders' k logs read-s1
 eventually says 'FailedMount.*read-s2.*directory is missing on node s2' k get events
+eventually says 'pod/read-s2 .*directory is missing' k status
 must says Pending field pod/read-s2 .status.phase
 must $(k get events | grep -o -m1 'mkdir -p .*')
 eventually says 'files: \.' k logs read-s2
