@@ -14,13 +14,16 @@ package struct ControllerService: Sendable {
     private let clockwork: Clockwork
     private let log: Logger
     private let cluster: ClusterFacts?
+    private let isAlone: @Sendable () -> Bool
 
     /// - Parameter instance: the name of this process among those that run controllers.
     /// - Parameter cluster: nil leaves out the controllers of the network and of in-cluster clients.
+    /// - Parameter isAlone: whether no other process can run controllers, so that no lease is needed.
     package init(
         _ transport: any APITransport, instance: String, cluster: ClusterFacts? = nil,
-        clockwork: Clockwork, log: Logger
+        isAlone: @escaping @Sendable () -> Bool = { false }, clockwork: Clockwork, log: Logger
     ) {
+        self.isAlone = isAlone
         self.cluster = cluster
         client = ObjectClient(transport, manager: "keelson-controllers")
         self.instance = instance
@@ -31,9 +34,9 @@ package struct ControllerService: Sendable {
     /// Leads, or waits to lead, until something comes from `stop` or it ends: then another process
     /// takes over at once. If the task is cancelled, it has to wait for the lease to run out.
     package func run(until stop: AsyncStream<Void> = AsyncStream { _ in }) async {
-        let election = LeaderElection(
-            LeaderElection.Settings(name: "keelson-controllers", identity: instance),
-            client: client, clockwork: clockwork, log: log)
+        var settings = LeaderElection.Settings(name: "keelson-controllers", identity: instance)
+        settings.isAlone = isAlone
+        let election = LeaderElection(settings, client: client, clockwork: clockwork, log: log)
         await election.run(until: stop) { leadership in
             let loop = ControllerLoop(
                 Self.planners + (cluster?.planners ?? []), watching: Self.watched, client: client,

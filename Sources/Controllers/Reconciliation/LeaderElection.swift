@@ -22,6 +22,9 @@ public struct LeaderElection: Sendable {
         public var renewMilliseconds: Int64 = 10_000
         /// The time between attempts.
         public var retryMilliseconds: Int64 = 2_000
+        /// Whether there can be no other candidate. While that holds, this one leads without the
+        /// lease, and renews it only for those that may come.
+        package var isAlone: @Sendable () -> Bool = { false }
 
         /// Names the lease and the candidate.
         public init(name: String, identity: String) {
@@ -81,10 +84,11 @@ public struct LeaderElection: Sendable {
     private func compete(_ body: @escaping @Sendable (Leadership) async -> Void) async -> Bool {
         var seen: Sighting?
         while !Task.isCancelled {
-            let leadership = Leadership(clockwork)
+            let leadership = Leadership(clockwork, isAlone: settings.isAlone)
             let attempt = await timelyAttempt(seen, leadership)
             seen = attempt.seen
-            if attempt.isHeld {
+            if !attempt.isHeld, settings.isAlone() { leadership.extend(until: clockwork.monotonic()) }
+            if attempt.isHeld || (settings.isAlone() && leadership.isHeld) {
                 log.info("acquired leader lease", metadata: ["lease": "\(settings.name)"])
                 await lead(leadership, body)
                 log.info("stopped leading", metadata: ["lease": "\(settings.name)"])
@@ -166,7 +170,8 @@ public struct LeaderElection: Sendable {
                 let holder = lease.value(at: "spec.holderIdentity").stringValue ?? ""
                 let isOurs = holder == settings.identity
                 let age = now.nanoseconds(since: seen?.since ?? now) / 1_000_000
-                guard holder.isEmpty || isOurs || age >= settings.leaseMilliseconds else {
+                let isFree = holder.isEmpty || age >= settings.leaseMilliseconds
+                guard isFree || isOurs || settings.isAlone() else {
                     leadership.end()
                     return false
                 }

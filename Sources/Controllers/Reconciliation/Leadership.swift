@@ -11,10 +11,13 @@ public final class Leadership: Sendable {
     }
 
     private let clockwork: Clockwork
+    /// While there can be no other candidate, it does not run out.
+    private let isAlone: @Sendable () -> Bool
     private let state = Mutex(State.candidate)
 
-    init(_ clockwork: Clockwork) {
+    init(_ clockwork: Clockwork, isAlone: @escaping @Sendable () -> Bool = { false }) {
         self.clockwork = clockwork
+        self.isAlone = isAlone
     }
 
     /// Whether it is held at this moment.
@@ -26,6 +29,7 @@ public final class Leadership: Sendable {
         return state.withLock { state in
             guard case .held(let deadline) = state else { return nil }
             if now < deadline { return deadline }
+            if isAlone() { return now.adding(milliseconds: 1_000) }
             state = .ended
             return nil
         }
@@ -37,7 +41,8 @@ public final class Leadership: Sendable {
         state.withLock { state in
             switch state {
             case .candidate: state = .held(until: instant)
-            case .held(let deadline): state = now < deadline ? .held(until: instant) : .ended
+            case .held(let deadline):
+                state = now < deadline || isAlone() ? .held(until: instant) : .ended
             case .ended: break
             }
         }

@@ -21,6 +21,7 @@ import Testing
         private let begun: AsyncStream<Void>
         private let begin: AsyncStream<Void>.Continuation
         let running = Mutex(0)
+        let isAlone = Mutex(false)
 
         init(
             _ api: FakeAPI, _ clock: ManualClock, _ identity: String,
@@ -39,9 +40,10 @@ import Testing
         func leading() async { for await _ in begun { break } }
 
         func run() async {
+            var settings = LeaderElection.Settings(name: "test", identity: identity)
+            settings.isAlone = { self.isAlone.withLock { $0 } }
             let election = LeaderElection(
-                LeaderElection.Settings(name: "test", identity: identity),
-                client: ObjectClient(link, manager: "test"), clockwork: clock.clockwork,
+                settings, client: ObjectClient(link, manager: "test"), clockwork: clock.clockwork,
                 log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
             await election.run(until: stopping) { leadership in
                 self.terms.withLock { $0.append(leadership) }
@@ -170,6 +172,21 @@ import Testing
             group.addTask { await again.run() }
             await again.leading()
             #expect(again.leads)
+            group.cancelAll()
+        }
+    }
+
+    @Test func `the only candidate leads without the lease, until there can be another`() async {
+        let one = Candidate(api, clock, "one")
+        one.isAlone.withLock { $0 = true }
+        one.link.state = .down
+        await withTaskGroup { group in
+            group.addTask { await one.run() }
+            await one.leading()
+            clock.advance(to: 600_000)
+            #expect(one.leads && holder() == nil)
+            one.isAlone.withLock { $0 = false }
+            #expect(!one.leads)
             group.cancelAll()
         }
     }
