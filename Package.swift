@@ -393,7 +393,7 @@ let cli: [Module] = [
         APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
         GatewayModel HTTPClient HostNetwork Kinds Manifests NIOCore NIOPosix Patching Planning
         Primitives Printing ResourceModel Transport Wire
-        Containerd MachineChecks MachineInspection Runtimes ServiceRules
+        Containerd MachineChecks MachineInspection Runtimes ServiceModel ServiceRules
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

@@ -9,6 +9,7 @@ package final class FailoverTransport: APITransport {
     private struct State {
         var servers: [String]
         var current: String
+        var identity: HTTPIdentity
         var pool: HTTPConnectionPool
         /// Open watches. They end with a failover: their server may have lost its quorum.
         var watches: [Int: HTTPAnswer] = [:]
@@ -26,10 +27,11 @@ package final class FailoverTransport: APITransport {
     ) {
         self.authority = authority
         self.onFailover = onFailover
+        let identity: HTTPIdentity = Self.identity(authority, certificate, key)
         state = Mutex(
             State(
-                servers: servers, current: servers[0], pool: Self.pool(authority, certificate, key))
-        )
+                servers: servers, current: servers[0], identity: identity,
+                pool: HTTPConnectionPool(identity)))
     }
 
     package func use(servers: [String]) {
@@ -37,7 +39,20 @@ package final class FailoverTransport: APITransport {
     }
 
     package func use(certificate: String, key: String) {
-        state.withLock { $0.pool = Self.pool(authority, certificate, key) }
+        let identity: HTTPIdentity = Self.identity(authority, certificate, key)
+        state.withLock { ($0.identity, $0.pool) = (identity, HTTPConnectionPool(identity)) }
+    }
+
+    /// Gives up all connections and ends the watches.
+    /// - Parameter server: the one to try next; nil for the same.
+    package func reconnect(to server: String? = nil) {
+        let watches: [HTTPAnswer] = state.withLock { state in
+            state.current = server ?? state.current
+            state.pool = HTTPConnectionPool(state.identity)
+            defer { state.watches = [:] }
+            return Array(state.watches.values)
+        }
+        for watch in watches { watch.close() }
     }
 
     /// Sends a request with a JSON body, and reads the response.
@@ -115,13 +130,12 @@ package final class FailoverTransport: APITransport {
         }
     }
 
-    private static func pool(_ authority: String, _ certificate: String, _ key: String)
-        -> HTTPConnectionPool
+    private static func identity(_ authority: String, _ certificate: String, _ key: String)
+        -> HTTPIdentity
     {
-        HTTPConnectionPool(
-            HTTPIdentity(
-                authorities: Bytes(authority.utf8), certificate: Bytes(certificate.utf8),
-                key: Bytes(key.utf8)))
+        HTTPIdentity(
+            authorities: Bytes(authority.utf8), certificate: Bytes(certificate.utf8),
+            key: Bytes(key.utf8))
     }
 
     private final class Response: APIAnswer {

@@ -54,32 +54,40 @@ struct AgentCommand: ParsableCommand {
             try await AgentSession.open(options, log)
         }
         let server: ServerPresence = try await session.presence()
-        let host: IPv4Address =
-            try options.host ?? options.machine.network.nodeAddress
-            ?? LocalAddress.toward("\(server.host)")
-        var machine: MachineSettings = options.machine
-        machine.network.peerAddress = host
+        let address: NodeAddress = options.nodeAddress(toward: server.host, log)
+        let machine: MachineSettings = options.machine
         if server.network.mode == .loopback {
             log.warning("in loopback mode, pods and Services are reachable only on their own node")
         }
         let pods: LocalPods = LocalPods()
         let plane: ControlPlane = ControlPlane(
-            machine: machine, dataFolder: options.dataDirectory, pods: pods, log: log)
+            machine: machine, dataFolder: options.dataDirectory, pods: pods, address: address,
+            log: log)
         let streams: PodStreamServer = PodStreamServer(
             node: machine.nodeName, directory: options.dataDirectory + "/pki",
             api: session.transport, podStreams: pods, surroundings: ServerCommand.surroundings,
             log: log)
-        let (listening, listens) = AsyncStream<JSON>.makeStream()
+        let (listening, listens) = AsyncStream<JSON>.makeStream(
+            bufferingPolicy: .bufferingNewest(1))
         let (stopping, stop) = AsyncStream<Void>.makeStream()
         // Each returns whether the others are to end as well.
         try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask {
-                try await streams.run(host: host.octets, port: options.port) { listens.yield($0) }
+                await address.run()
+                return true
+            }
+            group.addTask {
+                try await streams.run(
+                    port: options.port, host: { options.streamHost(address, toward: server.host) }
+                ) { way in
+                    await session.serve(at: way)
+                    listens.yield(way)
+                }
                 return true
             }
             group.addTask {
                 guard let way = await listening.first(where: { _ in true }) else { return true }
-                try await session.checkInUntilRemoved(way) {
+                try await session.checkInUntilRemoved(address) {
                     SystemdNotifier.ready()
                     lock.announce("https://\(way["address"].stringValue ?? "")")
                     log.info("ready to run pods", metadata: ["node": "\(plane.machine.nodeName)"])
@@ -105,7 +113,7 @@ struct AgentCommand: ParsableCommand {
 
 /// The flags of `keelson agent`.
 struct AgentOptions: Sendable {
-    let machine: MachineSettings
+    private(set) var machine: MachineSettings
     let join: JoinClient?
     let dataDirectory: String
     let logLevel: String
@@ -115,7 +123,9 @@ struct AgentOptions: Sendable {
     private(set) var port: Int = 10_250
 
     init(_ given: [String]) throws {
-        var arguments: [String] = given
+        var arguments: [String] = try DefaultRuntime.resolved(in: given) {
+            try AgentSession.state(in: $0 ?? "agent.keelson")["network"]["mode"] == "loopback"
+        }
         join = try JoinFlags.client(taking: &arguments)
         machine = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
@@ -137,6 +147,9 @@ struct AgentOptions: Sendable {
             !request.migrates
         else { throw FlagError("an agent takes the network's ranges from the cluster's servers") }
         networkMode = request.mode ?? .loopback
+        // A file that cannot be read is reported when the session opens.
+        let kept: String? = (try? AgentSession.state(in: dataDirectory))["node"].stringValue
+        if !machine.hasNodeName, let kept { machine.nodeName = kept }
         guard let text = values["listen"] else { return }
         let parts: [Substring] = text.split(separator: ":")
         guard parts.count == 2, let address = IPv4Address(parts[0]), address.bits != 0,

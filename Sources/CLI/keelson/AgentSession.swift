@@ -15,19 +15,17 @@ actor AgentSession {
     private let options: AgentOptions
     private let log: Logger
     private var state: JSON
+    /// Where logs and exec are served.
+    private var way: JSON = .emptyObject
     private(set) var isRemoved: Bool = false
 
     /// Joins the cluster, unless the data directory says that it has.
     static func open(_ options: AgentOptions, _ log: Logger) async throws -> AgentSession {
         let path: String = options.dataDirectory + "/agent.json"
         let name: String = options.machine.nodeName
-        var state: JSON = ["version": 1, "secret": .string(JoinToken.randomHex(64))]
-        if let text = try PrivateFiles.read(path) {
-            guard let json = try? JSON(parsing: Array(text.utf8)), json["version"] == 1 else {
-                throw LifecycleError("\(path) is damaged or of a newer version")
-            }
-            state = json
-        }
+        var state: JSON =
+            try state(in: options.dataDirectory)
+            ?? ["version": 1, "secret": .string(JoinToken.randomHex(64))]
         let expiry: Int64 = CertificateAuthority.expiry(of: state["certificate"].stringValue ?? "")
         if expiry > now {
             guard state["node"].stringValue == name else {
@@ -35,7 +33,11 @@ actor AgentSession {
                     "\(options.dataDirectory) belongs to another node: start with --node-name "
                         + (state["node"].stringValue ?? ""))
             }
-            return AgentSession(state, options, log)
+            let session: AgentSession = AgentSession(state, options, log)
+            if let url = options.join?.url, url != state["joinURL"].stringValue {
+                await session.redirect(to: url)
+            }
+            return session
         }
         guard let join = options.join else {
             throw LifecycleError(
@@ -57,6 +59,16 @@ actor AgentSession {
         return AgentSession(state, options, log)
     }
 
+    /// The content of `agent.json`; nil if there is none.
+    static func state(in directory: String) throws -> JSON? {
+        let path: String = directory + "/agent.json"
+        guard let text = try PrivateFiles.read(path) else { return nil }
+        guard let json = try? JSON(parsing: Array(text.utf8)), json["version"] == 1 else {
+            throw LifecycleError("\(path) is damaged or of a newer version")
+        }
+        return json
+    }
+
     private init(_ state: JSON, _ options: AgentOptions, _ log: Logger) {
         self.state = state
         self.options = options
@@ -67,6 +79,22 @@ actor AgentSession {
         ) { server, reason in
             log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
         }
+    }
+
+    /// A new `--join` leads to a server whose address has changed.
+    private func redirect(to url: String) async {
+        state["joinURL"] = .string(url)
+        transport.use(servers: Self.servers(in: state))
+        transport.reconnect(to: url)
+        // A check-in that fails is repeated, and logged then.
+        try? await checkIn(.emptyObject)
+    }
+
+    /// Takes the address at which the next check-in says that logs and exec are served.
+    func serve(at way: JSON) {
+        // Connections from the address that the machine had before would hang.
+        if self.way != .emptyObject { transport.reconnect() }
+        self.way = way
     }
 
     /// The cluster's network, and a server for pods in loopback mode.
@@ -98,13 +126,15 @@ actor AgentSession {
     /// Keeps the servers informed and the certificate renewed, until the node is removed or the
     /// task cancelled.
     /// - Parameter ready: is called after the first check-in that succeeds.
-    func checkInUntilRemoved(_ way: JSON, ready: @Sendable () -> Void) async throws {
+    func checkInUntilRemoved(_ address: NodeAddress, ready: @Sendable () -> Void) async throws {
         let network: JSON? = state["network"]
         var isReady: Bool = false
         var problem: String?
         while !Task.isCancelled {
             do {
-                try await checkIn(way)
+                var body: JSON = way
+                body["staleAddresses"] = .array(address.problems.map(JSON.string))
+                try await checkIn(body)
                 if !isReady { ready() }
                 (isReady, problem) = (true, nil)
             } catch let failure as APIFailure where failure.message.hasSuffix("from the cluster") {
@@ -115,7 +145,13 @@ actor AgentSession {
             } catch {
                 let reason: String = (error as? APIFailure)?.message ?? "\(error)"
                 if problem == nil, !Task.isCancelled {
-                    log.warning("cannot check in with a server", metadata: ["reason": "\(reason)"])
+                    log.warning(
+                        "cannot check in with a server",
+                        metadata: [
+                            "reason": "\(reason)",
+                            "hint":
+                                "if its address has changed, restart with --join and the new URL",
+                        ])
                 }
                 problem = reason
             }

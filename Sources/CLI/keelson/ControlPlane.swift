@@ -22,6 +22,9 @@ struct ControlPlane: Sendable {
     let dataFolder: String
     /// Where the API server finds the pods of this machine.
     let pods: LocalPods
+    let address: NodeAddress
+    /// Whether no other process can run controllers on this store.
+    var isAlone: @Sendable () -> Bool = { false }
     let log: Logger
 
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
@@ -32,9 +35,9 @@ struct ControlPlane: Sendable {
         if machine.roles.contains(.node) { await removeOrphanedPods() }
         let network: ServiceAgentSettings = machine.network.agentSettings(
             server, isRemote: !machine.roles.contains(.api), nodeName: machine.nodeName,
-            nodeDirectory: nodeFolder)
+            nodeDirectory: nodeFolder, address: address)
         let controllers = ControllerService(
-            transport, instance: machine.instance, cluster: ClusterFacts(network),
+            transport, instance: machine.instance, cluster: ClusterFacts(network), isAlone: isAlone,
             clockwork: Self.clockwork, log: log)
         let gateway: GatewayAgent = GatewayAgent(
             transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
@@ -123,8 +126,9 @@ struct ControlPlane: Sendable {
             processors: info.activeProcessorCount,
             memoryBytes: Int64(clamping: info.physicalMemory), version: ServerVersion.keelson,
             kernelVersion: Machine.line(of: "/proc/sys/kernel/osrelease"),
-            architecture: Machine.architecture, machineID: Machine.line(of: "/etc/machine-id"),
+            architecture: Machine.architecture, machineID: Machine.id,
             bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
+        settings.osImage = Machine.osImage
         settings.startSeconds = Self.clockwork.wall().seconds
         settings.podsMax = machine.podsMax
         settings.pauseImage = PauseImage.name
@@ -151,6 +155,8 @@ struct ControlPlane: Sendable {
 struct MachineSettings: Sendable {
     /// Its name among the nodes.
     var nodeName: String
+    /// Whether `--node-name` gave it, rather than the host name or the data directory.
+    var hasNodeName: Bool = false
     /// Its store's name among the members; servers of one machine differ in it.
     var memberName: String
     /// Which parts it runs.
@@ -213,7 +219,14 @@ struct MachineSettings: Sendable {
 }
 
 /// What the machine says of itself.
-private enum Machine {
+enum Machine {
+    static var id: String { line(of: "/etc/machine-id") }
+
+    static var osImage: String {
+        let text: String? = HostFiles.text("/etc/os-release") ?? HostFiles.text("/usr/lib/os-release")
+        return OSRelease.prettyName(in: text ?? "")
+    }
+
     /// What a file of one line says; `unknown` where there is none.
     static func line(of file: String) -> String {
         // Nothing depends on it.

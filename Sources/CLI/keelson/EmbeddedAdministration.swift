@@ -6,6 +6,7 @@ internal import NIOCore
 internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
+internal import Synchronization
 internal import Wire
 
 /// Administers this server's member through its socket, as `keelson member` does.
@@ -16,6 +17,7 @@ actor EmbeddedAdministration: StoreAdministration {
     private let peers: PeerIdentity?
     private var made: RemoteClient?
     private var isOpening: Bool = false
+    private let hasPeerPort: Atomic<Bool> = Atomic(false)
 
     init(_ node: StoreNode, socketPath: String, peers: PeerIdentity?) throws {
         var settings: RemoteSettings = RemoteSettings(
@@ -27,6 +29,9 @@ actor EmbeddedAdministration: StoreAdministration {
     }
 
     nonisolated var peerAuthority: JSON? { peers?.authority }
+
+    /// Whether a server has asked to join since the start.
+    nonisolated var acceptsPeers: Bool { hasPeerPort.load(ordering: .acquiring) }
 
     func status() async throws(APIFailure) -> MemberStatus {
         let answer: Answered<WireStatus> = try await call { try await $0.status() }
@@ -54,6 +59,7 @@ actor EmbeddedAdministration: StoreAdministration {
         guard let peers else { return }
         guard !isOpening else { throw .serviceUnavailable("another server is joining") }
         isOpening = true
+        hasPeerPort.store(true, ordering: .releasing)
         defer { isOpening = false }
         let url: String
         do {

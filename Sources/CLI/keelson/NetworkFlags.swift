@@ -10,8 +10,6 @@ struct NetworkFlags: Sendable {
     private var asked: NetworkRequest = NetworkRequest()
     private(set) var nodeAddress: IPv4Address?
     private var resolvConf: String = "/etc/resolv.conf"
-    /// Where the other store members reach this one, which is a good guess for the node's address.
-    var peerAddress: IPv4Address?
 
     static func take(from arguments: [String]) throws -> (NetworkFlags, rest: [String]) {
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
@@ -73,15 +71,12 @@ struct NetworkFlags: Sendable {
     }
 
     func agentSettings(
-        _ server: ServerPresence, isRemote: Bool, nodeName: String, nodeDirectory: String
+        _ server: ServerPresence, isRemote: Bool, nodeName: String, nodeDirectory: String,
+        address: NodeAddress
     ) -> ServiceAgentSettings {
-        var address: IPv4Address = .localhost
-        if server.network.mode == .pod {
-            let peer: IPv4Address? = peerAddress?.isLoopback == false ? peerAddress : nil
-            address = nodeAddress ?? peer ?? PodNetworkHost.nodeAddress() ?? .localhost
-        }
         var settings: ServiceAgentSettings = ServiceAgentSettings(
-            network: server.network, nodeName: nodeName, nodeAddress: address,
+            network: server.network, nodeName: nodeName,
+            nodeAddress: { server.network.mode == .pod ? address.current : .localhost },
             nodeDirectory: nodeDirectory, apiHost: server.host, apiPort: server.port,
             resolvConf: resolvConf)
         settings.hasAPIServer = !isRemote
@@ -91,20 +86,21 @@ struct NetworkFlags: Sendable {
 
 extension ServiceAgentSettings {
     /// An address at which the API server can be dialled.
-    fileprivate var apiAddress: IPv4Address { apiHost.bits == 0 ? nodeAddress : apiHost }
+    fileprivate var apiAddress: IPv4Address { apiHost.bits == 0 ? nodeAddress() : apiHost }
 }
 
 extension ClusterFacts {
     init(_ settings: ServiceAgentSettings) {
         self.init(
-            network: settings.network, apiAddress: settings.apiAddress, apiPort: settings.apiPort)
+            network: settings.network, apiAddress: { settings.apiAddress },
+            apiPort: settings.apiPort)
     }
 }
 
 extension NodeSettings {
     func on(_ network: ServiceAgentSettings) -> NodeSettings {
         var settings: NodeSettings = self
-        settings.address = "\(network.nodeAddress)"
+        settings.currentAddress = { "\(network.nodeAddress())" }
         settings.apiPort = network.hasAPIServer ? network.apiPort : nil
         settings.resolverFile = network.resolvConf
         settings.clusterDNS = "\(network.network.dnsAddress)"

@@ -59,6 +59,7 @@ struct ServerCommand: ParsableCommand {
         hooks.failingJobs = { FailingJobs.current() }
         let options = try await signals.interruptible {
             var options = given
+            try options.recallNodeName(log)
             if options.external == nil { try await options.enroll(log) }
             options.settleAddresses()
             return options
@@ -86,26 +87,41 @@ struct ServerCommand: ParsableCommand {
         let administration = try EmbeddedAdministration(
             node, socketPath: options.store.localSocketPath, peers: options.peerIdentity)
         hooks.administration = administration
-        try await serve(options, on: node.client, hooks, until: signals, log) { node.spaceProblem }
+        let isPrivate: Bool =
+            options.store.listenPeerURLs.isEmpty && options.store.listenClientURLs.isEmpty
+        try await serve(
+            options, on: node.client, hooks, until: signals, log,
+            spaceProblem: { node.spaceProblem },
+            isAlone: { isPrivate && !administration.acceptsPeers })
         backups?.stop()
         await administration.close()
         await node.stop()
     }
 
     private static func serve(
-        _ options: ServerOptions, on raw: any KeyValueClient, _ hooks: ClusterHooks,
+        _ given: ServerOptions, on raw: any KeyValueClient, _ hooks: ClusterHooks,
         until signals: TerminationSignals, _ log: Logger,
-        spaceProblem: @escaping @Sendable () -> String? = { nil }
+        spaceProblem: @escaping @Sendable () -> String? = { nil },
+        isAlone: @escaping @Sendable () -> Bool = { false }
     ) async throws {
-        let (api, machine) = (options.api, options.machine)
-        let lock: ServerLock = try ServerLock(taking: api.dataDirectory)
-        let store = EncryptingClient(raw, options.security.encryption)
+        let lock: ServerLock = try ServerLock(taking: given.api.dataDirectory)
+        let store = EncryptingClient(raw, given.security.encryption)
         do throws(KeyValueFailure) {
             try await store.checkKeys()
         } catch {
             // A store that is away is waited for by the API server.
             if case .refused(let reason) = error { throw LifecycleError(reason) }
         }
+        let options: ServerOptions = try await signals.interruptible { [hooks] in
+            var options: ServerOptions = given
+            try await options.inferNodeName(from: store, hooks, log)
+            return options
+        }
+        let (api, machine) = (options.api, options.machine)
+        let address: NodeAddress = options.nodeAddress(log)
+        var hooks: ClusterHooks = hooks
+        hooks.staleAddresses = { address.problems }
+        if api.host == "0.0.0.0" { hooks.outerAddress = { options.outerAddress(address) } }
         let pods = LocalPods()
         var surroundings: Surroundings = Self.surroundings
         surroundings.storeSpaceProblem = spaceProblem
@@ -113,8 +129,11 @@ struct ServerCommand: ParsableCommand {
             settings: api, store: store, surroundings: surroundings, podStreams: pods,
             hooks: hooks, keelsonVersion: ServerVersion.keelson, log: log)
         let plane = ControlPlane(
-            machine: machine, dataFolder: api.dataDirectory, pods: pods, log: log)
-        try await withThrowingTaskGroup(of: Void.self) { group in
+            machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
+            isAlone: isAlone, log: log)
+        try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
+            group.addTask { await address.run() }
+            group.addTask { await options.publishPeerURL(hooks.administration) }
             group.addTask { await options.peerIdentity?.keepRenewed(log) }
             group.addTask { await options.security.reencrypt(store, log) }
             defer { group.cancelAll() }
@@ -123,7 +142,9 @@ struct ServerCommand: ParsableCommand {
             } catch let error as IOError where error.description.hasPrefix("bind(") {
                 throw LifecycleError(
                     "cannot listen on \(api.host):\(api.port): "
-                        + HostCommand.describe(error.errnoCode))
+                        + (error.errnoCode == EADDRNOTAVAIL
+                            ? StaleAddress.apiListen.message(IPv4Address(api.host) ?? .localhost)
+                            : HostCommand.describe(error.errnoCode)))
             }
         }
         if plane.endsPods { await pods.endAll(log) }
@@ -146,6 +167,10 @@ struct ServerCommand: ParsableCommand {
             }
             group.addTask {
                 try await server.run(disk: PosixDisk()) { port, local in
+                    NodeFile(
+                        name: plane.machine.nodeName,
+                        usesContainerd: local.server.network.mode == .pod
+                    ).save(in: api.dataDirectory, log)
                     isServing.yield(local)
                     SystemdNotifier.ready()
                     lock.announce("https://\(api.host):\(port)")

@@ -18,7 +18,8 @@ enum ServerHelp {
         API server:
           --api-listen IPV4:PORT       Address to serve on (default 127.0.0.1:6443; with --join,
                                        the address that leads to that server)
-          --advertise-address IPV4     Address for other machines, with --api-listen 0.0.0.0:PORT
+          --advertise-address IPV4     Address for other machines, with --api-listen 0.0.0.0:PORT;
+                                       moves a joined server that has lost its address
           --tls-san NAME               Further DNS name or IP address of the serving certificate;
                                        may be repeated
           --replace-cluster-ca         Make the CA in DIR/pki the cluster CA
@@ -30,8 +31,10 @@ enum ServerHelp {
           --token-auth-file FILE       Static bearer tokens, one a line: token,user,uid,"groups"
 
         Node:
-          --node-name NAME             Name of the Node (default: the host name)
+          --node-name NAME             Name of the Node (default: the host name at the first start)
           --runtime NAME               process or containerd (default process)
+          --default-runtime NAME       The same without --runtime, unless the data directory has
+                                       run with the process runtime
           --container-runtime-endpoint unix:///PATH
                                        Use a CRI runtime that is already running
           --registry-mirror HOST=URL   Pull HOST's images from URL; may be repeated
@@ -81,7 +84,8 @@ enum ServerHelp {
 
         Usage: keelson agent --join URL --token TOKEN [FLAGS]
 
-          --join URL                   A server of the cluster; needed at the first start only
+          --join URL                   A server of the cluster; needed at the first start, and when
+                                       the only server's address has changed
           --token TOKEN                Join token; or --token-file FILE, or KEELSON_TOKEN
           --data-dir DIR               Data directory (default agent.keelson)
           --listen IPV4:PORT           Where servers reach pods' logs and exec (default: the

@@ -31,6 +31,10 @@ extension ServerOptions {
                 "the store in \(directory) is missing: restore a backup, or run keelson node remove "
                     + "at another server and start this one with --join")
         }
+        if var moved = file {
+            try relocate(&moved, log)
+            file = moved
+        }
         if !hasName, let name = file?.name { store.name = name }
         if !hasAPIAddress, let host = file?.apiHost { api.host = host }
         if let peers = peerIdentity {

@@ -2,7 +2,6 @@ internal import APIServer
 internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
-internal import HostNetwork
 internal import Joining
 internal import NIOCore
 internal import PodModel
@@ -31,7 +30,9 @@ struct ServerOptions: Sendable {
 
     /// Nil if help is asked for.
     init?(_ given: [String]) throws {
-        var arguments: [String] = given
+        var arguments: [String] = try DefaultRuntime.resolved(in: given) {
+            try NodeFile.ranProcesses(in: $0 ?? APIServerSettings().dataDirectory)
+        }
         var api: APIServerSettings = APIServerSettings()
         let security: SecurityFlags = try SecurityFlags(taking: &arguments, &api)
         let external: RemoteSettings? = try ExternalStore.settings(taking: &arguments)
@@ -104,15 +105,6 @@ struct ServerOptions: Sendable {
     mutating func settleAddresses() {
         if !store.listenPeerURLs.isEmpty { api.peerHost = store.advertisePeerURLs.first?.host }
         api.hasOtherServers = api.peerHost != nil || external != nil
-        if api.advertiseAddress == nil, api.host == "0.0.0.0", api.peerHost == nil {
-            api.advertiseAddress =
-                (machine.network.nodeAddress ?? PodNetworkHost.nodeAddress())?
-                .description
-        }
-        let bound: String? = api.host == "0.0.0.0" ? nil : api.host
-        machine.network.peerAddress = (api.peerHost ?? api.advertiseAddress ?? bound).flatMap {
-            IPv4Address($0)
-        }
         // Servers of an external store have no member whose name tells them apart.
         machine.memberName =
             external != nil && !hasName ? "\(api.host)-\(api.port)" : store.name
@@ -142,6 +134,7 @@ extension MachineSettings {
         if let text = values["shutdown-grace-period"] {
             shutdownGracePeriod = try Self.gracePeriod(text)
         }
+        hasNodeName = values["node-name"] != nil
         guard let text = values["eviction-hard"] else { return }
         guard let given = Eviction(flag: text) else {
             throw WrongValue(

@@ -6,11 +6,13 @@ package import ServiceModel
 /// What the controllers know of the cluster and of their server that no object says.
 package struct ClusterFacts: Sendable {
     let network: ClusterNetwork
-    /// Where this process serves the API.
-    let apiAddress: IPv4Address
+    /// Where this process serves the API, which may change at any time.
+    let apiAddress: @Sendable () -> IPv4Address
     let apiPort: UInt16
 
-    package init(network: ClusterNetwork, apiAddress: IPv4Address, apiPort: UInt16) {
+    package init(
+        network: ClusterNetwork, apiAddress: @escaping @Sendable () -> IPv4Address, apiPort: UInt16
+    ) {
         self.network = network
         self.apiAddress = apiAddress
         self.apiPort = apiPort

@@ -35,7 +35,9 @@ struct KubernetesServicePlanner: Planner {
         }
         // A user's own Service of this name, from before the name was taken.
         guard service.json["spec"]["clusterIP"] == clusterIP else { return plan }
-        let address: JSON = .string("\(cluster.apiAddress)")
+        // No object announces a new address of the server.
+        plan.append(.requeue(afterSeconds: 5))
+        let address: JSON = .string("\(cluster.apiAddress())")
         var slice: JSON = [
             "endpoints": [["addresses": [address], "conditions": ["ready": true]]],
             "ports": [["name": "https", "port": port, "protocol": "TCP"]],

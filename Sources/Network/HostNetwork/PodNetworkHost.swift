@@ -67,11 +67,17 @@ package struct PodNetworkHost: Sendable {
         (try? routes())?.first { $0.destination.prefixBits == 0 }?.device
     }
 
-    /// The address on the interface of the default route, or else any global address.
-    package static func nodeAddress() -> IPv4Address? {
+    /// The address on the interface of the default route. Without such a route it is `previous` if
+    /// the machine still has that, or else any global address.
+    package static func nodeAddress(keeping previous: IPv4Address? = nil) -> IPv4Address? {
         let arguments: [String] = ["ip", "-4", "-o", "address", "show", "scope", "global"]
-        guard let listing = try? HostCommand.run(arguments) else { return nil }
-        return HostListings.address(in: listing, preferring: defaultDevice())
+        let kept: IPv4Address? = previous.flatMap {
+            $0.isLoopback || StaleAddress.isMissing($0) ? nil : $0
+        }
+        guard let listing = try? HostCommand.run(arguments) else { return kept }
+        let device: String? = defaultDevice()
+        if device == nil, let kept { return kept }
+        return HostListings.address(in: listing, preferring: device)
     }
 
     /// What on this machine keeps pods' packets from arriving, each with its remedy.

@@ -119,7 +119,8 @@ struct NodeHeart {
             ("kernelVersion", settings.kernelVersion),
             ("kubeProxyVersion", "v\(settings.version)-keelson"),
             ("kubeletVersion", "v\(settings.version)-keelson"), ("machineID", settings.machineID),
-            ("operatingSystem", "linux"), ("osImage", "host"), ("systemUUID", settings.machineID),
+            ("operatingSystem", "linux"), ("osImage", settings.osImage),
+            ("systemUUID", settings.machineID),
         ]
         status["nodeInfo"] = info.reduce(into: .emptyObject) { $0[$1.0] = .string($1.1) }
         var conditions = status["conditions"].arrayValue ?? []

@@ -80,6 +80,11 @@ package actor NodeService {
             group.addTask { await pressure.run { Array(await self.workers.values) } }
             group.addTask { await self.monitorMachine() }
             group.addTask { await keeper.run() }
+            group.addTask { [settings, clockwork] in
+                await PodWorker.followNodeAddress(settings, clockwork) {
+                    Array(await self.workers.values)
+                }
+            }
             group.addTask { await usage.run() }
             group.addTask { await self.models.run() }
             group.addTask { await self.devices.run() }

@@ -6,8 +6,9 @@ package struct NodeSettings: Sendable {
     package var name: String
     /// Where pods, containers and logs are kept.
     package var dataFolder: String
-    /// The machine's address, as pods and people see it.
-    package var address = "127.0.0.1"
+    /// The machine's address, as pods and people see it. It may change at any time.
+    package var address: String { currentAddress() }
+    package var currentAddress: @Sendable () -> String = { "127.0.0.1" }
     /// The name server in pods' resolv.conf; nil leaves them the machine's.
     package var clusterDNS: String? = nil
     /// What `KUBERNETES_SERVICE_HOST` and `KUBERNETES_SERVICE_PORT` say.
@@ -32,6 +33,8 @@ package struct NodeSettings: Sendable {
     package var version: String
     /// As in `6.1.0`.
     package var kernelVersion: String
+    /// As in `Debian GNU/Linux 13 (trixie)`.
+    package var osImage: String = "Linux"
     /// As in `amd64`.
     package var architecture: String
 

@@ -99,7 +99,8 @@ actor PodNetworkAgent {
             }
         }
         // While its Node is deleted and registered again, the node keeps serving its pods.
-        guard own ?? subnet != subnet || others != peers else { return }
+        let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
+        guard own ?? subnet != subnet || others != peers || hasMoved else { return }
         (subnet, peers) = (own ?? subnet, others)
         wake.yield()
     }
@@ -165,12 +166,14 @@ actor PodNetworkAgent {
             (prepared, installed) = (nil, nil)
         }
         isCheckDue = false
+        let address: IPv4Address = settings.nodeAddress()
         var next: NodeNetwork =
-            prepared
-            ?? NodeNetwork(cluster: settings.network, subnet: subnet, address: settings.nodeAddress)
-        next.subnet = subnet
+            prepared ?? NodeNetwork(cluster: settings.network, subnet: subnet, address: address)
+        (next.subnet, next.address) = (subnet, address)
         let isNew: Bool = next != prepared
         if isNew {
+            // The tunnel starts from the node's address, and routes went with the old one.
+            routed = nil
             next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next

@@ -88,6 +88,7 @@ extension PodWorker {
     ) async {
         let runner = prober(of: id)
         let began: Duration = now
+        var (action, address): (ProbeAction, String) = (action, podAddress)
         var isStarting: Bool = false
         var wasReady: Bool = purpose != .readiness || probers[name]?.isReady == true
         while !Task.isCancelled, let next = nextProbe(name, id, purpose) {
@@ -101,6 +102,9 @@ extension PodWorker {
             }
             await clockwork.wait(MonotonicInstant(nanoseconds: next.nanoseconds))
             guard isDue(name, id, purpose), !Task.isCancelled else { continue }
+            if address != podAddress {
+                (action, address) = (probeAction(purpose, of: name) ?? action, podAddress)
+            }
             var answer = await runner.run(action, timeout: timeout)
             if purpose == .readiness, probers[name]?.isReady == false {
                 answer = await authentic(answer, to: action)
@@ -109,6 +113,14 @@ extension PodWorker {
             isStarting = !wasReady
             await answered(name, id, purpose, answer)
         }
+    }
+
+    /// A probe that goes to the pod's present address; nil if the container has no such probe.
+    private func probeAction(_ purpose: ProbePurpose, of name: String) -> ProbeAction? {
+        let container: JSON? = PodContainers.all(of: pod).first { $0["name"] == .string(name) }
+        guard let container, let probe = container[purpose.field] else { return nil }
+        // A probe that is wrong has been reported, and is not run.
+        return try? ProbeAction(probe, of: container, podAddress: podAddress)
     }
 
     /// When a probe is to be asked next; nil once the container does not run any more, or nothing

@@ -4,8 +4,8 @@ package import ServiceModel
 package struct ServiceAgentSettings: Sendable {
     package var network: ClusterNetwork
     package var nodeName: String
-    /// The node's InternalIP.
-    package var nodeAddress: IPv4Address
+    /// The node's InternalIP, which may change at any time.
+    package var nodeAddress: @Sendable () -> IPv4Address
     /// DATA/node, as an absolute path.
     package var nodeDirectory: String
     /// Where this machine's API server is bound.
@@ -17,7 +17,8 @@ package struct ServiceAgentSettings: Sendable {
     package var resolvConf: String
 
     package init(
-        network: ClusterNetwork, nodeName: String, nodeAddress: IPv4Address, nodeDirectory: String,
+        network: ClusterNetwork, nodeName: String,
+        nodeAddress: @escaping @Sendable () -> IPv4Address, nodeDirectory: String,
         apiHost: IPv4Address, apiPort: UInt16, resolvConf: String
     ) {
         self.network = network

@@ -14,6 +14,15 @@ package enum LocalStore {
     package static func endpoint(_ environment: [String: String], kubeconfig: String? = nil)
         -> String
     {
+        let directory: String? = directories(environment, kubeconfig: kubeconfig)
+            .first(where: hasServer)
+        return directory.map { "unix://\($0)/\(socketName)" } ?? "127.0.0.1:2379"
+    }
+
+    /// The directories that may be the data directory of the server in use.
+    package static func directories(_ environment: [String: String], kubeconfig: String?)
+        -> [String]
+    {
         let usual: [String] = [
             "default.keelson", (environment["HOME"] ?? "") + "/.keelson/server", packagedDirectory,
             "/var/lib/keelson",
@@ -22,8 +31,7 @@ package enum LocalStore {
         let named: [String] = files.split(separator: ":").map { file in
             BytePath(file).directory
         }
-        let directory: String? = (named.isEmpty ? usual : named).first(where: hasServer)
-        return directory.map { "unix://\($0)/\(socketName)" } ?? "127.0.0.1:2379"
+        return named.isEmpty ? usual : named
     }
 
     /// A server that crashed leaves its socket behind, but not its lock.

@@ -10,6 +10,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
+        "identity",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

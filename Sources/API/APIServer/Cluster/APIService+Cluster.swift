@@ -3,6 +3,7 @@ internal import Certificates
 internal import Joining
 internal import Primitives
 internal import ResourceModel
+internal import Synchronization
 
 /// The routes under `/keelson/v1` (docs/formats/registry.md): tokens, joining, removal and status.
 extension APIService {
@@ -60,6 +61,7 @@ extension APIService {
         if let administration = cluster.hooks.administration {
             let status: MemberStatus = try await administration.status()
             own["member"] = .string(status.hexID)
+            others.removeAll { $0["member"] == own["member"] }
             // Records outlive members that `member remove` or a restore has taken away.
             if status.leader != 0, !others.isEmpty,
                 let members = try? await administration.members()
@@ -175,6 +177,7 @@ extension APIService {
         where record["node"].stringValue == name || id == result["member"].stringValue {
             try await records(.servers).delete(id)
         }
+        cluster.changing.withLock { $0.checkIns[name] = nil }
         try await records(.agents).delete(name)
         try await records(.nodes).delete(name)
         return result

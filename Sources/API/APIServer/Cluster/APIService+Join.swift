@@ -47,6 +47,7 @@ extension APIService {
             throw .unauthorized
         }
         let given: JSON = try body(of: request).json
+        noteCheckIn(of: node, given, cluster)
         let way: [String] = ["address", "authority", "token"].compactMap { given[$0].stringValue }
         // The token becomes a header of the requests that servers relay.
         if way.count == 3, way[2].utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {

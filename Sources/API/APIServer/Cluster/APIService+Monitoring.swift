@@ -16,6 +16,7 @@ struct ClusterProblem: Sendable {
         case memberBehind = "MemberBehind"
         case certificateExpiring = "CertificateExpiring"
         case jobFailing = "JobFailing"
+        case staleAddress = "StaleAddress"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
     }
@@ -25,7 +26,8 @@ struct ClusterProblem: Sendable {
 
     /// What stays the same while the problem lasts. A job's message begins with what failed.
     var identity: String {
-        reason == .jobFailing ? String(message.prefix { $0 != ":" }) : reason.rawValue
+        if reason == .staleAddress { return message }
+        return reason == .jobFailing ? String(message.prefix { $0 != ":" }) : reason.rawValue
     }
 }
 
@@ -54,7 +56,10 @@ extension APIService {
             cluster.changing.withLock { $0.problems = found.map(\.reason.rawValue) }
             let new: [ClusterProblem] = found.filter { !known.contains($0.identity) }
             known = Set(found.map(\.identity))
-            for problem in new { log.warning("\(problem.message)") }
+            // The server's own stale addresses are logged where they are found.
+            for problem in new where !cluster.hooks.staleAddresses().contains(problem.message) {
+                log.warning("\(problem.message)")
+            }
             unrecorded.removeAll { old in new.contains { $0.identity == old.identity } }
             unrecorded += new
             while let problem = unrecorded.first, await record(problem, cluster) {
@@ -150,6 +155,9 @@ extension APIService {
         }
         if let failure = await cluster.certificates.failure {
             add(.jobFailing, "certificates cannot be renewed: \(failure)")
+        }
+        for text in cluster.hooks.staleAddresses() + agentAddressProblems(cluster) {
+            add(.staleAddress, text)
         }
         for job in cluster.hooks.failingJobs() { add(.jobFailing, job) }
         if settledNetwork.network.mode == .loopback, await nodeCount() > 1 {

@@ -11,6 +11,16 @@ final class ClusterState: Sendable {
         var transport: LocalTransport?
         /// The reasons of the problems that the last check found.
         var problems: [String] = []
+        /// By agent, its last check-in at this server.
+        var checkIns: [String: CheckIn] = [:]
+        /// The agents that know this server only by an address that it had before.
+        var strandedAgents: [String] = []
+    }
+
+    struct CheckIn: Sendable {
+        /// Monotonic.
+        var nanoseconds: Int64
+        var staleAddresses: [String]
     }
 
     let certificates: ServerCertificates

@@ -15,6 +15,8 @@ actor ServerCertificates {
     private let identity: ServerIdentity
     private let names: [String]
     private var addresses: [[UInt8]]
+    /// What the machine has got since the start.
+    private var laterAddresses: [[UInt8]] = []
     private let now: @Sendable () -> Int64
     private let log: Logger
     /// Whether the local CA was made by this start, so that no client can depend on it.
@@ -23,7 +25,7 @@ actor ServerCertificates {
     private(set) var local: CertificateAuthority
     private var stored: CertificateAuthority?
     private var serverURL: String?
-    /// The serving certificate that is on disk; empty while it has to be issued again.
+    /// The serving certificate of the last renewal; empty while it has to be issued again.
     private var serving: String = ""
     private var kubeletCertificate: String = ""
     private(set) var isPublished: Bool = false
@@ -133,6 +135,19 @@ actor ServerCertificates {
         renewIfDue()
     }
 
+    /// Reissues the serving certificate if the machine has an address that it lacks.
+    func cover(machine: [[UInt8]]) {
+        let later: Set<[UInt8]> = Set(machine).subtracting(addresses)
+        guard !later.isSubset(of: laterAddresses) else { return }
+        laterAddresses = later.sorted { $0.lexicographicallyPrecedes($1) }
+        do {
+            try issue(withKubeconfig: false)
+        } catch {
+            // The renewal tries again, and reports why it fails.
+            serving = ""
+        }
+    }
+
     /// New connections get a renewed certificate by themselves.
     func renewIfDue() {
         guard CertificateAuthority.needsRenewal(serving, now: now()) else { return }
@@ -171,11 +186,11 @@ actor ServerCertificates {
         serving = ""
     }
 
-    private func issue() throws {
+    private func issue(withKubeconfig: Bool = true) throws {
         let time: Int64 = now()
         var server: CertificateAuthority.Identity = try local.issue(
             to: CertificateSubject(commonName: "kube-apiserver"),
-            for: .server(names: names, addresses: addresses), now: time)
+            for: .server(names: names, addresses: addresses + laterAddresses), now: time)
         var trusted: String = local.identity.certificate
         if !cluster.hasSameKey(as: local) {
             let start: Int64 = time - CertificateAuthority.skewSeconds
@@ -186,8 +201,9 @@ actor ServerCertificates {
         }
         try PrivateFiles.write(
             server.files(identity.serverStem) + [(identity.clientAuthoritiesFile, trusted)]
-                + kubeconfig())
-        serving = server.certificate
+                + (withKubeconfig ? kubeconfig() : []))
+        // Renewal goes by the certificate that is as old as the kubeconfig.
+        if withKubeconfig { serving = server.certificate }
     }
 
     private func kubeconfig() throws -> [(path: String, text: String)] {

@@ -61,6 +61,10 @@ package struct ClusterHooks: Sendable {
     package var audit: (any AuditSink)?
     /// The background jobs of this process that keep failing, each with its last error.
     package var failingJobs: @Sendable () -> [String] = { [] }
+    /// The fixed addresses that the machine lacks, each with its remedy.
+    package var staleAddresses: @Sendable () -> [String] = { [] }
+    /// For a server on all addresses, the one at which other machines reach it now.
+    package var outerAddress: (@Sendable () -> String)?
 
     package init() {}
 }

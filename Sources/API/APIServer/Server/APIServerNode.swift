@@ -63,7 +63,9 @@ package struct APIServerNode: Sendable {
         // The certificate is made before the store has a quorum, so it goes by the local member.
         let expected: ClusterNetwork = settings.network.applied(
             to: await NetworkRecord.peek(in: store))
-        let outer: String = settings.advertiseAddress ?? settings.outerAddress(among: addresses)
+        let outer: String =
+            hooks.outerAddress?() ?? settings.advertiseAddress
+            ?? settings.outerAddress(among: addresses)
         let more: [[UInt8]] = [expected.apiAddress, IPv4Address(outer) ?? .localhost].map(\.octets)
         let certificates: ServerCertificates = try ServerCertificates(
             identity, names: Set(names + settings.extraNames).sorted(),

@@ -87,6 +87,7 @@ struct APIServerParts: Sendable {
             }
             if let way { group.addTask { await service.announce(way) } }
             group.addTask { await service.maintainCluster() }
+            group.addTask { await service.followAddress() }
             if !isComplete { group.addTask { await service.keepPreparingDefaults() } }
             let compaction = HistoryCompaction(
                 client: service.store.client, clock: service.surroundings.clock, log: service.log)

@@ -25,6 +25,7 @@ struct ServerReports {
                 store.rows.append([name, "does not answer", url, "", ""])
                 store.problems.append(
                     "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
+                        + ". If its address has changed, restart it with --advertise-address"
                 )
                 continue
             }

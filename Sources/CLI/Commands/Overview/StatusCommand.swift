@@ -33,6 +33,10 @@ struct StatusCommand: ClusterCommand {
         var backups = BackupOverview()
         var version: String?
         var problems = store.problems + servers.problems
+        if servers.count == 0 {
+            problems += LocalServerAddress.problems(
+                url: session.client.endpoint.server, kubeconfig: cluster.kubeconfig)
+        }
         for warning in servers.warnings { Standard.complain("Warning: " + warning) }
         do {
             let answer = try session.client.json(ClusterClient.Request("GET", "/version"))

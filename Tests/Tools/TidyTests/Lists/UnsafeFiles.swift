@@ -68,6 +68,7 @@ let unsafeFiles: [String] = [
     "Sources/Network/Gateway/HTTP2Link.swift",
     "Sources/Network/Gateway/PlainHead.swift",
     "Sources/Network/HostNetwork/HostCommand.swift",
+    "Sources/Network/HostNetwork/StaleAddress.swift",
     "Sources/Network/NameServer/DNSMain.swift",
     "Sources/Network/ServiceProxy/TrafficProxy.swift",
     "Sources/Network/ServiceProxy/VirtualPort.swift",

@@ -1,0 +1,56 @@
+internal import APIServer
+internal import HostNetwork
+internal import Logging
+internal import ResourceModel
+internal import ServiceModel
+
+/// Which address an agent has, and what happens when the machine gets another.
+extension AgentOptions {
+    func nodeAddress(toward server: IPv4Address, _ log: Logger) -> NodeAddress {
+        let given: IPv4Address? = machine.network.nodeAddress
+        let fixed: [NodeAddress.Fixed] = [
+            given.map { NodeAddress.Fixed(address: $0, source: .nodeIP) },
+            host.map { NodeAddress.Fixed(address: $0, source: .agentListen) },
+        ].compactMap(\.self)
+        return NodeAddress(
+            fixed: { fixed },
+            choose: { previous in
+                let found: IPv4Address? = given ?? host ?? Self.source(toward: server)
+                if let found, !found.isLoopback { return found }
+                return NodeAddress.ofMachine(keeping: previous)
+            }, log: log)
+    }
+
+    /// Where logs and exec are served. A fixed address that is stale cannot be bound.
+    func streamHost(_ node: NodeAddress, toward server: IPv4Address) -> IPv4Address {
+        let choices: [IPv4Address?] = [
+            host, machine.network.nodeAddress, Self.source(toward: server), node.current,
+        ]
+        return choices.compactMap(\.self).first { !StaleAddress.isMissing($0) } ?? .localhost
+    }
+
+    /// Nil while there is no route.
+    private static func source(toward server: IPv4Address) -> IPv4Address? {
+        try? LocalAddress.toward("\(server)")
+    }
+}
+
+extension PodStreamServer {
+    /// Serves until the task is cancelled, and moves whenever `host` changes.
+    func run(
+        port: Int, host: @escaping @Sendable () -> IPv4Address,
+        ready: @escaping @Sendable (JSON) async -> Void
+    ) async throws {
+        while !Task.isCancelled {
+            let bound: IPv4Address = host()
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { try await run(host: bound.octets, port: port, ready: ready) }
+                group.addTask {
+                    while (try? await Task.sleep(for: .seconds(2))) != nil, host() == bound {}
+                }
+                try await group.next()
+                group.cancelAll()
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+internal import Certificates
+internal import Containerd
+internal import Logging
+internal import ResourceModel
+internal import Runtimes
+
+/// `node.json`: what a server's machine stays, whatever becomes of its host name and of its unit's
+/// defaults (docs/formats/registry.md). An agent has the same in `agent.json`.
+struct NodeFile: Equatable, Sendable {
+    var name: String
+    /// Nil until the server has been ready once.
+    var usesContainerd: Bool?
+
+    init(name: String, usesContainerd: Bool?) {
+        self.name = name
+        self.usesContainerd = usesContainerd
+    }
+
+    /// Nil if there is no file.
+    init?(in directory: String) throws {
+        guard let text = try PrivateFiles.read(directory + "/node.json") else { return nil }
+        guard let json = try? JSON(parsing: Array(text.utf8)), json["version"] == 1,
+            let name = json["name"].stringValue
+        else { throw LifecycleError("\(directory)/node.json is damaged or of a newer version") }
+        self.name = name
+        usesContainerd = json["runtime"].stringValue.map { $0 == "containerd" }
+    }
+
+    /// A full disk must not keep the server down: the next start tries again.
+    func save(in directory: String, _ log: Logger) {
+        var json: JSON = ["version": 1, "name": .string(name)]
+        json["runtime"] = usesContainerd.map { $0 ? "containerd" : "process" }
+        do {
+            guard try NodeFile(in: directory) != self else { return }
+            try PrivateFiles.write([(directory + "/node.json", json.encodedText + "\n")])
+        } catch {
+            log.warning("failed to save the node's name", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    /// Whether a server of a version without this file has run in the directory.
+    static func isPredated(in directory: String) -> Bool {
+        PrivateFiles.exists(directory + "/kubeconfig")
+            && !PrivateFiles.exists(directory + "/node.json")
+    }
+
+    /// Whether the server of a directory has run without containerd.
+    static func ranProcesses(in directory: String) throws -> Bool {
+        guard isPredated(in: directory) else {
+            return try NodeFile(in: directory)?.usesContainerd == false
+        }
+        return HostFiles.link(ContainerdHost.endpointLink(directory + "/node")) == nil
+    }
+}
+
+/// `--default-runtime`, with which the systemd units name a runtime that yields to `--runtime`, and
+/// to a cluster in loopback mode that would refuse it.
+enum DefaultRuntime {
+    /// Replaces the flag by `--runtime`, or drops it.
+    /// - Parameter ranProcesses: is given the value of `--data-dir`.
+    static func resolved(
+        in arguments: [String], ranProcesses: (String?) throws -> Bool
+    ) throws -> [String] {
+        let (values, rest): ([String: String], [String]) = try OwnFlags.take(
+            ["default-runtime"], from: arguments)
+        guard let name = values["default-runtime"] else { return rest }
+        guard ["process", "containerd"].contains(name) else {
+            throw MachineSettings.WrongValue(
+                flag: "default-runtime", text: name, expected: "process or containerd")
+        }
+        let given: Set<String> = OwnFlags.names(rest, [:])
+        guard given.isDisjoint(with: ["runtime", "container-runtime-endpoint"]) else { return rest }
+        let directory: String? = try OwnFlags.take(["data-dir"], from: rest).values["data-dir"]
+        guard try given.contains("migrate-network") || !ranProcesses(directory) else { return rest }
+        return ["--runtime", name] + rest
+    }
+}
