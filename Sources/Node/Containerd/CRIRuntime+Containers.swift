@@ -2,6 +2,20 @@ package import Runtimes
 
 extension CRIRuntime {
     package func makeContainer(_ spec: ContainerSpec) async throws(RuntimeFailure) -> String {
+        do throws(RuntimeFailure) {
+            return try await createContainer(spec)
+        } catch {
+            // A sandbox whose pause program is damaged starts, and exits at once.
+            if case .engine = error {
+                for image in [PauseImage.name, spec.image] where !image.isEmpty {
+                    await library.suspect(image)
+                }
+            }
+            throw error
+        }
+    }
+
+    private func createContainer(_ spec: ContainerSpec) async throws(RuntimeFailure) -> String {
         guard var sandbox = spec.sandbox else { throw .invalid("the container has no sandbox") }
         let cgroup: String? = try await cgroup(of: spec.sandboxID, sandbox)
         if spec.image.isEmpty {

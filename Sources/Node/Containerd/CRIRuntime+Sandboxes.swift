@@ -18,6 +18,7 @@ extension CRIRuntime {
             throw .unavailable("the pod network is not ready: \(problem)")
         }
         try await library.prepare()
+        if spec.attempt > 0 { await library.suspect(PauseImage.name) }
         try host { () throws(HostFailure) in try HostFiles.makeFolder(spec.logDirectory) }
         let cgroup: String = try await offPool { () throws(RuntimeFailure) in
             try engine.cgroups.create(pod: spec.uid, spec.resources)

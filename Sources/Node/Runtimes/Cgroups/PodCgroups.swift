@@ -137,16 +137,22 @@ package struct PodCgroups: Sendable {
             }
             return
         }
-        try host { () throws(HostFailure) in
-            for mount in layout.limitingMounts {
-                let path: String = mount + name
-                guard isUpdated || !HostFiles.isFolder(path) else { continue }
-                try HostFiles.makeFolder(path, mode: 0o755)
-                Cgroups.enableControllers(below: path + "/..")
-                for file in limits.files where HostFiles.status(path + "/" + file.name) != nil {
-                    try HostFiles.append(file.value, to: path + "/" + file.name)
-                }
+        for mount in layout.limitingMounts {
+            // Another node of this machine may just be removing the levels that look unused.
+            if (try? write(limits, to: mount + name, isUpdated: isUpdated)) != nil { continue }
+            try host { () throws(HostFailure) in
+                try write(limits, to: mount + name, isUpdated: true)
             }
+        }
+    }
+
+    private func write(_ limits: CgroupLimits, to path: String, isUpdated: Bool) throws(HostFailure)
+    {
+        guard isUpdated || !HostFiles.isFolder(path) else { return }
+        try HostFiles.makeFolder(path, mode: 0o755)
+        Cgroups.enableControllers(below: path + "/..")
+        for file in limits.files where HostFiles.status(path + "/" + file.name) != nil {
+            try HostFiles.append(file.value, to: path + "/" + file.name)
         }
     }
 }

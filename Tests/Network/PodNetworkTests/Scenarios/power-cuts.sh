@@ -97,7 +97,7 @@ damage pause 0
 damage busybox 1000
 must k create deployment web --image localhost/hello:1
 works deployment/web
-must grep 'repaired damaged image.*hello' "$DATA/server.log"
+for image in pause hello; do must grep "repaired damaged image.*$image" "$DATA/server.log"; done
 
 step "an import repairs what no container notices, and a damaged archive"
 page() { k exec deployment/web -- cat /www/index.html; }
