@@ -32,11 +32,13 @@ extension CRIRuntime {
             try HostFiles.makeFolder(sandbox.logDirectory + "/" + spec.name)
         }
         try await library.prepare()
-        return try await client.call(CRI.CreateContainerRequest.self) {
+        let id: String = try await client.call(CRI.CreateContainerRequest.self) {
             $0.podSandboxID = spec.sandboxID
             $0.config = requests.config(of: spec, in: sandbox)
             $0.sandboxConfig = requests.config(of: sandbox, cgroup: cgroup ?? legacy)
         }.containerID
+        if let cgroup { watchOOMKills(of: id, in: cgroup) }
+        return id
     }
 
     package func startContainer(_ id: String) async throws(RuntimeFailure) {
@@ -46,6 +48,8 @@ extension CRIRuntime {
 
     package func stopContainer(_ id: String, grace: Duration) async throws(RuntimeFailure) {
         if await hosts.has(id) { return try await hosts.stopContainer(id, grace: grace) }
+        // A SIGKILL from now on may be ours.
+        oomWatches[id] = nil
         let seconds: Int64 = (grace + .milliseconds(900)).components.seconds
         try await client.dispose(
             CRI.StopContainerRequest.self, id, timeout: grace + CRIClient.timeout
@@ -57,6 +61,7 @@ extension CRIRuntime {
 
     package func removeContainer(_ id: String) async throws(RuntimeFailure) {
         if await hosts.has(id) { return try await hosts.removeContainer(id) }
+        oomWatches[id] = nil
         try await client.dispose(CRI.RemoveContainerRequest.self, id) { $0.containerID = id }
     }
 
@@ -104,6 +109,7 @@ extension CRIRuntime {
                     CRI.ContainerStatusRequest.self, about: id
                 ) { $0.containerID = id }.status
                 var record: ContainerRecord = Self.record(status, sandbox: item.podSandboxID)
+                correctOOMKill(&record)
                 if record.state.exit?.suggestsDamagedImage == true {
                     await library.suspect(item.image.image)
                 }

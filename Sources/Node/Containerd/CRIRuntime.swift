@@ -42,6 +42,8 @@ package actor CRIRuntime: ContainerRuntime {
     var sandboxDetails: [String: SandboxDetails] = [:]
     /// By ID.
     var containerDetails: [String: (state: CRI.ContainerState, record: ContainerRecord)] = [:]
+    /// By container ID: the pod's cgroup, and its count of OOM kills when the container was created.
+    var oomWatches: [String: (cgroup: String, kills: Int)] = [:]
     /// Since when the engine has not answered the poll, and why; nil while it does.
     var outage: (since: ContinuousClock.Instant, reason: String)?
     /// Why our own containerd cannot be started.
