@@ -266,7 +266,7 @@ import Testing
             ]
         ]
         let login = RegistryCredential.all(in: secret, for: try #require(ImageReference("i"))).first
-        try await runtime.library.pull("i", credential: try #require(login))
+        try await runtime.library.pull("i", credential: login)
         try await runtime.client.removeImage("i")
         let wanted: [String: JSON] = [
             "StartContainer": ["container_id": "c"], "RemoveContainer": ["container_id": "c"],

@@ -132,6 +132,9 @@ package struct PodCgroups: Sendable {
             if !isUpdated, layout.allMounts.contains(where: { HostFiles.isFolder($0 + name) }) {
                 return
             }
+            try host { () throws(HostFailure) in
+                try Systemd.exemptFromShutdown(slicesOf: Self.root[0])
+            }
             if try !Systemd.startSlice(Self.unit(name), limits), isUpdated {
                 try Systemd.setLimits(of: Self.unit(name), limits)
             }

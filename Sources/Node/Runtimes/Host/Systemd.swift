@@ -24,6 +24,20 @@ package enum Systemd {
         return state == "stopping"
     }
 
+    /// Keeps a slice and those below it running at shutdown, until the node has stopped their pods.
+    /// systemd loads a slice before it takes its transient properties, and the conflict with
+    /// shutdown.target that it gets then would stay; a drop-in file is read in time.
+    static func exemptFromShutdown(slicesOf root: String) throws(HostFailure) {
+        for directory in ["\(root).slice.d", "\(root)-.slice.d"].map({ "/run/systemd/system/" + $0 }
+        )
+        where HostFiles.status(directory + "/shutdown.conf") == nil {
+            try HostFiles.makeFolder(directory, mode: 0o755)
+            try HostFiles.replace(
+                directory + "/shutdown.conf", with: Array("[Unit]\nDefaultDependencies=no\n".utf8),
+                mode: 0o644)
+        }
+    }
+
     /// Starts a transient slice.
     /// - Returns: false if the slice exists already, and is left as it is.
     static func startSlice(_ name: String, _ limits: CgroupLimits) throws(RuntimeFailure) -> Bool {
