@@ -41,8 +41,10 @@ extension PodWorker {
             try await runtime.stopSandbox(id)
             stoppedSandboxes.insert(id)
         } catch {
-            await warnOnce("FailedKillPod", "error stopping the pod sandbox: \(error)")
             lookAgain(inMilliseconds: Self.retryMilliseconds)
+            // The runtime reports an outage itself.
+            if case .unavailable = error { return }
+            await warnOnce("FailedKillPod", "error stopping the pod sandbox: \(error)")
         }
     }
 

@@ -82,9 +82,24 @@ import Testing
             let (stored, hashes) = try ModelFolder(path).open()
             #expect(stored == [StoredModel(sha256: Self.abc, sizeBytes: 3)])
             #expect(hashes == ["http://m/a b": Self.abc])
-            #expect(try Self.names(path) == ["addresses", Self.abc, "drafts"].sorted())
+            #expect(try Self.names(path) == ["addresses", Self.abc, "drafts", "sizes"].sorted())
             #expect(try Self.names(path + "/drafts").isEmpty)
             #expect(try Self.names(path + "/addresses").count == 1)
+        }
+    }
+
+    @Test(arguments: [(true, 1), (true, 0), (false, 0)])
+    func `a truncated model is dropped, to be fetched again`(hasSize: Bool, length: Int) async throws {
+        try await inFolder { folder, path in
+            _ = try folder.open()
+            let draft = folder.draft("1")
+            try await draft.write(Bytes("abc".utf8))
+            _ = try await draft.commit(expecting: "")
+            if !hasSize { try HostFiles.removeTree(path + "/sizes") }
+            #expect(try folder.open().stored.count == 1)
+            let file = folder.folder(of: Self.abc) + "/model"
+            try HostFiles.replace(file, with: Bytes("abc".utf8.prefix(length)))
+            #expect(try folder.open().stored.isEmpty && HostFiles.status(file) == nil)
         }
     }
 

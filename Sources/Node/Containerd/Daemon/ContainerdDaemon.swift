@@ -171,7 +171,7 @@ package actor ContainerdDaemon {
             // Another containerd may be writing a new one.
             guard let status = HostFiles.status(file), status.st_size == 0,
                 file.hasPrefix(leases)
-                    || HostClock.now() / 1_000_000_000 - Int64(status.st_mtim.tv_sec) > 2
+                    || abs(HostClock.now() / 1_000_000_000 - Int64(status.st_mtim.tv_sec)) > 2
             else { continue }
             // One that stays shows as FailedKillPod.
             try? HostFiles.remove(file)

@@ -76,8 +76,8 @@ struct ContainerFolder: Sendable {
     /// that must not be restarted would run a second time.
     func sync(sandbox: String) throws(HostFailure) {
         let sandboxes: String = path + "/../../sandboxes"
-        try HostFiles.sync(
-            specPath, startMarkPath, "\(sandboxes)/\(sandbox).json", path, path + "/..", sandboxes)
+        let records = [specPath, startMarkPath, "\(sandboxes)/\(sandbox).json", path, path + "/..", sandboxes]
+        for record in records where HostFiles.status(record) != nil { try HostFiles.sync(record) }
     }
 
     /// Takes the lock that a shim holds as long as it lives; nil if one does.
