@@ -66,7 +66,10 @@ enum DefaultRuntime {
         guard let name = values["default-runtime"] else { return rest }
         guard ["process", "containerd"].contains(name) else {
             throw MachineSettings.WrongValue(
-                flag: "default-runtime", text: name, expected: "process or containerd")
+                flag: "default-runtime", text: name,
+                expected:
+                    "process or containerd; a handler such as nvidia is for --default-runtime-handler"
+            )
         }
         let given: Set<String> = OwnFlags.names(rest, [:])
         guard given.isDisjoint(with: ["runtime", "container-runtime-endpoint"]) else { return rest }

@@ -21,7 +21,10 @@ enum RuntimeFlags {
     static func take(from arguments: [String]) throws -> (RuntimeSettings, rest: [String]) {
         var settings: RuntimeSettings = RuntimeSettings()
         let (values, others): ([String: String], [String]) = try OwnFlags.take(
-            ["runtime", "container-runtime-endpoint", "default-runtime", "containerd-config-dir"],
+            [
+                "runtime", "container-runtime-endpoint", "default-runtime-handler",
+                "containerd-config-dir",
+            ],
             from: arguments)
         var rest: [String] = others
         if let text = values["container-runtime-endpoint"] {
@@ -53,7 +56,9 @@ enum RuntimeFlags {
             }
             settings.containerd.registries.authorities[registry] = path
         }
-        if let handler = values["default-runtime"] { settings.containerd.defaultRuntime = handler }
+        if let handler = values["default-runtime-handler"] {
+            settings.containerd.defaultRuntime = handler
+        }
         if let text = values["containerd-config-dir"] {
             guard let path = HostMounts.canonical(text), HostFiles.isFolder(path) else {
                 throw WrongValue(flag: "containerd-config-dir", text: text, expected: "a directory")
@@ -64,7 +69,7 @@ enum RuntimeFlags {
             guard settings.containerd == ContainerdSettings() else {
                 throw Obstacle(
                     description:
-                        "--default-runtime, --containerd-config-dir, --registry-mirror and "
+                        "--default-runtime-handler, --containerd-config-dir, --registry-mirror and "
                         + "--registry-ca need --runtime containerd, without --container-runtime-endpoint"
                 )
             }

@@ -39,7 +39,8 @@ enum ServerHelp {
                                        Use a CRI runtime that is already running
           --registry-mirror HOST=URL   Pull HOST's images from URL; may be repeated
           --registry-ca HOST=FILE      CA bundle of a registry; may be repeated
-          --default-runtime HANDLER    Runtime of pods without a RuntimeClass (default runc)
+          --default-runtime-handler NAME
+                                       Handler of pods without a RuntimeClass (default runc)
           --containerd-config-dir DIR  *.toml files that are merged into containerd's configuration
                                        (default /etc/keelson/containerd.d)
           --system-reserved LIST       Resources that pods do not get, as in cpu=500m,memory=1Gi

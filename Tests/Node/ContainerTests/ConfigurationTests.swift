@@ -118,8 +118,10 @@ import Testing
     }
 
     @Test func `a default runtime that is not installed is refused`() {
-        #expect(throws: RuntimeFailure.invalid("--default-runtime nvidia: this node has only runc"))
-        {
+        #expect(
+            throws: RuntimeFailure.invalid(
+                "--default-runtime-handler nvidia: this node has only runc")
+        ) {
             try settings("1.7.24", defaultRuntime: "nvidia")
         }
     }

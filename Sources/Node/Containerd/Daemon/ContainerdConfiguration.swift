@@ -145,7 +145,7 @@ package enum ContainerdConfiguration {
         }
         guard handlers.contains(defaultRuntime) else {
             throw .invalid(
-                "--default-runtime \(defaultRuntime): this node has only "
+                "--default-runtime-handler \(defaultRuntime): this node has only "
                     + handlers.sorted().joined(separator: ", "))
         }
         return "# Written by keelson at each start; settings of your own go in a drop-in file.\n"

@@ -68,4 +68,11 @@ for name in layer chatty; do
         field pod/$name '.status.phase} {.status.reason} {.status.message'
 done
 must says '^Running$' field pod/modest .status.phase
+
+step "a default handler"
+must k down
+must k up --default-runtime-handler nvidia --node-name node
+pod plain true
+ready plain
+must grep -q "create .*$(field pod/plain '.status.containerStatuses[0].containerID' | cut -d/ -f3)" "$T/nvidia.log"
 passed

@@ -11,7 +11,7 @@ must inside sh -c 'cat > /usr/bin/keelson; chmod +x /usr/bin/keelson' < "$KEELSO
 for unit in server pods; do
     must inside tee "/etc/systemd/system/keelson-$unit.service" < <(sed 's|@BINDIR@|/usr/bin|' "$ROOT/manifests/system/keelson-$unit.service")
 done
-must inside tee /etc/default/keelson-server <<< 'KEELSON_FLAGS="--runtime containerd --system-reserved memory=64Mi --shutdown-grace-period 40s"'
+must inside tee /etc/default/keelson-server <<< 'KEELSON_FLAGS="--system-reserved memory=64Mi --shutdown-grace-period 40s"'
 must inside systemctl daemon-reload
 must inside systemctl start keelson-server
 must k image import - < "$T/hello.tar"
