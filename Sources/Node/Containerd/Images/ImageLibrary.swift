@@ -22,8 +22,8 @@ package actor ImageLibrary: ImageStore {
         package var hasImages: Bool
     }
 
-    /// An image is compared again after 30 s, or after so many times what its comparison took.
-    private static let restFactor: Int = 100
+    /// An image is compared again after 10 s, or after so many times what its comparison took.
+    private static let restFactor: Int = 20
 
     private nonisolated let client: CRIClient
     /// Nil for an engine that is managed elsewhere, whose images are only synced.
@@ -175,7 +175,7 @@ package actor ImageLibrary: ImageStore {
                     "failed to check image", metadata: ["image": "\(image)", "reason": "\(error)"])
             }
             let rest: Duration = start.duration(to: .now) * Self.restFactor
-            restingUntil[image] = .now + max(.seconds(30), rest)
+            restingUntil[image] = .now + max(.seconds(10), rest)
         }
     }
 
