@@ -102,7 +102,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine drill faults mutants
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
 # The end-to-end suites that are about the command line.
@@ -249,7 +249,7 @@ test-build: test-deps ## Builds the tests of `make test`
 check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|backup|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA) $(if $(filter $(BINARY_USERS) EndToEndTests,$(AREA)),keelson) \
-	    $(if $(filter cli EndToEndTests,$(AREA)),copier websites))
+	    $(if $(filter cli EndToEndTests,$(AREA)),copier websites KeelsonOperatorTesting))
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
 	    $(if $(filter %Tests,$(AREA)),,--skip '$(CLUSTER_TESTS)'))
 
@@ -265,7 +265,7 @@ test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pa
 	    --skip '$(FULL_TESTS)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
-	@$(call build_only,EndToEndTests keelson copier websites)
+	@$(call build_only,EndToEndTests keelson copier websites KeelsonOperatorTesting)
 	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
 
 # The suites of the API and the controllers; the others are about the embedded store or the CLI.
@@ -313,13 +313,16 @@ MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git
 	mmdebstrap openssl python3 qemu-system-x86 qemu-utils systemd xz-utils zstd
 DEBIAN ?= 12 13
 STEPS ?=
-# The binary whose package the step `upgrade` begins with.
+# The binary that `make test-upgrade` and the step `upgrade` begin with.
 PREVIOUS ?= .build/959ea89/.build/release/keelson
 UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))
 test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Installs the package on emulated machines; as root (DEBIAN= STEPS= SEED=)
 	@$(call install,$(MACHINE_PACKAGES))
 	$(MACHINE)/main.py --keelson '$(PROGRAM)' --releases $(DEBIAN) $(if $(STEPS),--steps $(STEPS)) \
 	    $(if $(UPGRADES),--previous '$(PREVIOUS)') $(if $(SEED),--seed $(SEED))
+
+test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
+	bash $(SCENARIOS)/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 # Its programs are only unpacked, and come first on the tests' PATH.
 CONTAINERD2 := $(abspath $(TOOLS))/containerd2

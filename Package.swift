@@ -403,7 +403,10 @@ let cli: [Module] = [
     module(
         .cli, "EndToEndTests", .liveTests,
         "CNGHTTP2 EtcdAPI MockS3 Primitives ResourceModel StoreModel Verification Wire",
-        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a"]),
+        exclude: [
+            "Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a",
+            "Released/959ea89",
+        ]),
 ]
 
 let tools: [Module] = [

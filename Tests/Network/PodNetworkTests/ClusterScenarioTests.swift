@@ -14,6 +14,10 @@ struct ClusterScenarioTests {
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
+        try Scenario.run("released", "959ea89")
+    }
+
     @Test func `a minute of faults loses nothing`() throws {
         try Scenario.run("faults", BuiltPrograms.besideTests("history"))
     }

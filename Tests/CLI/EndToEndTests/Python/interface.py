@@ -1,7 +1,7 @@
 """Prints an interface of Keelson, one element a line.
 
     interface.py commands KEELSON          subcommands and flags of a binary
-    interface.py library MODULES SOURCES   public declarations of KeelsonControllers
+    interface.py library MODULES SOURCES   public declarations of the three libraries
 """
 import glob
 import json
@@ -11,7 +11,8 @@ import sys
 import tempfile
 
 LIBRARY = ["Primitives", "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation",
-           "ControllerHost"]
+           "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
+           "KeelsonOperatorTesting"]
 
 
 def run(*command):
@@ -32,9 +33,11 @@ def commands(keelson):
                 yield from walk(child, path)
 
     yield from walk(json.loads(run(keelson, "--experimental-dump-help"))["command"], "")
-    # These two parse their flags themselves.
-    for name in ["server", "store"]:
-        for flag in re.findall(r"--[a-z][a-z-]*", run(keelson, name, "--help")):
+    # These parse their flags themselves.
+    for name in ["server", "store", "agent", "up"]:
+        # Without the examples of other commands.
+        text = re.sub(rf"(?m)^ +keelson (?!{name} ).*", "", run(keelson, name, "--help"))
+        for flag in re.findall(r"--[a-z][a-z-]*", text):
             yield f"keelson {name} {flag}"
 
 
@@ -43,6 +46,10 @@ def library(modules, sources):
     maps += glob.glob(modules + "/../CNIO*.build/module.modulemap")
     maps += glob.glob(modules + "/../../../checkouts/*/Sources/*/include/module.modulemap")
     flags = [word for path in maps for word in ("-Xcc", "-fmodule-map-file=" + path)]
+    for path in glob.glob(sources + "/*/KeelsonOperator*/*.swift"):
+        with open(path) as file:
+            for module in re.findall(r"^@_exported public import (\w+)", file.read(), re.MULTILINE):
+                yield f"{path.split('/')[-2]} exports {module}"
     target = json.loads(run("swiftc", "-print-target-info"))["target"]["triple"]
     with tempfile.TemporaryDirectory() as output:
         for module in LIBRARY:

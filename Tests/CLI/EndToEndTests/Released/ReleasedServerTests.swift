@@ -6,7 +6,7 @@ import Testing
 @Suite(.ownThreads) struct ReleasedServerTests {
     @Test func `a released server comes back with its workloads, volumes and models`() throws {
         let scratch = try Scratch()
-        try Released.unpack("server", into: scratch)
+        try Released.first.unpack("server", into: scratch)
         let answer = try Sandbox.run(
             """
             keelson() { '\(Programs.keelson)' "$@"; }

@@ -2,13 +2,16 @@ import Foundation
 import TestThreads
 import Testing
 
-/// The files in `495e27a`, which the first release wrote.
-enum Released {
-    static func path(_ name: String) -> String {
-        Programs.root + "/Tests/CLI/EndToEndTests/Released/495e27a/" + name
+/// A release, and the directory of the files that it wrote.
+enum Released: String, CaseIterable {
+    case first = "495e27a"
+    case second = "959ea89"
+
+    func path(_ name: String) -> String {
+        Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name
     }
 
-    static func unpack(_ names: String..., into scratch: Scratch) throws {
+    func unpack(_ names: String..., into scratch: Scratch) throws {
         for name in names {
             let answer = try ChildProcess.run([
                 "/usr/bin/tar", "--extract", "--no-same-owner", "--same-permissions",
@@ -20,24 +23,40 @@ enum Released {
 }
 
 @Suite(.ownThreads) struct ReleasedStoreTests {
-    @Test(arguments: ["clean", "killed"])
-    func `a released data directory opens with every key`(name: String) throws {
+    @Test(arguments: Released.allCases, ["clean", "killed"])
+    func `a released data directory opens with every key`(release: Released, name: String) throws {
         let scratch = try Scratch()
-        try Released.unpack(name, "expected", into: scratch)
-        try compare(scratch.path + "/" + name, with: name, scratch)
+        try release.unpack(name, "expected", into: scratch)
+        try compare(scratch.path + "/" + name, with: name, of: release, scratch)
         // What this version wrote while it had the directory changes nothing.
-        try compare(scratch.path + "/" + name, with: name, scratch)
+        try compare(scratch.path + "/" + name, with: name, of: release, scratch)
     }
 
-    @Test func `a released backup restores with every key`() throws {
+    @Test(arguments: Released.allCases)
+    func `a released backup restores with every key`(release: Released) throws {
         let scratch = try Scratch()
-        try Released.unpack("snapshot", "expected", into: scratch)
+        try release.unpack("snapshot", "expected", into: scratch)
         let answer = try ChildProcess.run([
             Programs.keelson, "snapshot", "restore", scratch.path + "/backup.snapshot",
             "--data-dir", scratch.path + "/restored", "--bump-revision", "0",
         ])
         try #require(answer.exitCode == 0, "\(answer.errors)")
-        try compare(scratch.path + "/restored", with: "clean", scratch)
+        try compare(scratch.path + "/restored", with: "clean", of: release, scratch)
+    }
+
+    @Test(arguments: [("clean", []), ("middle", ["--to-revision", "204"])])
+    func `a released encrypted archive restores to a revision`(name: String, flags: [String]) throws
+    {
+        let scratch = try Scratch()
+        try Released.second.unpack("archive", "expected", into: scratch)
+        let answer = try ChildProcess.run(
+            [
+                Programs.keelson, "snapshot", "restore", scratch.path + "/archive",
+                "--encryption-key-file", scratch.path + "/archive.key",
+                "--data-dir", scratch.path + "/restored", "--bump-revision", "0",
+            ] + flags)
+        try #require(answer.exitCode == 0, "\(answer.errors)")
+        try withStore(scratch.path + "/restored", with: name, scratch) { _, _ in }
     }
 
     private struct Entry: Decodable, Equatable {
@@ -51,11 +70,12 @@ enum Released {
 
     private struct State: Decodable {
         var revision: Int64
-        var compactRevision: Int64
-        var leases: [String]
         var kvs: [Entry]
-        var kvsAtCompactRevision: [Entry]
-        var hashkv: UInt32
+        // Recorded of the first release alone.
+        var compactRevision: Int64?
+        var leases: [String]?
+        var kvsAtCompactRevision: [Entry]?
+        var hashkv: UInt32?
     }
 
     private struct Response: Decodable {
@@ -70,7 +90,24 @@ enum Released {
         return try decoder.decode(Value.self, from: Data(text.utf8))
     }
 
-    private func compare(_ directory: String, with name: String, _ scratch: Scratch) throws {
+    private typealias Etcdctl = (_ words: String...) throws -> Answer
+
+    private func compare(
+        _ directory: String, with name: String, of release: Released, _ scratch: Scratch
+    ) throws {
+        try withStore(directory, with: name, scratch) { expected, etcdctl in
+            switch release {
+            case .first: try compareHistory(with: expected, etcdctl)
+            case .second: try compareHistoryAndUsers(etcdctl)
+            }
+        }
+    }
+
+    /// Opens the directory, compares its revision and keys, and then runs `body`.
+    private func withStore(
+        _ directory: String, with name: String, _ scratch: Scratch,
+        _ body: (State, Etcdctl) throws -> Void
+    ) throws {
         let states: [String: State] = try decode(scratch.text("expected.json"))
         let expected = try #require(states[name])
         let client = "http://127.0.0.1:\(try Ports.free())"
@@ -92,12 +129,30 @@ enum Released {
         }
         #expect(all.header.revision == expected.revision)
         #expect(all.kvs == expected.kvs)
-        let floor = expected.compactRevision
+        try body(expected, etcdctl)
+    }
+
+    private func compareHistory(with expected: State, _ etcdctl: Etcdctl) throws {
+        let floor = try #require(expected.compactRevision)
+        let hash = try #require(expected.hashkv)
         let oldest: Response = try decode(
             try etcdctl("get", "", "--from-key", "-w", "json", "--rev=\(floor)").output)
         #expect(oldest.kvs == expected.kvsAtCompactRevision)
         #expect(try etcdctl("get", "a", "--rev=\(floor - 1)").errors.contains("compacted"))
         #expect(try etcdctl("lease", "list").lines.dropFirst().sorted() == expected.leases)
-        #expect(try etcdctl("endpoint", "hashkv").output.contains(", \(expected.hashkv)"))
+        #expect(try etcdctl("endpoint", "hashkv").output.contains(", \(hash)"))
+    }
+
+    /// The values are those of `959ea89/README.md`.
+    private func compareHistoryAndUsers(_ etcdctl: Etcdctl) throws {
+        #expect(try etcdctl("get", "a", "--rev=100").exitCode == 0)
+        #expect(try etcdctl("get", "a", "--rev=99").errors.contains("compacted"))
+        #expect(try etcdctl("lease", "list").lines.dropFirst() == ["0000000000000101"])
+        #expect(try etcdctl("user", "list").lines == ["reader", "root"])
+        #expect(try etcdctl("auth", "enable").exitCode == 0)
+        let reader = "--user=reader:fixture"
+        #expect(try etcdctl(reader, "get", "/fixture/", "--prefix").exitCode == 0)
+        #expect(try etcdctl(reader, "get", "a").errors.contains("permission denied"))
+        #expect(try etcdctl("--user=root:fixture", "auth", "disable").exitCode == 0)
     }
 }
