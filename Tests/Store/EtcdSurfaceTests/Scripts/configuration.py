@@ -90,7 +90,7 @@ class Directories(Case):
         store.stop()
         store.program = ETCD
         self.assertIn("snap", store.refusal())
-        # Version 0.1.0 left no such obstacle, so etcd may have run here.
+        # Release 495e27a left no such obstacle, so etcd may have run here.
         os.remove(store.directory + "/member/snap")
         store.start().stop()
         store.program = None
