@@ -43,12 +43,15 @@ package actor ImageLibrary: ImageStore {
     }
 
     package nonisolated func image(_ name: String) async throws(RuntimeFailure) -> ImageRecord? {
-        try await client.image(name)
+        // Pods may name it too, as that of `keelson doctor` does.
+        if name == PauseImage.name { try await prepare() }
+        return try await client.image(name)
     }
 
     package nonisolated func pull(
         _ name: String, credential: RegistryCredential?
     ) async throws(RuntimeFailure) {
+        try await prepare()
         let before: ImageRecord? = try await client.image(name)
         let note: PendingWrite? = try await begin()
         do throws(RuntimeFailure) {
@@ -146,6 +149,9 @@ package actor ImageLibrary: ImageStore {
         let abandoned: [PendingWrite] = PendingWrite.abandoned(in: paths)
         guard let oldest = abandoned.map(\.snapshot).min() else { return }
         do throws(RuntimeFailure) {
+            try await offPool { () throws(RuntimeFailure) in
+                try ImageRepair(paths).releaseInterruptedWrites()
+            }
             try await check(snapshots: (oldest + 1)...Int.max) { _ in true }
         } catch {
             // Pods whose images are whole must start. The notes stay for the next server.

@@ -19,6 +19,8 @@ struct ImageRepair {
         var archive: String
         /// The name of its snapshot.
         var chainID: String
+        /// The digest of its image's configuration.
+        var configuration: String
     }
 
     private let ctr: Ctr
@@ -33,6 +35,17 @@ struct ImageRepair {
     static func newestSnapshot(_ paths: ContainerdPaths) -> Int {
         HostFiles.names(in: paths.root + "/io.containerd.snapshotter.v1.overlayfs/snapshots")
             .compactMap { Int($0) }.max() ?? 0
+    }
+
+    /// Ends the leases of pulls and imports that an earlier containerd did not finish. They would keep
+    /// layers of no image for a day, and the next pull would take those for whole.
+    func releaseInterruptedWrites() throws(RuntimeFailure) {
+        let start: Int64 = Int64(HostFiles.status(paths.socket)?.st_mtim.tv_sec ?? 0)
+        let stale: [String] = try ctr.rows("leases", "list").filter { row in
+            row.count > 2 && row[2].contains("containerd.io/gc.expire")
+                && Timestamp.seconds(row[1]).map { $0 < start } == true
+        }.map { $0[0] }
+        if !stale.isEmpty { try ctr.run(["leases", "delete", "--sync"] + stale) }
     }
 
     /// - Parameters:
@@ -77,7 +90,9 @@ struct ImageRepair {
         let sharing: [String] = images.keys.filter {
             self.layers(of: $0)?.contains { $0.chainID == damaged.chainID } == true
         }
-        try removeSnapshots(from: damaged.chainID)
+        try removeSnapshots(
+            from: damaged.chainID,
+            heldBy: sharing.compactMap { self.layers(of: $0)?.first?.configuration })
         let broken: [String] = sharing.filter { image in
             self.layers(of: image)?.allSatisfy { isIntact($0.archive) } != true
         }
@@ -126,7 +141,8 @@ struct ImageRepair {
                 child["digest"].stringValue.flatMap { self.layers(of: $0, depth: depth + 1) }
             }.first
         }
-        let configuration: JSON? = document(manifest["config"]["digest"].stringValue)
+        let name: String = manifest["config"]["digest"].stringValue ?? ""
+        let configuration: JSON? = document(name)
         guard configuration["architecture"] == PauseImage.architecture else { return nil }
         var layers: [Layer] = []
         for (archive, diff) in zip(
@@ -139,7 +155,10 @@ struct ImageRepair {
                 hash.update(Bytes("\(below.chainID) \(chainID)".utf8))
                 chainID = "sha256:" + hash.text
             }
-            layers.append(Layer(archive: archive["digest"].stringValue ?? "", chainID: chainID))
+            layers.append(
+                Layer(
+                    archive: archive["digest"].stringValue ?? "", chainID: chainID,
+                    configuration: name))
         }
         return layers
     }
@@ -163,31 +182,48 @@ struct ImageRepair {
     }
 
     /// Removes a layer's snapshot with all that lie on it. The records of containers stay.
-    private func removeSnapshots(from chainID: String) throws(RuntimeFailure) {
-        for round in 1... {
+    ///
+    /// containerd refuses to remove a snapshot that has ever had a child collected, so the layers
+    /// are released and left to its garbage collector.
+    /// - Parameter configurations: their labels hold the layers of the images.
+    private func removeSnapshots(
+        from chainID: String, heldBy configurations: [String]
+    ) throws(RuntimeFailure) {
+        try releaseInterruptedWrites()
+        // The node may create another container meanwhile.
+        var failure: RuntimeFailure = .engine("snapshot \(chainID) stays in use")
+        for _ in 0..<20 {
             let rows: [[String]] = try ctr.rows("snapshots", "list")
-            var doomed: [String] = rows.contains { $0.first == chainID } ? [chainID] : []
+            var doomed: [[String]] = rows.filter { $0.first == chainID }
             var index: Int = 0
             while index < doomed.count {
-                doomed += rows.filter { $0.count == 3 && $0[1] == doomed[index] }.map { $0[0] }
+                doomed += rows.filter { $0.count == 3 && $0[1] == doomed[index][0] }
                 index += 1
             }
             if doomed.isEmpty { return }
             do throws(RuntimeFailure) {
-                let running: [String] = try ctr.rows("tasks", "list").compactMap(\.first)
-                    .filter(doomed.contains)
-                // One that has just exited cannot be killed.
-                for id in running { _ = try? ctr.run(["tasks", "kill", "--signal", "KILL", id]) }
-                guard running.isEmpty else {
-                    throw .engine("container \(running[0]) does not exit")
-                }
-                try ctr.run(["snapshots", "remove"] + doomed.reversed())
-                return
+                try release(doomed.filter { $0.last != "Committed" }.map { $0[0] }, configurations)
             } catch {
-                // The node may have created another container meanwhile.
-                if round == 50 { throw error }
-                poll(nil, 0, 100)
+                failure = error
+                poll(nil, 0, 250)
             }
         }
+        throw failure
+    }
+
+    private func release(_ containers: [String], _ configurations: [String]) throws(RuntimeFailure)
+    {
+        let running: [String] = try ctr.rows("tasks", "list")
+            .filter { $0.last != "STOPPED" }.compactMap(\.first).filter(containers.contains)
+        // One that has just exited cannot be killed.
+        for id in running { _ = try? ctr.run(["tasks", "kill", "--signal", "KILL", id]) }
+        guard running.isEmpty else { throw .engine("container \(running[0]) does not exit") }
+        if !containers.isEmpty { try ctr.run(["snapshots", "remove"] + containers) }
+        for digest in configurations {
+            try ctr.run(["content", "label", digest, "containerd.io/gc.ref.snapshot.overlayfs="])
+        }
+        let lease: String = "keelson-repair-\(getpid())-\(HostClock.now())"
+        try ctr.run(["leases", "create", "--id", lease])
+        try ctr.run(["leases", "delete", "--sync", lease])
     }
 }

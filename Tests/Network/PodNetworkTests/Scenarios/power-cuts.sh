@@ -72,18 +72,19 @@ must k create -f - <<< "{apiVersion: v1, kind: Pod, metadata: {name: once}, spec
 eventually test -s "$T/runs"
 cut_power 4-all
 power_off
-# What was acknowledged cannot be fetched again.
-kill $sources
 
-for disk in "$T"/cuts/[1-4]-*; do
+for disk in "$T"/cuts/*-during-* "$T"/cuts/{1-import,2-pause,3-pull,4-all}; do
+    [ -e "$disk" ] || continue
     name=$(basename "$disk")
     step "after the cut $name"
+    # What was acknowledged cannot be fetched again.
+    [[ $name != 3-pull ]] || kill $sources
     power_on "$disk"
     # An import that was cut short is repeated; whatever it left must not be taken for whole.
     [[ $name != 1-import-during-* ]] || must import
     must runs imported localhost/hello:1
     works imported
-    [[ $name != 3-pull && $name != 4-all ]] || works pulled
+    [[ $name != [34]-* ]] || { must runs pulled pulled:1; works pulled; }
     [ "$name" = 4-all ] || { power_off; rm "$disk"; }
 done
 eventually says "^kept $weights .* $weights " sh -c "\"\$0\" exec store -- sh -c 'cat /v/file; sha256sum /a/model /b/model/model/part' | xargs" "$KEELSON"
