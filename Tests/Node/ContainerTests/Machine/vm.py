@@ -18,7 +18,7 @@ KERNEL_ARGUMENTS: str = (
     " norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests nowatchdog"
     " no_timer_check tsc=reliable noreplace-smp rodata=off lsm=landlock,yama,apparmor"
 )
-NOISE: str = "pam_unix|mount: Deactivated|veth[0-9a-f]{8}"
+NOISE: str = "pam_unix|mount: Deactivated|veth[0-9a-f]{8}|level=info"
 
 
 class Machine:
