@@ -17,6 +17,7 @@ struct ImageRepair {
 
     private struct Layer {
         var archive: String
+        var archiveBytes: Int64
         /// The name of its snapshot.
         var chainID: String
         /// The digest of its image's configuration.
@@ -82,7 +83,12 @@ struct ImageRepair {
             guard snapshots.contains(number ?? 0), compared.insert(layer.chainID).inserted else {
                 continue
             }
-            if LayerComparison.differs(archive: path(of: layer.archive), from: directory) {
+            // A layer that came from another image has no archive of its own.
+            guard let size = HostFiles.status(path(of: layer.archive))?.st_size else { continue }
+            // A tar file that is cut between two entries reads as a whole one.
+            if size != layer.archiveBytes
+                || LayerComparison.differs(archive: path(of: layer.archive), from: directory)
+            {
                 damaged = layer
             }
         }
@@ -157,7 +163,8 @@ struct ImageRepair {
             }
             layers.append(
                 Layer(
-                    archive: archive["digest"].stringValue ?? "", chainID: chainID,
+                    archive: archive["digest"].stringValue ?? "",
+                    archiveBytes: archive["size"].integerValue ?? 0, chainID: chainID,
                     configuration: name))
         }
         return layers

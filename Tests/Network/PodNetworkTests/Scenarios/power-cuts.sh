@@ -97,8 +97,11 @@ damage() { find "$SNAPSHOTS" -type f -name "$1" -exec truncate -s "$2" {} +; }
 damage pause 0
 damage busybox 1000
 must k create deployment web --image localhost/hello:1
+for image in pause hello; do eventually grep "repaired damaged image.*$image" "$DATA/server.log"; done
+# A new pod does not wait for the back-off of the old one.
+renew() { must k delete pods --all --grace-period 1; }
+renew
 works deployment/web
-for image in pause hello; do must grep "repaired damaged image.*$image" "$DATA/server.log"; done
 
 step "an import repairs what no container notices, and a damaged archive"
 page() { k exec deployment/web -- cat /www/index.html; }
@@ -106,6 +109,8 @@ damage index.html 0
 must says '^repaired localhost/hello:1$' import
 eventually says '^Hello' page
 must says 'present already' import
+renew
+eventually says '^Hello' page
 damage index.html 0
 must truncate -s 4096 "$DATA/node/containerd/io.containerd.content.v1.content/blobs/sha256/$(tar -xOf "$T/hello.tar" layer.tar | sha256sum | cut -c1-64)"
 must says '^imported localhost/hello:1$' import
