@@ -43,7 +43,8 @@ eventually() {
         sleep 0.3
     done
 }
-not() { ! "$@"; }
+# A command that is missing, or cannot be run, has refused nothing.
+not() { "$@"; case $? in 0 | 126 | 127) return 1 ;; esac; }
 step() { echo "[${SECONDS}s] $*"; }
 passed() { step "scenario passed"; }
 

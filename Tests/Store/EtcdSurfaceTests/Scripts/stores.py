@@ -1,6 +1,8 @@
 """Store processes on loopback, and the tools that talk to them."""
 
 import base64
+import functools
+import glob
 import http.client
 import json
 import os
@@ -130,6 +132,22 @@ class Store:
 
 
 class Case(unittest.TestCase):
+    def __init__(self, name):
+        super().__init__(name)
+        test = getattr(self, name)
+
+        @functools.wraps(test)
+        def with_logs():
+            try:
+                test()
+            except Exception as error:
+                for path in sorted(glob.glob(self.root + "/*.log")):
+                    with open(path, errors="replace") as log:
+                        error.add_note(f"-- {os.path.basename(path)}\n" + "".join(log.readlines()[-40:]))
+                raise
+
+        setattr(self, name, with_logs)
+
     def setUp(self):
         self.root = tempfile.mkdtemp(prefix="keelson-surface-", dir=IN_MEMORY)
         self.addCleanup(shutil.rmtree, self.root)
