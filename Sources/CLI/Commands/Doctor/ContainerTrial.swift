@@ -12,7 +12,7 @@ internal import Runtimes
 /// It needs no registry: the container runs this program, mounted into the built-in pause image.
 /// It belongs to a Job that expires and owns the Service, so a killed client leaves nothing behind.
 struct ContainerTrial {
-    private static let startTimeout: Duration = .seconds(120)
+    private static let startTimeout: Duration = .seconds(300)
     private static let reachTimeout: Duration = .seconds(30)
     /// A pod that has waited this long for a reason that it names will not start.
     private static let troubleTimeout: Duration = .seconds(15)
@@ -72,7 +72,10 @@ struct ContainerTrial {
                 trouble += ((try? lastLine(of: pod.objectName)) ?? nil).map { ": " + $0 } ?? ""
                 return .some(nil)
             }
-            troubledSince = reason == nil ? nil : troubledSince ?? .now
+            // A node that has just started passes through these, slowly on a slow machine.
+            let isStarting: Bool = ["network is not ready", "is unavailable"].contains(
+                where: trouble.contains)
+            troubledSince = reason == nil || isStarting ? nil : troubledSince ?? .now
             return troubledSince.map { $0 + Self.troubleTimeout < .now } == true ? .some(nil) : nil
         }
         guard let pod = found ?? nil else {
@@ -129,7 +132,7 @@ struct ContainerTrial {
         return [
             "apiVersion": "batch/v1", "kind": "Job", "metadata": ["name": .string(name)],
             "spec": [
-                "backoffLimit": 0, "activeDeadlineSeconds": 300, "ttlSecondsAfterFinished": 30,
+                "backoffLimit": 0, "activeDeadlineSeconds": 600, "ttlSecondsAfterFinished": 30,
                 "template": ["metadata": ["labels": ["app": .string(name)]], "spec": spec],
             ],
         ]

@@ -28,7 +28,7 @@ enum TemporaryCluster {
             let session: Session = try ClusterOptions.parse([
                 "--kubeconfig", directory + "/data/kubeconfig", "--request-timeout", "15s",
             ]).session()
-            let node: JSON? = try Interruption.wait(.seconds(60)) {
+            let node: JSON? = try Interruption.wait(.seconds(180)) {
                 try session.list(session.directory.kind(named: "nodes"), namespace: "").items.first
             }
             problems =
