@@ -342,8 +342,13 @@ tidy: ## Checks imports, purity, unsafe code and docs; builds nothing of the pro
 	@$(call build_only,TidyTests)
 	@$(TEST) --filter '^TidyTests\.'
 
-lint: ## Lints the Swift files added since the first release
+lint: ## Lints Python, shell, and the Swift files added since the first release
 	@files=$$(.ci/new-files) && $(SWIFT) format lint --strict --parallel $$files
+	@$(call install,python3-pip shellcheck)
+	@[ -d $(TOOLS)/ruff ] || $(PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
+	@$(TOOLS)/ruff/bin/ruff check --quiet --no-cache $$(git ls-files '*.py')
+	@shellcheck --severity warning --shell bash $$(git ls-files '*.sh')
+	@shellcheck --severity warning $$(git grep -lE '^#!/bin/(ba)?sh' -- ':!*.sh' ':!*.swift' ':!*.py' ':!*.md' ':!*.txt')
 
 format: ## Formats those files
 	@files=$$(.ci/new-files) && $(SWIFT) format --in-place --parallel $$files

@@ -5,7 +5,15 @@ of a response), "lost" (done, but no response), "late" (an error behind status 2
 (a damaged request body) or "" (none). Uploads need Content-MD5, as with Object Lock.
 POST /_down and /_up refuse and resume all requests. Listings have pages of three keys.
 """
-import base64, hashlib, hmac, json, os, re, sys, threading, time
+import base64
+import hashlib
+import hmac
+import json
+import os
+import re
+import sys
+import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, quote, unquote
 from xml.sax.saxutils import escape

@@ -3,7 +3,7 @@
 plug s1 0 1; plug s2 0 2
 # keys NAME...: an EncryptionConfiguration whose first key writes.
 keys() {
-    local list= name
+    local list='' name
     for name in "$@"; do list="$list{name: ${name%-*}, secret: $(printf %32s "$name" | base64)},"; done
     echo "{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources:
         [{resources: [secrets], providers: [{aesgcm: {keys: [$list]}}]}]}" > "$T/keys"

@@ -38,7 +38,7 @@ during() {
     shift
     "$@" > "$T/during" 2>&1 &
     while kill -0 $! 2> /dev/null; do
-        now=$(ls "$SNAPSHOTS" 2> /dev/null | grep -c .; cat "$SNAPSHOTS"/*/fs/bin/busybox 2> /dev/null | wc -c)
+        now=$(echo "$SNAPSHOTS"/*; cat "$SNAPSHOTS"/*/fs/bin/busybox 2> /dev/null | wc -c)
         [ "$now" = "${seen:-}" ] || [ $count -ge 2 ] || { [ -z "${seen:-}" ] || cut_power "$name-during-$((count += 1))"; }
         seen=$now
         sleep 0.02

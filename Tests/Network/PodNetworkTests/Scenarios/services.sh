@@ -32,7 +32,7 @@ pod a 10.244.0.201
 pod b 10.244.0.202
 pod c 10.244.0.203
 endpoints() {
-    local list= address
+    local list='' address
     for address in "$@"; do list="$list{addresses: [$address]},"; done
     must k apply -f - <<END
 apiVersion: discovery.k8s.io/v1

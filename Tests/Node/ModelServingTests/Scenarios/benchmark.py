@@ -1,10 +1,14 @@
 """The gateway beside nginx with one worker, in turns. Arguments select parts; `quick` shortens them."""
 
+import os
 import re
 import socket
 import statistics
+import subprocess
+import sys
+import time
 
-from serving import *
+from serving import HERE, SCRATCH, Served, apply, k, runtime, same, thing, until
 
 QUICK = "quick" in sys.argv
 ROUNDS, SECONDS, BYTES = (1, 2, 1 << 27) if QUICK else (3, 3, 1 << 30)

@@ -1,12 +1,35 @@
 """Model serving as a user sees it, on the runtime that $RUNTIME names."""
 
+import concurrent.futures
 import functools
 import hashlib
 import http.server
+import json
+import os
+import subprocess
+import threading
 
 import grpc
 
-from serving import *
+from serving import (
+    PATIENCE,
+    SCRATCH,
+    Load,
+    Served,
+    apply,
+    at,
+    attempt,
+    get,
+    k,
+    listed,
+    node,
+    patch,
+    run,
+    runtime,
+    same,
+    thing,
+    until,
+)
 
 HAS_POD_NETWORK = os.environ["RUNTIME"] == "containerd"
 WEB = SCRATCH + "/web"
@@ -57,7 +80,7 @@ def a_directory_is_a_model():
 
 
 def a_node_port_answers_another_machine_or_is_warned_of():
-    model = Served("outside", "one").ready()
+    Served("outside", "one").ready()
     apply(thing("Service", "outside-port", {
         "type": "NodePort", "selector": {"models.keelson.dev/deployment": "outside"},
         "ports": [{"port": 80, "targetPort": "http", "nodePort": 30080}]}, "v1"))
@@ -76,7 +99,9 @@ def an_extended_resource_is_named_until_the_node_has_it():
     one = {"nvidia.com/gpu": "1"}
     patch("node/" + node()["metadata"]["name"], {"status": {"capacity": one, "allocatable": one}}, "--subresource=status")
     model.ready()
-    lease = lambda: get("leases", "-n", "kube-node-lease")["items"][0]["spec"]["renewTime"]
+
+    def lease():
+        return get("leases", "-n", "kube-node-lease")["items"][0]["spec"]["renewTime"]
     before = lease()
     until(lambda: lease() != before, 2)
     same(node()["status"]["allocatable"]["nvidia.com/gpu"], "1")

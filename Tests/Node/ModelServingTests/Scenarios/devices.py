@@ -1,6 +1,11 @@
 """The device plugin API, with device_plugin.py in a pod."""
 
-from serving import *
+import json
+import os
+import signal
+import subprocess
+
+from serving import HERE, ROOT, SCRATCH, Served, apply, get, k, node, run, runtime, same, server_down, thing, until
 
 WIDGET, STATE, SOCKETS = "example.com/widget", SCRATCH + "/widgets", SCRATCH + "/sockets"
 HAS_IMAGES = os.environ["RUNTIME"] == "containerd"

@@ -1,6 +1,10 @@
 """Models from the Hugging Face hub on ONNX Runtime and llama.cpp, asked by the stock openai client."""
 
-from shipped import *
+import json
+import textwrap
+
+from serving import HERE, ROOT, SCRATCH, apply, get, k, run, thing, until
+from shipped import TOOLS, Deployed, install, python
 
 
 def client(program):

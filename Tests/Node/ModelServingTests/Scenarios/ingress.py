@@ -1,6 +1,9 @@
 """Ingresses of the default class. On the pod network the client is another machine."""
 
-from serving import *
+import os
+import subprocess
+
+from serving import SCRATCH, Served, apply, at, attempt, get, k, run, runtime, same, server_down, thing, until
 
 HAS_POD_NETWORK = os.environ["RUNTIME"] == "containerd"
 

@@ -1,8 +1,10 @@
 """Steering and watching models with the CLI."""
 
+import os
+import re
 import tarfile
 
-from serving import *
+from serving import HERE, SCRATCH, Load, Served, apply, at, attempt, get, k, patch, run, runtime, same, thing, until
 
 
 def a_rollout_is_promoted_aborted_undone_and_restarted():

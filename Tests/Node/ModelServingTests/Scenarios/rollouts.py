@@ -1,6 +1,8 @@
 """Ten rollouts under load, with a restart and a crash of the server in the middle of two."""
 
-from serving import *
+import signal
+
+from serving import Load, Served, apply, run, runtime, same, server_down, until
 
 
 def ten_rollouts_and_two_restarts_lose_no_request():

@@ -1,8 +1,12 @@
 """scikit-learn and MLflow models on MLServer and MLflow, from an S3 server that checks signatures."""
 
 import glob
+import json
+import re
+import subprocess
 
-from shipped import *
+from serving import SCRATCH, k, run, same, until
+from shipped import TOOLS, Deployed, install, python
 
 S3 = "http://127.0.0.1:8333"
 FLOWERS = [[5.1, 3.5, 1.4, 0.2], [6.7, 3.0, 5.2, 2.3]]

@@ -1,8 +1,11 @@
 """The runtimes of manifests/runtimes, unchanged, on the programs that `make model-servers` installs."""
 
+import json
+import os
+import subprocess
 import textwrap
 
-from serving import *
+from serving import ROOT, SCRATCH, Served, get, k, same, until
 
 TOOLS = os.path.realpath(ROOT + "/.build/tools")
 
