@@ -13,7 +13,7 @@ internal import Runtimes
 /// It belongs to a Job that expires and owns the Service, so a killed client leaves nothing behind.
 struct ContainerTrial {
     private static let startTimeout: Duration = .seconds(300)
-    private static let reachTimeout: Duration = .seconds(30)
+    private static let reachTimeout: Duration = .seconds(45)
     /// A pod that has waited this long for a reason that it names will not start.
     private static let troubleTimeout: Duration = .seconds(15)
     private static let jobs: String = "/apis/batch/v1/namespaces/kube-system/jobs"
@@ -32,8 +32,8 @@ struct ContainerTrial {
     func run() -> [String] {
         defer { remove() }
         do {
-            let owner: JSON = try send("POST", Self.jobs, job)
-            let service: JSON = try send("POST", Self.core + "/services", service(of: owner))
+            let owner: JSON = try create(job, in: Self.jobs)
+            let service: JSON = try create(self.service(of: owner), in: Self.core + "/services")
             let pod: String = try runningPod()
             let address: String = service["spec"]["clusterIP"].stringValue ?? ""
             var (outside, inside): (String?, String?) = (nil, nil)
@@ -90,8 +90,10 @@ struct ContainerTrial {
     }
 
     private func lastLine(of pod: String) throws -> String? {
-        let log: Bytes = try session.client.bytes(
-            ClusterClient.Request("GET", "\(Self.core)/pods/\(pod)/log"))
+        let log: Bytes = try Interruption.retrying {
+            try session.client.bytes(
+                ClusterClient.Request("GET", "\(Self.core)/pods/\(pod)/log"))
+        }
         return String(decoding: log, as: UTF8.self).split(separator: "\n").last.map(String.init)
     }
 
@@ -183,7 +185,20 @@ struct ContainerTrial {
         var request: ClusterClient.Request = ClusterClient.Request(
             "GET", "\(Self.core)/\(resource)")
         request.query = [(key, selector)]
-        return try session.client.json(request)["items"].arrayValue ?? []
+        return try Interruption.retrying { try session.client.json(request) }["items"].arrayValue
+            ?? []
+    }
+
+    private func create(_ object: JSON, in path: String) throws -> JSON {
+        try Interruption.retrying {
+            do {
+                return try send("POST", path, object)
+            } catch {
+                // Only the response may have been lost.
+                guard let created = try? send("GET", "\(path)/\(name)") else { throw error }
+                return created
+            }
+        }
     }
 
     private func send(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {

@@ -29,7 +29,10 @@ enum TemporaryCluster {
                 "--kubeconfig", directory + "/data/kubeconfig", "--request-timeout", "15s",
             ]).session()
             let node: JSON? = try Interruption.wait(.seconds(180)) {
-                try session.list(session.directory.kind(named: "nodes"), namespace: "").items.first
+                try Interruption.retrying {
+                    try session.list(session.directory.kind(named: "nodes"), namespace: "").items
+                        .first
+                }
             }
             problems =
                 node.map { ContainerTrial(session, node: $0).run() } ?? ["no node has registered"]
