@@ -1,3 +1,4 @@
+internal import Glibc
 package import PodModel
 internal import Primitives
 
@@ -99,19 +100,27 @@ package struct PodCgroups: Sendable {
     /// Removes the levels above the pods, unless another node of this machine has pods in them.
     package func removeUnusedLevels() {
         let levels: [[String]] = [Self.levels(.burstable), Self.levels(.bestEffort), Self.root]
-        guard driver == .cgroupfs else {
-            let hasPods: Bool = levels.contains { level in
-                layout.allMounts.contains {
-                    HostFiles.names(in: $0 + name(level)).contains { $0.contains("-pod") }
-                }
-            }
-            // A slice that stays is empty, and goes at the next boot.
-            if !hasPods { try? Systemd.stop(Self.unit(name(Self.root))) }
-            return
-        }
+        guard driver == .cgroupfs else { return removeUnusedSlices(levels + [[Self.root[0]]]) }
         for mount in layout.allMounts {
             // The kernel refuses one that is in use.
             for level in levels { try? HostFiles.removeFolder(mount + name(level)) }
+        }
+    }
+
+    private func removeUnusedSlices(_ levels: [[String]]) {
+        let directories: [String] = layout.allMounts.flatMap { mount in
+            levels.map { mount + name($0) }
+        }
+        // systemd may still be stopping the last pods.
+        for _ in 0..<30 {
+            let children: [String] = directories.flatMap(HostFiles.names)
+            guard children.contains(where: { $0.contains("-pod") || $0.hasSuffix(".scope") }) else {
+                // What stays is empty, and goes at the next boot.
+                try? Systemd.stop(Self.unit(name([Self.root[0]])))
+                try? Systemd.removeShutdownExemption(slicesOf: Self.root[0])
+                return
+            }
+            poll(nil, 0, 100)
         }
     }
 

@@ -28,14 +28,24 @@ package enum Systemd {
     /// systemd loads a slice before it takes its transient properties, and the conflict with
     /// shutdown.target that it gets then would stay; a drop-in file is read in time.
     static func exemptFromShutdown(slicesOf root: String) throws(HostFailure) {
-        for directory in ["\(root).slice.d", "\(root)-.slice.d"].map({ "/run/systemd/system/" + $0 }
-        )
+        for directory in dropInDirectories(root)
         where HostFiles.status(directory + "/shutdown.conf") == nil {
             try HostFiles.makeFolder(directory, mode: 0o755)
             try HostFiles.replace(
                 directory + "/shutdown.conf", with: Array("[Unit]\nDefaultDependencies=no\n".utf8),
                 mode: 0o644)
         }
+    }
+
+    static func removeShutdownExemption(slicesOf root: String) throws(HostFailure) {
+        for directory in dropInDirectories(root) {
+            try HostFiles.remove(directory + "/shutdown.conf")
+        }
+        for directory in dropInDirectories(root) { try HostFiles.removeFolder(directory) }
+    }
+
+    private static func dropInDirectories(_ root: String) -> [String] {
+        ["\(root).slice.d", "\(root)-.slice.d"].map { "/run/systemd/system/" + $0 }
     }
 
     /// Starts a transient slice.

@@ -94,7 +94,7 @@ def remove_package(machine: Machine, node: str) -> None:
         " ip -o link | grep -E 'kbr0|kvx0|veth'; ip route show proto 107; ip netns;"
         " nft list tables | grep keelson; grep -E 'keelson|containerd' /proc/mounts;"
         " find /etc/systemd /run/systemd/system -name '*keelson*';"
-        " find /sys/fs/cgroup -name 'kubepods*pod*' -o -name 'cri-containerd*'"
+        " find /sys/fs/cgroup -name 'keelson*' -o -name 'cri-containerd*'"
     )
     eventually(
         "nothing is left",
