@@ -16,6 +16,7 @@ import Testing
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",
+        "doctor": "examines the machine; PodNetworkTests run it",
         "image import": "needs containerd; ContainerTests run it",
         "image list": "needs containerd; ContainerTests run it",
         "image remove": "needs containerd; ContainerTests run it",

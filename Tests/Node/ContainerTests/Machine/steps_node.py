@@ -76,6 +76,8 @@ def identity(lab: Lab) -> None:
         eventually(f"the Node has {address}", lambda: internal_address() == address)
         eventually(f"the LoadBalancer has {address}", lambda: balanced_address() == address)
 
+    # Only an API that other machines reach has the machine's address in its certificate.
+    follow(lab.server, "listen")
     workloads.site(lab)
     page: str = workloads.response(lab, "site")
     service: Object = workloads.served("site", {})[1]
