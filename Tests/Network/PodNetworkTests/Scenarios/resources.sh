@@ -52,7 +52,9 @@ must k create -f - <<END
 ---
 {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: elsewhere}, handler: runsc}
 END
-must test ! -e "$T/nvidia.log"
+# containerd 2 has asked it for its features.
+must touch "$T/nvidia.log"
+must not grep create "$T/nvidia.log"
 pod gpu true '' 'runtimeClassName: nvidia'
 pod own true 'resources: {limits: {memory: 32Mi}}' 'runtimeClassName: own'
 pod elsewhere true '' 'runtimeClassName: elsewhere'
