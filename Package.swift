@@ -10,6 +10,7 @@ enum Subject: String {
     case node = "Node"
     case network = "Network"
     case backup = "Backup"
+    case models = "Models"
     case cli = "CLI"
     case tools = "Tools"
 
@@ -18,13 +19,14 @@ enum Subject: String {
         switch self {
         case .base: []
         case .store: [.base]
-        case .api: [.base, .store, .network]
-        case .controllers: [.base, .api, .network]
+        case .api: [.base, .store]
+        case .controllers: [.base, .api]
+        case .network: [.base, .api, .controllers]
         case .node: [.base, .api, .controllers, .network]
-        case .network: [.base]
         case .backup: [.base, .store, .api]
-        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup]
-        case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .cli]
+        case .models: [.base, .api, .controllers, .node, .network]
+        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup, .models]
+        case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .cli]
         }
     }
 }
@@ -60,13 +62,14 @@ let base: [Module] = [
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
     module(.base, "CMalloc", .system),
-    module(.base, "CSpawn", .system),
     module(.base, "CProcess", .c),
     module(.base, "CRE2", .c),
     module(.base, "RegularExpressions", .vocabulary, "CRE2"),
     module(.base, "Primitives", .vocabulary, "CChecksum CCrypto CPrefetch", hot: true),
     module(.base, "Environment", .vocabulary, "Primitives", hot: true),
     module(.base, "Wire", .vocabulary, "Primitives", hot: true),
+    module(.base, "JSONModel", .vocabulary, "Primitives", hot: true),
+    module(.base, "HostSystem", .library, "CProcess Primitives", release: "-Osize"),
     module(.base, "Certificates", .library, "CCrypto Primitives"),
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
@@ -80,17 +83,20 @@ let base: [Module] = [
     module(.base, "CDescriptors", .testC),
     module(.base, "TestThreads", .testSupport),
     module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
+    module(.base, "JSONModelTests", .tests, "JSONModel Primitives"),
+    module(.base, "HostSystemTests", .liveTests, "HostSystem"),
     module(.base, "PrimitivesTests", .tests, "Primitives"),
     module(
         .base, "TransportTests", .liveTests,
         "CTLS Certificates NIOCore NIOEmbedded NIOHTTP1 NIOPosix NIOTLS Primitives Transport Wire"),
     module(
         .base, "HTTPClientTests", .liveTests,
-        "HTTPClient Primitives",
+        "HTTPClient HostSystem Primitives",
         exclude: ["Support/server.py"]),
-    module(.base, "MockS3", .testSupport, "HTTPClient ObjectStorage", exclude: ["s3.py"]),
+    module(
+        .base, "MockS3", .testSupport, "HTTPClient HostSystem ObjectStorage", exclude: ["s3.py"]),
     module(.base, "ObjectStorageTests", .liveTests, "HTTPClient MockS3 ObjectStorage Primitives"),
-    module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
+    module(.base, "CertificatesTests", .liveTests, "Certificates HostSystem Primitives"),
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
     module(.base, "TestSupport", .testSupport, exclude: ["free_ports.py"]),
@@ -100,7 +106,7 @@ let store: [Module] = [
     module(.store, "StoreModel", .vocabulary, "Primitives", hot: true),
     module(.store, "Raft", .pure, "Primitives", hot: true),
     module(.store, "AccessControl", .pure, "Primitives StoreModel", hot: true),
-    module(.store, "EtcdGateway", .pure, "Primitives Wire"),
+    module(.store, "EtcdGateway", .pure, "JSONModel Primitives Wire"),
     module(.store, "CCredentials", .system, pkgConfig: "libcrypto"),
     module(.store, "MVCC", .pure, "AccessControl Environment Primitives StoreModel", hot: true),
     module(.store, "Watching", .pure, "Primitives StoreModel", hot: true),
@@ -122,8 +128,8 @@ let store: [Module] = [
         .store, "EtcdServer", .library,
         """
         AccessControl CCredentials CMalloc CYAML Certificates Console Environment EtcdAPI
-        EtcdGateway Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel
-        Transport Wire
+        EtcdGateway JSONModel Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage
+        StoreModel Transport Wire
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
@@ -150,15 +156,16 @@ let store: [Module] = [
     module(
         .store, "EtcdClientTests", .liveTests,
         """
-        Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
-        StoreCommands StoreModel Transport Wire
+        Environment EtcdAPI EtcdClient EtcdServer HostSystem Logging NIOCore Primitives
+        ReplicatedStore Storage StoreCommands StoreModel Transport Wire
         """),
-    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"]),
-    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire"),
+    module(.store, "EtcdSurfaceTests", .liveTests, "HostSystem", exclude: ["Scripts"]),
+    module(.store, "HostileTests", .liveTests, "CNGHTTP2 HostSystem Primitives Wire"),
 ]
 
 let api: [Module] = [
-    module(.api, "ResourceModel", .vocabulary, "Primitives", hot: true),
+    module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
+    module(.api, "ServiceModel", .vocabulary),
     module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
     module(.api, "CELTests", .tests, "CEL Primitives"),
     module(
@@ -176,7 +183,7 @@ let api: [Module] = [
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
         .api, "ClusterConnection", .library,
-        "APIClient CSpawn Console HTTPClient Manifests Primitives ResourceModel",
+        "APIClient Console HTTPClient HostSystem Manifests Primitives ResourceModel",
         release: "-Osize"),
     module(
         .api, "ClusterConnectionTests", .liveTests,
@@ -186,14 +193,14 @@ let api: [Module] = [
         .api, "APIServer", .library,
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
-        Environment HTTPClient Joining Kinds Logging Manifests NIOCore NIOPosix NameService
+        Environment HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore NIOPosix
         ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
         ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
     module(.api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel"),
-    module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
+    module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),
     module(.api, "PatchingTests", .tests, "Patching Primitives ResourceModel"),
@@ -204,8 +211,8 @@ let api: [Module] = [
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Certificates EtcdServer Logging NIOCore NIOPosix Primitives ResourceModel Storage
-        StoreModel Transport
+        APIServer Certificates EtcdServer HostSystem Logging ModelKinds NIOCore NIOPosix Primitives
+        ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
 ]
@@ -213,8 +220,9 @@ let api: [Module] = [
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment GatewayModel Kinds Primitives ResourceModel TimeZones",
-        release: "-Osize", hot: true),
+        "Environment Kinds Primitives ResourceModel TimeZones",
+        release: "-Osize",
+        hot: true),
     module(
         .controllers, "Reconciliation", .library,
         "APIClient Environment Logging Planning ResourceModel",
@@ -249,18 +257,20 @@ let controllers: [Module] = [
         ResourceModel
         """),
     module(
+        .controllers, "PlanningSupport", .testSupport,
+        "Admission Environment Kinds Planning Primitives ResourceModel"),
+    module(
         .controllers, "PlanningTests", .tests,
-        """
-        Admission Environment GatewayModel Kinds Planning Primitives ResourceModel ZoneDatabase
-        """),
+        "Environment ModelPlanning Planning Primitives ResourceModel ZoneDatabase"),
     module(
         .controllers, "ReconciliationTests", .liveTests,
         "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
     module(
         .controllers, "ControllersTests", .liveTests,
         """
-        APIClient APIServer Authorization Controllers Environment EtcdServer Kinds Logging NIOCore
-        NIOPosix Planning Primitives Reconciliation ResourceModel Storage StoreModel Transport
+        APIClient APIServer Authorization Controllers Environment EtcdServer Kinds Logging
+        ModelKinds ModelPlanning NIOCore NIOPosix Planning Primitives Reconciliation ResourceModel
+        Storage StoreModel Transport
         """),
 ]
 
@@ -268,72 +278,82 @@ let node: [Module] = [
     module(.node, "PodModel", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(
         .node, "Runtimes", .library,
-        "CProcess HTTPClient NIOCore NIOPosix PodModel Primitives ResourceModel Transport Wire",
+        """
+        CProcess HTTPClient HostSystem NIOCore NIOPosix PodModel Primitives ResourceModel Transport
+        Wire
+        """,
         release: "-Osize"),
     module(
         .node, "Containerd", .library,
-        "CZLIB Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
+        "CZLIB HostSystem Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
         release: "-Osize"),
     module(
         .node, "MachineChecks", .pure, "Primitives ResourceModel ServiceModel ServiceRules",
         release: "-Osize"),
     module(
         .node, "MachineInspection", .library,
-        "HostNetwork MachineChecks ResourceModel Runtimes ServiceModel ServiceRules",
+        "HostNetwork HostSystem MachineChecks ResourceModel Runtimes ServiceModel ServiceRules",
         release: "-Osize"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks ResourceModel ServiceModel", exclude: ["Recorded"]),
     module(
         .node, "NodeAgent", .library,
         """
-        APIClient Environment Gateway GatewayModel HTTPClient HostNetwork Logging NIOCore
-        NIOPosix NameServer NameService ObjectStorage Planning PodModel Primitives
-        Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy ServiceRules
-        MachineChecks MachineInspection
+        APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
+        NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
-    module(.node, "RuntimesTests", .liveTests, "PodModel Primitives ResourceModel Runtimes"),
+    module(.node, "RuntimesTests", .liveTests, "HostSystem PodModel ResourceModel Runtimes"),
     module(
         .node, "NodeAgentTests", .liveTests,
         """
-        APIClient Environment HTTPClient Logging NodeAgent Planning PodModel Reconciliation
-        ResourceModel ServiceModel
-        """,
-        exclude: ["Support/server.py"]),
+        APIClient Environment Logging NodeAgent Planning Reconciliation ResourceModel ServiceModel
+        """),
     module(
         .node, "ContainerTests", .liveTests, "Containerd Logging PodModel ResourceModel Runtimes",
         exclude: ["Machine", "Support/proto_peer.py"]),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
-    module(.node, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
-    module(.node, "OpenFilesTests", .tests, "NIOCore NIOPosix Runtimes Transport"),
+    module(.node, "OpenFilesTests", .tests, "HostSystem NIOCore NIOPosix Runtimes Transport"),
 ]
 
 let network: [Module] = [
-    module(.network, "ServiceModel", .vocabulary),
     module(.network, "NameService", .pure, "Primitives ServiceModel", release: "-Osize"),
     module(
         .network, "NameServer", .library,
         "Console NIOCore NIOPosix NameService Primitives ServiceModel"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
-    module(.network, "HostNetwork", .library, "CSpawn ServiceModel ServiceRules", release: "-Osize"),
+    module(
+        .network, "HostNetwork", .library,
+        "HostSystem ServiceModel ServiceRules",
+        release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
     module(.network, "PodNetworkTests", .liveTests, "Primitives history", exclude: ["Scenarios"]),
-    module(.network, "GatewayModel", .pure, release: "-enforce-exclusivity=unchecked"),
+    module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        "CNGHTTP2 Console GatewayModel NIOCore NIOHTTP1 NIOPosix Primitives Transport",
+        """
+        Console GatewayModel JSONModel NIOCore NIOHTTP1 NIOPosix Primitives ResourceModel Transport
+        """,
         release: "-enforce-exclusivity=unchecked"),
+    module(
+        .network, "NetworkAgent", .library,
+        """
+        APIClient Environment Gateway GatewayModel HostNetwork HostSystem Logging NIOCore NIOPosix
+        NameServer NameService Planning Reconciliation ResourceModel ServiceModel ServiceProxy
+        ServiceRules
+        """,
+        release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
+    module(.network, "GatewayTests", .liveTests, "HostSystem", exclude: ["Support/gateway.py"]),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
         "NIOCore NIOPosix Primitives ServiceModel ServiceProxy"),
     module(
         .network, "NameServerTests", .liveTests,
-        "NIOCore NIOPosix NameServer NameService Primitives ServiceModel"),
+        "HostSystem NIOCore NIOPosix NameServer NameService Primitives ServiceModel"),
 ]
 
 let backup: [Module] = [
@@ -355,45 +375,97 @@ let backup: [Module] = [
     module(
         .backup, "BackupsTests", .liveTests,
         """
-        BackupArchive BackupService Backups Environment EtcdServer Logging MVCC MockS3 ObjectStorage
-        Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage StoreModel
+        BackupArchive BackupService Backups Environment EtcdServer HostSystem Logging MVCC MockS3
+        ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
+        StoreModel
         """),
+]
+
+let models: [Module] = [
+    module(.models, "ModelKinds", .pure, "Kinds Primitives ResourceModel", release: "-Osize"),
+    module(
+        .models, "ModelRouting", .pure,
+        "GatewayModel JSONModel",
+        release: "-enforce-exclusivity=unchecked"),
+    module(
+        .models, "ModelPlanning", .pure,
+        "GatewayModel ModelKinds ModelRouting Planning ResourceModel",
+        release: "-Osize"),
+    module(
+        .models, "ModelSources", .pure,
+        "ModelKinds PodModel Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .models, "ModelStorage", .library,
+        """
+        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NodeAgent ObjectStorage
+        PodModel Primitives Reconciliation ResourceModel Runtimes
+        """,
+        release: "-Osize"),
+    module(
+        .models, "ModelGateway", .library,
+        """
+        Gateway GatewayModel JSONModel ModelPlanning ModelRouting NIOCore NetworkAgent Planning
+        ResourceModel
+        """,
+        release: "-enforce-exclusivity=unchecked"),
+    module(.models, "ModelKindsTests", .tests),
+    module(.models, "ModelRoutingTests", .tests, "GatewayModel ModelRouting"),
+    module(
+        .models, "ModelPlanningTests", .tests,
+        "GatewayModel ModelKinds ModelPlanning ModelRouting Planning Primitives ResourceModel"),
+    module(
+        .models, "ModelSourcesTests", .tests, "ModelKinds ModelSources Primitives ResourceModel"),
+    module(
+        .models, "ModelStorageTests", .liveTests,
+        """
+        Environment HTTPClient HostSystem Logging ModelKinds ModelSources ModelStorage Planning
+        Primitives Reconciliation ResourceModel Runtimes
+        """,
+        exclude: ["Support/server.py"]),
+    module(.models, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
 ]
 
 let cli: [Module] = [
     module(.cli, "CBuildInfo", .c),
     module(
-        .cli, "keelson", .executable,
+        .cli, "Server", .library,
         """
-        APIClient APIServer ArgumentParser BackupService CBuildInfo Certificates Commands Console
-        Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer Gateway
-        HTTPClient HostNetwork Joining Logging NIOCore NameServer NodeAgent Planning PodModel
-        MachineChecks MachineInspection StoreModel Transport Wire
-        Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        APIClient APIServer ArgumentParser BackupService CBuildInfo Certificates Console Containerd
+        Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer Gateway HTTPClient
+        HostNetwork HostSystem Joining Logging MachineChecks MachineInspection ModelGateway
+        ModelKinds ModelPlanning ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent
+        Planning PodModel Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        StoreModel Transport Wire
         """,
+        release: "-Onone"),
+    module(.cli, "ServerTests", .tests),
+    module(
+        .cli, "keelson", .executable,
+        "ArgumentParser Commands Console EtcdServer Server StoreCommands",
         release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "ResourceModel", release: "-Onone"),
     module(.cli, "Drafting", .pure, "Primitives ResourceModel", release: "-Onone"),
     module(
         .cli, "ClusterAccess", .library,
-        "APIClient ClusterConnection HTTPClient Kinds Primitives ResourceModel",
+        "APIClient ClusterConnection HTTPClient Kinds ModelKinds Primitives ResourceModel",
         release: "-Osize"),
     module(
         .cli, "StoreCommands", .library,
         """
-        BackupArchive ClusterConnection HTTPClient Logging
-        ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots Kinds
-        NIOCore NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
+        ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI
+        EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix
+        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
         """,
         release: "-Onone"),
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
-        GatewayModel HTTPClient HostNetwork Kinds Manifests NIOCore NIOPosix Patching Planning
-        Primitives Printing ResourceModel Transport Wire
-        Containerd MachineChecks MachineInspection Runtimes ServiceModel ServiceRules
+        APIClient ArgumentParser ClusterAccess Console Containerd Describing Drafting EtcdAPI
+        EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds MachineChecks
+        MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching Planning
+        Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -410,7 +482,9 @@ let cli: [Module] = [
 ]
 
 let tools: [Module] = [
-    module(.tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
+    module(
+        .tools, "simulate", .executable,
+        "AccessControl ArgumentParser HostSystem Paxos Primitives Simulator"),
     module(.tools, "Paxos", .pure, "Primitives", hot: true),
     module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(
@@ -546,7 +620,8 @@ func selected(from modules: [Module]) -> [Module] {
 }
 
 let modules: [Module] = selected(
-    from: [base, store, api, controllers, node, network, backup, cli, tools].flatMap { $0 })
+    from: [base, store, api, controllers, node, network, backup, models, cli, tools]
+        .flatMap { $0 })
 
 /// For controllers of one's own: docs/PLANNERS.md.
 let library: [String] = [

@@ -60,7 +60,8 @@ public struct ObjectClient: Sendable {
             let known = BuiltInKinds.all.first {
                 $0.group == kind.group && $0.version == kind.version && $0.kind == kind.kind
             }
-            guard let resource = known?.resource ?? resources[kind] else { throw .pageNotFound }
+            guard let resource = known?.resource ?? resources[kind] ?? ReleasedNames.resources[kind]
+            else { throw .pageNotFound }
             var path = kind.group.isEmpty ? "/api" : "/apis/\(kind.group)"
             path += "/\(kind.version)"
             if known?.isNamespaced ?? true, !namespace.isEmpty {

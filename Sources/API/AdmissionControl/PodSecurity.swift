@@ -54,16 +54,16 @@ package struct PodSecurity: Sendable, Equatable {
     }
 
     /// The controls that a pod or pod template violates, each with its details.
-    package func violations(of pod: JSON) -> [(control: String, detail: String)] {
+    package func violations(of pod: JSON, _ added: KindExtension) -> [KindExtension.Violation] {
         guard level != .privileged else { return [] }
         var checks: PodSecurityChecks = PodSecurityChecks(pod, minor: Self.minor(version) ?? .max)
         checks.run(isRestricted: level == .restricted)
-        return checks.violations + HostAccessChecks.violations(of: pod["spec"])
+        return checks.violations + HostAccessChecks.violations(of: pod["spec"]) + added.hostAccess(pod["spec"])
     }
 
     /// `PodSecurity "level:version": ...`; nil if the pod complies.
-    package func complaint(about pod: JSON) -> String? {
-        complaint(listing: violations(of: pod))
+    package func complaint(about pod: JSON, _ added: KindExtension) -> String? {
+        complaint(listing: violations(of: pod, added))
     }
 
     func complaint(listing violations: [(control: String, detail: String)]) -> String? {

@@ -9,8 +9,7 @@ package enum BuiltInKinds {
         .replicaSet, .deployment, .statefulSet, .daemonSet, .controllerRevision, .job, .cronJob,
         .endpointSlice, .event, .leaseResource, .role, .clusterRole, .roleBinding,
         .clusterRoleBinding,
-        .customResourceDefinition.with(.frames, .condition("Established")), .model.with(.parts),
-        .servingRuntime.with(.parts), .modelDeployment.withModelTraits,
+        .customResourceDefinition.with(.frames, .condition("Established")),
         .persistentVolume, .persistentVolumeClaim, .storageClass, .endpoints, .ingress,
         .ingressClass, .networkPolicy, .ipAddress, .serviceCIDR, .limitRange, .resourceQuota,
         .priorityClass, .podDisruptionBudget, .horizontalPodAutoscaler, .runtimeClass,
@@ -21,12 +20,6 @@ package enum BuiltInKinds {
         .volumeAttributesClass, .deviceClass, .resourceClaim, .resourceClaimTemplate,
         .resourceSlice,
     ]
-
-    /// The traits of an object's kind; the defaults for a custom resource.
-    package static func traits(of object: JSON) -> KindTraits {
-        let (version, kind) = (object["apiVersion"].stringValue, object["kind"].stringValue)
-        return all.first { $0.kind == kind && $0.apiVersion == version }?.traits ?? KindTraits()
-    }
 
     /// Kinds of requests and answers that are never stored, by their place in the API.
     package static let virtual: [VirtualKind] = [
@@ -79,17 +72,8 @@ package struct VirtualKind: Sendable {
 }
 
 extension KindDefinition {
-    fileprivate var withModelTraits: KindDefinition {
-        var kind: KindDefinition = with(.rest, .condition("Ready"))
-        kind.traits.rolloutHistory = .status
-        kind.traits.replicaCounts = KindTraits.ReplicaCounts(
-            desired: ["spec.replicas", "status.replicas"], fallback: 0,
-            ready: "status.readyReplicas")
-        return kind
-    }
-
     /// The traits of a kind that is not from the catalog.
-    fileprivate func with(
+    package func with(
         _ rank: KindTraits.RestoreRank, _ readiness: KindTraits.Readiness = .exists
     ) -> KindDefinition {
         var kind = self

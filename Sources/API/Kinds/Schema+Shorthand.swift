@@ -1,25 +1,25 @@
-import ResourceModel
+package import ResourceModel
 
 // The words in which the kinds are written down.
 
 extension Schema {
     /// Any text.
-    static let text = Schema.string(StringRules())
+    package static let text = Schema.string(StringRules())
     /// A whole number of 32 bits.
-    static let int32 = Schema.integer(IntegerRules())
+    package static let int32 = Schema.integer(IntegerRules())
     /// A whole number of 64 bits.
-    static let int64 = Schema.integer(IntegerRules(is32Bit: false))
+    package static let int64 = Schema.integer(IntegerRules(is32Bit: false))
     /// Any number.
-    static let number = Schema.number(NumberRules())
+    package static let number = Schema.number(NumberRules())
     /// A JSON schema, which may hold others.
     static let jsonSchema = Schema.reference(ObjectSchema.apiExtensions + "JSONSchemaProps")
 
     /// One of these texts.
-    static func oneOf(_ allowed: String...) -> Schema { .string(StringRules(allowed: allowed)) }
+    package static func oneOf(_ allowed: String...) -> Schema { .string(StringRules(allowed: allowed)) }
 
     /// A list whose items are told apart by `keys` if there are any, else one value; a strategic
     /// merge patch goes by `mergeKey`.
-    static func list(
+    package static func list(
         _ items: Schema, keys: [String] = [], mergeKey: String? = nil, retainsKeys: Bool = false
     ) -> Schema {
         .array(
@@ -37,7 +37,7 @@ extension Schema {
     }
 
     /// Values by name.
-    static func map(of values: Schema) -> Schema { .map(MapSchema(of: values)) }
+    package static func map(of values: Schema) -> Schema { .map(MapSchema(of: values)) }
 
     /// Values by name, owned as one.
     static func atomicMap(of values: Schema) -> Schema {
@@ -47,7 +47,7 @@ extension Schema {
 
 extension ObjectSchema {
     /// A kind of object: its group and version, its kind, its metadata and its own fields.
-    static func resource(_ name: String, _ summary: String, _ fields: [Field]) -> ObjectSchema {
+    package static func resource(_ name: String, _ summary: String, _ fields: [Field]) -> ObjectSchema {
         ObjectSchema(
             name, summary,
             [

@@ -4,11 +4,6 @@ package enum HostAccess {
     /// Whether a container of this image is a process of the node, with the node's files.
     package static func isHostImage(_ image: String) -> Bool { image.isEmpty || image == "host" }
 
-    /// Whether a model of this URI is read from the node's file system.
-    package static func isNodeFile(_ uri: String) -> Bool {
-        String(decoding: uri.utf8.prefix(5), as: UTF8.self).lowercased() == "file:"
-    }
-
     /// The Pod Security level that forbids host access in a namespace; nil if none does.
     /// As in admission, an unknown level counts as `restricted`.
     package static func forbiddingLevel(of namespace: JSON) -> String? {

@@ -1,5 +1,3 @@
-package import ServiceModel
-
 /// Gives out the addresses of a range, each once. One bit for each address up to the highest in
 /// use is all it remembers.
 package struct AddressPool: Sendable {

@@ -1,5 +1,3 @@
-package import ServiceModel
-
 /// Where the virtual addresses of services are.
 package enum ServiceAddresses {
     /// The name service has this one.

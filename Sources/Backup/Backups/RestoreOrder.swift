@@ -5,12 +5,18 @@ internal import StoreModel
 
 typealias RestoreRank = KindTraits.RestoreRank
 
+extension RestoreSelection {
+    static func ranks(of kinds: [KindDefinition]) -> [String: RestoreRank] {
+        Dictionary(
+            uniqueKeysWithValues: kinds.map { kind -> (String, RestoreRank) in
+                let suffix: String = kind.group.isEmpty ? "" : "." + kind.group
+                return (kind.resource + suffix, kind.traits.restoreRank)
+            })
+    }
+}
+
 extension KindTraits.RestoreRank {
-    private static let builtIn: [String: Self] = Dictionary(
-        uniqueKeysWithValues: BuiltInKinds.all.map { kind -> (String, KindTraits.RestoreRank) in
-            let suffix: String = kind.group.isEmpty ? "" : "." + kind.group
-            return (kind.resource + suffix, kind.traits.restoreRank)
-        })
+    private static let builtIn: [String: Self] = RestoreSelection.ranks(of: BuiltInKinds.all)
 
     init(_ name: ObjectName) { self = Self.builtIn[name.kind] ?? .rest }
 
@@ -29,6 +35,7 @@ struct RestoreOrder {
 
     init(_ image: BackupImage, _ selection: RestoreSelection) {
         var found: [(name: ObjectName, rank: RestoreRank, uid: String?)] = []
+        let added = RestoreSelection.ranks(of: selection.addedKinds)
         var owners: [String: [String]] = [:]
         var reader = BackupReader(image, range: .prefix(ObjectName.root))
         while let saved = reader.next() {
@@ -36,7 +43,7 @@ struct RestoreOrder {
             // What is no object has no owner.
             let object = try? JSON(parsing: saved.value)
             let references = object["metadata"]["ownerReferences"].arrayValue ?? []
-            let rank = RestoreRank(name)
+            let rank = added[name.kind] ?? RestoreRank(name)
             let waits = !references.isEmpty && !rank.precedesOwners
             let uid = waits ? object["metadata"]["uid"].stringValue : nil
             found.append((name, rank, uid))

@@ -1,5 +1,5 @@
 package import Primitives
-internal import ResourceModel
+package import ResourceModel
 package import StoreModel
 
 /// What of a backup goes back into a store that runs.
@@ -13,6 +13,8 @@ package struct RestoreSelection: Sendable {
     package var objects: [(kind: String, name: String)] = []
     /// Objects that have an owner too, which others make again from it.
     package var includesOwned = false
+    /// The server's kinds besides the built-in ones, for their place in the order.
+    package var addedKinds: [KindDefinition] = []
 
     /// Everything but what others make again.
     package init() {}

@@ -92,7 +92,7 @@ static void become(
 ) {
     reset_signals();
     AT(SESSION);
-    NEED(setsid());
+    if (!process->keeps_session) NEED(setsid());
     /* Moved clear of 0, 1 and 2 first, so that no dup2 below overwrites one still needed. */
     int standard[3];
     for (int index = 0; index < 3; index += 1) {
@@ -137,7 +137,7 @@ static void become(
         NEED(syscall(SYS_setresuid, user, user, user));
     }
     AT(DIRECTORY);
-    NEED(chdir(process->working_directory));
+    if (process->working_directory[0] != 0) NEED(chdir(process->working_directory));
     /* After the change of user, which would clear it. */
     if (process->parent_death_signal != 0) {
         NEED(prctl(PR_SET_PDEATHSIG, process->parent_death_signal));

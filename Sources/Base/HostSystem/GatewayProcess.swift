@@ -6,17 +6,15 @@ package enum GatewayProcess {
     /// - Returns: its process ID, for `hasEnded`.
     package static func start(
         program: String, verb: String, directory: String
-    ) throws(RuntimeFailure) -> Int32 {
-        let standard: [Descriptor] = try host { () throws(HostFailure) in
-            try HostFiles.makeFolder(directory)
-            let log: Descriptor = try HostFiles.open(
-                directory + "/log", O_WRONLY | O_CREAT | O_APPEND)
-            return [try HostFiles.open("/dev/null", O_RDONLY), log, log]
-        }
-        return try ProcessStart(
-            path: program, arguments: ["keelson", verb, directory], environment: [],
-            standard: standard
-        ).start()
+    ) throws(HostFailure) -> Int32 {
+        try HostFiles.makeFolder(directory)
+        let log: Descriptor = try HostFiles.open(directory + "/log", O_WRONLY | O_CREAT | O_APPEND)
+        let files: [Descriptor] = [try HostFiles.open("/dev/null", O_RDONLY), log, log]
+        defer { withExtendedLifetime(files) {} }
+        var spawn: Spawn = Spawn(
+            path: program, arguments: ["keelson", verb, directory], standard: files.map(\.number))
+        (spawn.environment, spawn.workingDirectory) = ([], "/")
+        return try spawn.start()
     }
 
     /// Reaps a gateway that this process started.

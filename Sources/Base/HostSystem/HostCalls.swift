@@ -3,10 +3,10 @@ internal import Glibc
 /// What all calls of the operating system here share.
 ///
 /// SAFETY: the C library's text for an errno is copied before anything else runs.
-enum HostCalls {
+package enum HostCalls {
     /// Makes a call until no signal interrupts it.
     @discardableResult
-    static func check<Number: SignedInteger>(
+    package static func check<Number: SignedInteger>(
         _ operation: String, _ path: String, _ call: () -> Number
     ) throws(HostFailure) -> Number {
         while true {
@@ -18,17 +18,10 @@ enum HostCalls {
     }
 
     /// An errno in words, with a small letter.
-    static func words(_ code: Int32) -> String {
+    package static func words(_ code: Int32) -> String {
         let text = unsafe String(cString: strerror(code))
         return text.prefix(1).lowercased() + text.dropFirst()
     }
-}
-
-/// Calls the operating system; what it refuses is the runtime's failure.
-package func host<Result>(
-    _ body: () throws(HostFailure) -> Result
-) throws(RuntimeFailure) -> Result {
-    do { return try body() } catch { throw .host(error) }
 }
 
 /// The times that this module needs.
@@ -48,9 +41,32 @@ package final class Descriptor: Sendable {
     /// Its number.
     package let number: Int32
 
-    init(_ number: Int32) {
+    package init(_ number: Int32) {
         self.number = number
     }
 
     deinit { close(number) }
+}
+
+/// A refusal of the operating system.
+package struct HostFailure: Error, Equatable, Sendable, CustomStringConvertible {
+    /// What was tried, as in `open`.
+    package var operation: String
+    /// The file or folder concerned; empty where there is none.
+    package var path: String
+    /// The errno value.
+    package var code: Int32
+
+    /// A refusal with its errno.
+    package init(_ operation: String, _ path: String, _ code: Int32) {
+        self.operation = operation
+        self.path = path
+        self.code = code
+    }
+
+    /// As Go says it: `open /a/b: no such file or directory`.
+    package var description: String {
+        let words = HostCalls.words(code)
+        return path.isEmpty ? "\(operation): \(words)" : "\(operation) \(path): \(words)"
+    }
 }

@@ -228,5 +228,5 @@ package enum HostFiles {
 
 extension mode_t {
     /// The file type bits.
-    var kind: mode_t { self & S_IFMT }
+    package var kind: mode_t { self & S_IFMT }
 }

@@ -2,13 +2,13 @@ internal import CProcess
 internal import Glibc
 
 /// Two connected descriptors, closed when nobody has them any more.
-struct Pipe {
+package struct Pipe {
     /// What is written to the other end comes out here.
-    let reader: Descriptor
-    let writer: Descriptor
+    package let reader: Descriptor
+    package let writer: Descriptor
 
     // SAFETY: the kernel fills a local.
-    init() throws(HostFailure) {
+    package init() throws(HostFailure) {
         var ends: [Int32] = [-1, -1]
         try HostCalls.check("pipe", "") { unsafe keelson_make_pipe(&ends) }
         reader = Descriptor(ends[0])
@@ -17,12 +17,12 @@ struct Pipe {
 }
 
 /// A terminal: what the process has, and what whoever sits before it has.
-struct Terminal {
-    let near: Descriptor
-    let far: Descriptor
+package struct Terminal {
+    package let near: Descriptor
+    package let far: Descriptor
 
     // SAFETY: as above.
-    init() throws(HostFailure) {
+    package init() throws(HostFailure) {
         var ends: [Int32] = [-1, -1]
         try HostCalls.check("open", "/dev/ptmx") { unsafe keelson_make_terminal(&ends) }
         near = Descriptor(ends[0])
@@ -32,7 +32,7 @@ struct Terminal {
 
 extension Descriptor {
     /// Reads and writes that would have to wait answer EAGAIN instead.
-    func makeNonBlocking() throws(HostFailure) {
+    package func makeNonBlocking() throws(HostFailure) {
         try HostCalls.check("fcntl", "") { fcntl(number, F_SETFL, O_NONBLOCK) }
     }
 }

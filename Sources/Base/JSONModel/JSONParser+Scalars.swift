@@ -124,6 +124,7 @@ extension JSONParser {
                 return .integer(Int64(truncatingIfNeeded: 0 &- magnitude))
             }
             if !isNegative, let value = Int64(exactly: magnitude) { return .integer(value) }
+            if keepsDigits, !isNegative { return .string(String(magnitude)) }
         }
         let text = String(decoding: bytes[start..<position], as: UTF8.self)
         guard let value = Double(text), value.isFinite else {

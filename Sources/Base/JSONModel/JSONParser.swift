@@ -15,6 +15,8 @@ struct JSONParser {
     var position = 0
     /// Paths of members that stood in their object before, as in `spec.containers[0].name`.
     var duplicates: [String] = []
+    /// Whether a whole number beyond `Int64` becomes its digits as a string, not a `Double`.
+    var keepsDigits = false
 
     init(_ bytes: Bytes) {
         self.bytes = bytes
@@ -252,6 +254,14 @@ extension JSON {
     /// Parses a text and adds the paths of members that stand twice in one object, 100 at most.
     public init(parsing bytes: Bytes, duplicates: inout [String]) throws(JSONError) {
         var parser = JSONParser(bytes)
+        self = try parser.document()
+        duplicates += parser.duplicates
+    }
+
+    /// The same for protobuf's JSON, where a `uint64` must stay exact and may as well be a string.
+    package init(parsingProtobuf bytes: Bytes, duplicates: inout [String]) throws(JSONError) {
+        var parser = JSONParser(bytes)
+        parser.keepsDigits = true
         self = try parser.document()
         duplicates += parser.duplicates
     }

@@ -188,7 +188,7 @@ extension GRPCClientCall {
         }
         if queue.isEmpty, hasAllRequests {
             isSent = true
-            return .ended(filled, trailers: [])
+            return .ended(filled, trailers: .text([]))
         }
         if filled == 0 {
             isDeferred = true

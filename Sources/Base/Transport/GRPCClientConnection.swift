@@ -1,4 +1,3 @@
-internal import CNGHTTP2
 package import NIOCore
 internal import Primitives
 internal import Wire
@@ -6,16 +5,13 @@ internal import Wire
 /// A connection to a gRPC server: an nghttp2 client session fed from the channel. Belongs to the
 /// channel's event loop.
 ///
-/// SAFETY: the session and everything it calls back live on the channel's event loop; the
-/// session's user data is this object, which deletes the session before it goes away.
-@safe
+/// SAFETY: pointers that the session hands over are used during the call only.
 package final class GRPCClientConnection: ChannelInboundHandler {
     /// Bytes come in …
     package typealias InboundIn = ByteBuffer
     /// … and go out.
     package typealias OutboundOut = ByteBuffer
 
-    private static let writeBytesMax = 256 << 10
     /// Seconds between pings, which keep an idle connection from dying unnoticed. Who says
     /// nothing from one to the next is taken for gone.
     private static let pingSeconds: Int64 = 30
@@ -23,7 +19,7 @@ package final class GRPCClientConnection: ChannelInboundHandler {
     /// What was dialled, for `:authority`.
     private let authority: String
     private let isSecure: Bool
-    private var session: OpaquePointer?
+    private var session: HTTP2Session?
     private var context: ChannelHandlerContext?
     private var calls: [Int32: GRPCClientCall] = [:]
     private var isFlushScheduled = false
@@ -42,18 +38,14 @@ package final class GRPCClientConnection: ChannelInboundHandler {
         self.isSecure = isSecure
     }
 
-    deinit {
-        if let session = unsafe session { unsafe nghttp2_session_del(session) }
-    }
-
     /// Whether new calls can be made.
     package var isUsable: Bool { context != nil && !isDraining }
 
     /// The channel is there.
     package func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
-        unsafe session = HTTP2ClientCallbacks.makeSession(for: self)
-        unsafe HTTP2ClientCallbacks.submitSettings(session)
+        // Windows open when the reader has taken what came: that is the back-pressure.
+        session = HTTP2Session(HTTP2Options(isServer: false, streamWindowBytes: 4 << 20), delegate: self)
         schedulePing()
         scheduleFlush()
     }
@@ -78,13 +70,9 @@ package final class GRPCClientConnection: ChannelInboundHandler {
     /// Bytes have arrived.
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let buffer = unwrapInboundIn(data)
-        guard unsafe session != nil else { return }
+        guard let session else { return }
         hasHeard = true
-        let taken = unsafe buffer.withUnsafeReadableBytes { bytes in
-            unsafe nghttp2_session_mem_recv(
-                session, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), bytes.count)
-        }
-        if taken < 0 {
+        if !session.receive(buffer) {
             problem = "the server does not speak HTTP/2"
             context.close(promise: nil)
         }
@@ -103,7 +91,7 @@ package final class GRPCClientConnection: ChannelInboundHandler {
         _ receiver: any GRPCAnswerReceiver
     ) -> GRPCClientCall {
         let call = GRPCClientCall(self, receiver)
-        guard isUsable, let context, let session = unsafe session else {
+        guard isUsable, let context, let session else {
             call.closed(problem: problem, mayHaveRun: false)
             return call
         }
@@ -116,7 +104,7 @@ package final class GRPCClientConnection: ChannelInboundHandler {
             headers.append(("grpc-timeout", "\(max(1, timeout.nanoseconds / 1_000_000))m"))
             call.expire(after: timeout, on: context.eventLoop)
         }
-        call.id = unsafe HTTP2ClientCallbacks.submitRequest(session, headers + metadata)
+        call.id = session.request(.text(headers + metadata), hasBody: true)
         guard call.id > 0 else {
             call.closed(problem: "no stream is left on the connection", mayHaveRun: false)
             retire()
@@ -160,14 +148,14 @@ package final class GRPCClientConnection: ChannelInboundHandler {
         guard let context else { return }
         context.eventLoop.assumeIsolated().scheduleTask(in: .seconds(Self.pingSeconds)) {
             [weak self] in
-            guard let self, let session = unsafe self.session else { return }
+            guard let self, let session = self.session else { return }
             // For a process that stands still its system goes on taking what is sent.
             guard self.hasHeard else {
                 self.close("the server does not respond")
                 return
             }
             self.hasHeard = false
-            unsafe nghttp2_submit_ping(session, UInt8(NGHTTP2_FLAG_NONE.rawValue), nil)
+            session.ping()
             self.scheduleFlush()
             self.schedulePing()
         }
@@ -185,35 +173,19 @@ package final class GRPCClientConnection: ChannelInboundHandler {
     }
 
     private func flush() {
-        guard let context, let session = unsafe session else { return }
-        var wrote = false
-        while context.channel.isWritable {
-            var buffer = context.channel.allocator.buffer(capacity: 4_096)
-            while buffer.readableBytes < Self.writeBytesMax {
-                var data: UnsafePointer<UInt8>?
-                let count = unsafe nghttp2_session_mem_send(session, &data)
-                guard count > 0, let start = unsafe data else { break }
-                unsafe buffer.writeBytes(UnsafeRawBufferPointer(start: start, count: count))
-            }
-            guard buffer.readableBytes > 0 else { break }
-            context.write(wrapOutboundOut(buffer), promise: nil)
-            wrote = true
-        }
-        if wrote { context.flush() }
+        guard let context, let session else { return }
+        session.flush(to: context)
         // A write that fails closes the channel at once, and with it the session is gone.
-        guard unsafe self.session != nil else { return }
+        guard self.session != nil else { return }
         // Once the server has broken a rule, the session neither listens nor tells of it.
-        let isOver =
-            unsafe nghttp2_session_want_read(session) == 0
-            && nghttp2_session_want_write(session) == 0
+        let isOver = session.isOver
         if isOver { close(isDraining ? problem : "HTTP/2 protocol error") }
     }
 
     private func vanish() {
-        guard unsafe session != nil else { return }
+        guard session != nil else { return }
         context = nil
-        unsafe nghttp2_session_del(session)
-        unsafe session = nil
+        session = nil
         let open = calls.keys.sorted().compactMap { calls[$0] }
         calls = [:]
         retire()
@@ -225,42 +197,49 @@ package final class GRPCClientConnection: ChannelInboundHandler {
 }
 
 /// What the session reports.
-extension GRPCClientConnection {
-    func header(_ id: Int32, _ name: String, _ value: String) {
-        calls[id]?.header(name, value)
+extension GRPCClientConnection: HTTP2SessionDelegate {
+    package func begins(_ id: Int32) {}
+
+    package func received(
+        _ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>
+    ) -> Bool {
+        unsafe calls[id]?.header(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
+        return true
+    }
+
+    package func received(_ frame: HTTP2Frame) {
+        if frame.kind == .settings { wasGreeted() }
+        if frame.kind == .goAway { goAway() }
+        if frame.endsStream { answered(frame.id) }
     }
 
     // SAFETY: the buffer is valid during the call, which copies it.
-    func received(_ id: Int32, _ bytes: UnsafeRawBufferPointer) {
-        guard let session = unsafe session else { return }
-        // One slow call must not hold up the others.
-        unsafe nghttp2_session_consume_connection(session, bytes.count)
+    package func received(_ id: Int32, _ bytes: UnsafeRawBufferPointer) {
+        guard let session else { return }
         if let call = calls[id] {
             unsafe call.received(bytes)
         } else {
-            unsafe nghttp2_session_consume_stream(session, id, bytes.count)
+            session.consume(bytes.count, on: id)
         }
     }
 
-    func closed(_ id: Int32, code: UInt32) {
+    package func closed(_ id: Int32, code: HTTP2ErrorCode) {
         guard let call = calls.removeValue(forKey: id) else { return }
-        let isReset = code != NGHTTP2_NO_ERROR.rawValue
+        let isReset = code != .noError
         call.closed(
             problem: isReset
-                ? "the server reset the call (HTTP/2 error \(code))"
+                ? "the server reset the call (HTTP/2 error \(code.rawValue))"
                 : "the server ended the call without a status",
-            mayHaveRun: code != NGHTTP2_REFUSED_STREAM.rawValue)
+            mayHaveRun: code != .refusedStream)
         closeIfDone()
     }
 
     /// The server has said all it will: the call is over, whether or not we have more to say. Only
     /// a stream of which both sides have ended is closed by itself.
     func answered(_ id: Int32) {
-        guard let session = unsafe session, calls[id]?.isSent == false else { return }
-        let code = NGHTTP2_NO_ERROR.rawValue
-        unsafe nghttp2_submit_rst_stream(
-            session, UInt8(NGHTTP2_FLAG_NONE.rawValue), id, code)
-        closed(id, code: code)
+        guard let session, calls[id]?.isSent == false else { return }
+        session.reset(id, .noError)
+        closed(id, code: .noError)
         scheduleFlush()
     }
 
@@ -278,7 +257,7 @@ extension GRPCClientConnection {
     }
 
     // SAFETY: the buffer is nghttp2's, of the size it says, for the time of the call.
-    func fill(_ id: Int32, _ target: UnsafeMutableRawBufferPointer) -> HTTP2Fill {
+    package func fill(_ id: Int32, _ target: UnsafeMutableRawBufferPointer) -> HTTP2Fill {
         guard let call = calls[id] else { return .failed }
         return unsafe call.fill(target)
     }
@@ -287,26 +266,25 @@ extension GRPCClientConnection {
 /// What calls ask for.
 extension GRPCClientConnection {
     func outgoingChanged(_ call: GRPCClientCall) {
-        guard let session = unsafe session else { return }
+        guard let session else { return }
         if call.isDeferred {
             call.isDeferred = false
-            unsafe nghttp2_session_resume_data(session, call.id)
+            session.resume(call.id)
         }
         scheduleFlush()
     }
 
     func consume(_ call: GRPCClientCall, _ count: Int) {
-        guard let session = unsafe session else { return }
-        unsafe nghttp2_session_consume_stream(session, call.id, count)
+        guard let session else { return }
+        session.consume(count, on: call.id)
         scheduleFlush()
     }
 
     func reset(_ call: GRPCClientCall) {
-        guard let session = unsafe session, calls.removeValue(forKey: call.id) != nil else {
+        guard let session, calls.removeValue(forKey: call.id) != nil else {
             return
         }
-        unsafe nghttp2_submit_rst_stream(
-            session, UInt8(NGHTTP2_FLAG_NONE.rawValue), call.id, UInt32(NGHTTP2_CANCEL.rawValue))
+        session.reset(call.id, .cancel)
         scheduleFlush()
         closeIfDone()
     }

@@ -1,27 +1,20 @@
-internal import CNGHTTP2
 internal import NIOCore
 internal import Primitives
 
 /// One HTTP/2 connection: an nghttp2 session fed from the channel. What it has to send is drained
 /// once for each turn of the loop.
 ///
-/// SAFETY: the session and everything it calls back live on the channel's event loop; the
-/// session's user data is this object, which deletes the session before it goes away. Pointers
-/// that callbacks receive are used during the callback only.
-@safe
+/// SAFETY: pointers that the session hands over are used during the call only.
 final class HTTP2Connection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
-
-    /// Bytes handed to the channel in one write.
-    private static let writeBytesMax = 256 << 10
 
     private let router: any StreamRouter
     private let turn: LoopTurn
     private let limits: HTTP2Limits
     let peerCertificate: Bytes?
     var hasInvalidPeerCertificate = false
-    private var session: OpaquePointer?
+    private var session: HTTP2Session?
     private var context: ChannelHandlerContext?
     var remoteIP: String? { context?.channel.remoteAddress?.ipAddress }
     var streams: [Int32: HTTPStream] = [:]
@@ -65,14 +58,9 @@ final class HTTP2Connection: ChannelInboundHandler {
         outgoing = OutgoingBytes(total: turn.outgoing)
     }
 
-    deinit {
-        if let session = unsafe session { unsafe nghttp2_session_del(session) }
-    }
-
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
-        unsafe session = HTTP2Callbacks.makeSession(for: self, limits)
-        unsafe HTTP2Callbacks.submitSettings(session, limits)
+        session = HTTP2Session(HTTP2Options(limits), delegate: self)
         turn.markDirty(self)
     }
 
@@ -92,16 +80,11 @@ final class HTTP2Connection: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let buffer = unwrapInboundIn(data)
-        guard !isClosing, unsafe session != nil else { return }
+        guard !isClosing, let session else { return }
         liveliness.heard = .now()
-        let taken = unsafe buffer.withUnsafeReadableBytes { bytes in
-            unsafe nghttp2_session_mem_recv(
-                session, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), bytes.count)
-        }
-        if taken < 0 {
+        if !session.receive(buffer) {
             // Bad magic or a flood: tell the client, and hang up once that is written.
-            unsafe nghttp2_session_terminate_session(
-                session, UInt32(NGHTTP2_PROTOCOL_ERROR.rawValue))
+            session.terminate(.protocolError)
             isClosing = true
         }
         turn.markDirty(self)
@@ -114,27 +97,12 @@ final class HTTP2Connection: ChannelInboundHandler {
 
     /// Writes what the session has to send, as far as the channel has room.
     func flush() {
-        guard let context, let session = unsafe session else { return }
-        var wrote = false
-        while context.channel.isWritable {
-            var buffer = context.channel.allocator.buffer(capacity: 4_096)
-            while buffer.readableBytes < Self.writeBytesMax {
-                var data: UnsafePointer<UInt8>?
-                let count = unsafe nghttp2_session_mem_send(session, &data)
-                guard count > 0, let start = unsafe data else { break }
-                unsafe buffer.writeBytes(UnsafeRawBufferPointer(start: start, count: count))
-            }
-            guard buffer.readableBytes > 0 else { break }
-            context.write(wrapOutboundOut(buffer), promise: nil)
-            wrote = true
-        }
-        if wrote { context.flush() }
+        guard let context, let session else { return }
+        session.flush(to: context)
         // A write that fails closes the channel at once, and with it the session is gone.
-        guard unsafe self.session != nil else { return }
+        guard self.session != nil else { return }
         tellRelieved()
-        let isOver =
-            unsafe nghttp2_session_want_read(session) == 0
-            && nghttp2_session_want_write(session) == 0
+        let isOver = session.isOver
         if isClosing, isOver || context.channel.isWritable {
             context.close(promise: nil)
         } else if isOver {
@@ -144,11 +112,8 @@ final class HTTP2Connection: ChannelInboundHandler {
 
     /// Asks the client to open no more streams; those that are open may finish.
     func shutDown() {
-        guard unsafe session != nil else { return }
-        let last = unsafe nghttp2_session_get_last_proc_stream_id(session)
-        _ = unsafe nghttp2_submit_goaway(
-            session, UInt8(NGHTTP2_FLAG_NONE.rawValue), last,
-            UInt32(NGHTTP2_NO_ERROR.rawValue), nil, 0)
+        guard let session else { return }
+        session.goAway()
         turn.markDirty(self)
     }
 
@@ -169,11 +134,11 @@ final class HTTP2Connection: ChannelInboundHandler {
     /// Asks a client that has been silent whether it is there, and hangs up on one that does not
     /// answer; to be called now and then.
     func checkLiveliness(_ now: NIODeadline) {
-        guard let session = unsafe session else { return }
+        guard let session else { return }
         switch liveliness.step(now, limits) {
         case .nothing: break
         case .ask:
-            unsafe nghttp2_submit_ping(session, UInt8(NGHTTP2_FLAG_NONE.rawValue), nil)
+            session.ping()
             turn.markDirty(self)
         case .hangUp: close()
         }
@@ -203,9 +168,8 @@ final class HTTP2Connection: ChannelInboundHandler {
     }
 
     private func vanish() {
-        guard unsafe session != nil else { return }
-        unsafe nghttp2_session_del(session)
-        unsafe session = nil
+        guard session != nil else { return }
+        session = nil
         let open = streams.keys.sorted().compactMap { streams[$0] }
         streams = [:]
         waiting = [:]
@@ -218,14 +182,28 @@ final class HTTP2Connection: ChannelInboundHandler {
 }
 
 /// What the session reports.
-extension HTTP2Connection {
+extension HTTP2Connection: HTTP2SessionDelegate {
+    func begins(_ id: Int32) {
+        opening = IncomingHead(id: id)
+    }
+
+    func received(_ frame: HTTP2Frame) {
+        switch frame.kind {
+        case .settings: greeted()
+        case .ping: pinged()
+        case .request: opened(frame.id)
+        default: break
+        }
+        if frame.endsStream { requestEnded(frame.id) }
+    }
+
     /// A request's header block is complete.
     func opened(_ id: Int32) {
         guard let opening, opening.id == id else { return }
         self.opening = nil
         let isTooLarge = opening.bytes > limits.headerListBytesMax
         guard let head = isTooLarge ? opening.head : opening.finished else {
-            reset(id, NGHTTP2_PROTOCOL_ERROR.rawValue)
+            reset(id, .protocolError)
             return
         }
         let stream = HTTPStream(id: id, head: head, connection: self)
@@ -241,9 +219,10 @@ extension HTTP2Connection {
 
     /// One header of the block that is being read.
     // SAFETY: the buffers are valid during the call, and the cache copies what it keeps.
-    func received(_ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>) {
+    func received(_ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>) -> Bool {
         let bytesMax: Int = limits.headerListBytesMax
         unsafe Self.add(name, value, of: id, to: &opening, &headers, bytesMax: bytesMax)
+        return true
     }
 
     private static func add(
@@ -274,12 +253,8 @@ extension HTTP2Connection {
 
     /// Tells a client that it asks too much, and hangs up.
     private func calmDown(_ text: String) {
-        guard !isClosing, let session = unsafe session else { return }
-        let last = unsafe nghttp2_session_get_last_proc_stream_id(session)
-        let reason = Array(text.utf8)
-        unsafe nghttp2_submit_goaway(
-            session, UInt8(NGHTTP2_FLAG_NONE.rawValue), last,
-            UInt32(NGHTTP2_ENHANCE_YOUR_CALM.rawValue), reason, reason.count)
+        guard !isClosing, let session else { return }
+        session.goAway(.enhanceYourCalm, reason: text)
         isClosing = true
         turn.markDirty(self)
     }
@@ -290,7 +265,7 @@ extension HTTP2Connection {
         guard let stream = stream(id) else { return }
         if let left = stream.announcedBytes {
             guard bytes.count <= left else {
-                reset(id, NGHTTP2_PROTOCOL_ERROR.rawValue)
+                reset(id, .protocolError)
                 return
             }
             stream.announcedBytes = left - bytes.count
@@ -302,14 +277,14 @@ extension HTTP2Connection {
     func requestEnded(_ id: Int32) {
         guard let stream = stream(id) else { return }
         guard stream.announcedBytes ?? 0 == 0 else {
-            reset(id, NGHTTP2_PROTOCOL_ERROR.rawValue)
+            reset(id, .protocolError)
             return
         }
         stream.receiver?.requestEnded()
     }
 
     /// The stream is over.
-    func closed(_ id: Int32) {
+    func closed(_ id: Int32, code: HTTP2ErrorCode) {
         recent = nil
         if !waiting.isEmpty { waiting[id] = nil }
         guard let stream = streams.removeValue(forKey: id) else { return }
@@ -338,7 +313,7 @@ extension HTTP2Connection {
         }
         if stream.mayBeRelieved { relieved.append(stream) }
         if stream.isDrained, stream.isFinished {
-            return .ended(filled, trailers: stream.trailers ?? [])
+            return .ended(filled, trailers: .text(stream.trailers ?? []))
         }
         if filled == 0 {
             stream.isDeferred = true
@@ -355,14 +330,6 @@ extension HTTP2Connection {
     }
 }
 
-/// What a data provider answers.
-enum HTTP2Fill {
-    case filled(Int)
-    case ended(Int, trailers: [(name: String, value: String)])
-    case deferred
-    case failed
-}
-
 extension HTTP2Connection: StreamCarrier {
     func hasRoom(for stream: HTTPStream) -> Bool {
         outgoing?.hasRoom(streamBytes: stream.bufferedBytes) ?? true
@@ -374,40 +341,37 @@ extension HTTP2Connection: StreamCarrier {
     }
 
     func start(_ stream: HTTPStream, status: Int, headers: [(name: String, value: String)]) {
-        guard let session = unsafe session else { return }
+        guard let session else { return }
         pings.hasSent = true
-        unsafe HTTP2Callbacks.submitResponse(
-            session, stream.id, status: status, headers: headers, hasBody: true)
+        session.respond(on: stream.id, status: status, .text(headers), hasBody: true)
         turn.markDirty(self)
     }
 
     func startWithoutBody(
         _ stream: HTTPStream, status: Int, headers: [(name: String, value: String)]
     ) {
-        guard let session = unsafe session else { return }
+        guard let session else { return }
         pings.hasSent = true
-        unsafe HTTP2Callbacks.submitResponse(
-            session, stream.id, status: status, headers: headers, hasBody: false)
+        session.respond(on: stream.id, status: status, .text(headers), hasBody: false)
         turn.markDirty(self)
     }
 
     func outgoingChanged(_ stream: HTTPStream) {
-        guard let session = unsafe session else { return }
+        guard let session else { return }
         if stream.isDeferred {
             stream.isDeferred = false
-            unsafe nghttp2_session_resume_data(session, stream.id)
+            session.resume(stream.id)
         }
         turn.markDirty(self)
     }
 
     func reset(_ stream: HTTPStream, _ reason: ResetReason) {
-        reset(stream.id, reason.rawValue)
+        reset(stream.id, HTTP2ErrorCode(rawValue: reason.rawValue))
     }
 
-    private func reset(_ id: Int32, _ reason: UInt32) {
-        guard let session = unsafe session else { return }
-        unsafe nghttp2_submit_rst_stream(
-            session, UInt8(NGHTTP2_FLAG_NONE.rawValue), id, reason)
+    private func reset(_ id: Int32, _ reason: HTTP2ErrorCode) {
+        guard let session else { return }
+        session.reset(id, reason)
         turn.markDirty(self)
     }
 }

@@ -1,4 +1,5 @@
 internal import Kinds
+internal import ModelKinds
 package import ResourceModel
 
 /// Finds kinds by what people call them. The built-in kinds need no question; only a name that
@@ -8,7 +9,7 @@ package final class ResourceDirectory {
         "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
     let client: ClusterClient
-    private let builtIn = BuiltInKinds.all.map(ResourceKind.init)
+    private let builtIn = BuiltInKinds.served.map(ResourceKind.init)
     private var discovered: [ResourceKind]?
     /// Of definitions that are to be applied.
     private var announced: [ResourceKind] = []

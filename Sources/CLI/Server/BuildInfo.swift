@@ -1,6 +1,6 @@
 internal import CBuildInfo
 
-enum BuildInfo {
+package enum BuildInfo {
     // SAFETY: the C function returns a string literal.
-    static let commit: String = unsafe String(cString: keelson_commit())
+    package static let commit: String = unsafe String(cString: keelson_commit())
 }

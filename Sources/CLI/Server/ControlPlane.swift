@@ -8,7 +8,14 @@ internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
 internal import HTTPClient
+internal import HostSystem
 internal import Logging
+internal import ModelGateway
+internal import ModelKinds
+internal import ModelPlanning
+internal import ModelSources
+internal import ModelStorage
+internal import NetworkAgent
 internal import NodeAgent
 internal import Planning
 internal import PodModel
@@ -36,12 +43,15 @@ struct ControlPlane: Sendable {
         let network: ServiceAgentSettings = machine.network.agentSettings(
             server, isRemote: !machine.roles.contains(.api), nodeName: machine.nodeName,
             nodeDirectory: nodeFolder, address: address)
-        let controllers = ControllerService(
+        var controllers = ControllerService(
             transport, instance: machine.instance, cluster: ClusterFacts(network), isAlone: isAlone,
             clockwork: Self.clockwork, log: log)
+        controllers.addedPlanners = [ModelDeploymentPlanner(), ModelPlanner()]
+        controllers.addedKinds = ModelAPI.kinds
         let gateway: GatewayAgent = GatewayAgent(
             transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
-            program: ProcessInfo.processInfo.executable, clockwork: Self.clockwork, log: log)
+            program: ProcessInfo.processInfo.executable, policy: ModelRoutePolicy(),
+            clockwork: Self.clockwork, log: log)
         let services = ServiceAgent(
             transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)
         let authority: ServerCAPublisher = ServerCAPublisher(
@@ -101,10 +111,10 @@ struct ControlPlane: Sendable {
         let runtime: any ContainerRuntime = engine?.runtime ?? processes
         let node = NodeService(
             settings, transport, runtime: runtime,
-            models: ModelCache(
+            driver: ModelVolumeDriver(ModelCache(
                 folder: nodeFolder + "/models",
                 bounds: ModelShelf.Bounds(bytesMax: machine.modelBytesMax),
-                web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log),
+                web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log)),
             services: services, clockwork: Self.clockwork, log: log)
         pods.serve(node, runtime, engine?.daemon)
         await withDiscardingTaskGroup { [engine] group in

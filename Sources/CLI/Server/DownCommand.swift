@@ -5,6 +5,7 @@ internal import EtcdClient
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
+internal import HostSystem
 internal import Runtimes
 internal import StoreCommands
 
@@ -55,7 +56,7 @@ struct DownCommand: ParsableCommand {
                 "systemd manages this server: first run systemctl stop \(unit)")
         }
         guard kill(server, SIGTERM) == 0 || errno == ESRCH else {
-            throw LifecycleError("cannot stop process \(server): \(HostCommand.describe(errno))")
+            throw LifecycleError("cannot stop process \(server): \(HostCalls.words(errno))")
         }
         let deadline: ContinuousClock.Instant = .now + patience
         while try ServerLock.holder(of: directory)?.process == server {

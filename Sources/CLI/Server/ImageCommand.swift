@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Console
 internal import Containerd
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import PodModel
 internal import ResourceModel

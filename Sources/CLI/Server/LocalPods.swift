@@ -1,5 +1,6 @@
 internal import APIServer
 internal import Containerd
+internal import HostSystem
 internal import Logging
 internal import NodeAgent
 internal import ResourceModel

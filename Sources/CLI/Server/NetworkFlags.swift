@@ -2,6 +2,7 @@ internal import APIServer
 internal import Controllers
 internal import FoundationEssentials
 internal import HostNetwork
+internal import NetworkAgent
 internal import NodeAgent
 internal import ServiceModel
 

@@ -1,4 +1,5 @@
 internal import HostNetwork
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import ServiceModel
@@ -48,7 +49,7 @@ final class NodeAddress: Sendable {
 
     /// The address of the default route's interface. It blocks.
     static func ofMachine(keeping previous: IPv4Address?) -> IPv4Address {
-        guard HostCommand.find("ip") == nil else {
+        guard Spawn.find("ip") == nil else {
             return PodNetworkHost.nodeAddress(keeping: previous) ?? .localhost
         }
         // Loopback mode does not need iproute2.

@@ -1,5 +1,6 @@
 internal import Certificates
 internal import Containerd
+internal import HostSystem
 internal import Logging
 internal import ResourceModel
 internal import Runtimes

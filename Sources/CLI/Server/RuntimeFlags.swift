@@ -1,4 +1,5 @@
 internal import Containerd
+internal import HostSystem
 internal import Runtimes
 
 /// Which container runtime a node uses, and how it reaches registries.

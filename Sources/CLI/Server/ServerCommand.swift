@@ -10,7 +10,9 @@ internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
+internal import HostSystem
 internal import Logging
+internal import ModelKinds
 internal import NIOCore
 internal import Runtimes
 internal import ServiceModel
@@ -127,7 +129,7 @@ struct ServerCommand: ParsableCommand {
         surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
             settings: api, store: store, surroundings: surroundings, podStreams: pods,
-            hooks: hooks, keelsonVersion: ServerVersion.keelson, log: log)
+            hooks: hooks, added: ModelAPI.serverExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let plane = ControlPlane(
             machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
             isAlone: isAlone, log: log)
@@ -144,7 +146,7 @@ struct ServerCommand: ParsableCommand {
                     "cannot listen on \(api.host):\(api.port): "
                         + (error.errnoCode == EADDRNOTAVAIL
                             ? StaleAddress.apiListen.message(IPv4Address(api.host) ?? .localhost)
-                            : HostCommand.describe(error.errnoCode)))
+                            : HostCalls.words(error.errnoCode)))
             }
         }
         if plane.endsPods { await pods.endAll(log) }

@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
+internal import HostSystem
 
 // SAFETY: the C functions are given values and strings that outlive the calls, and keep no pointer.
 
@@ -25,7 +26,7 @@ struct DataDirectory {
     static func append(to path: String) throws -> Int32 {
         let file: Int32 = unsafe open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
         guard file >= 0 else {
-            throw LifecycleError("cannot open \(path): \(HostCommand.describe(errno))")
+            throw LifecycleError("cannot open \(path): \(HostCalls.words(errno))")
         }
         return file
     }
@@ -63,7 +64,7 @@ struct ServerLock: Sendable {
         let file: Int32 = unsafe open(directory.lock, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else {
             if errno == ENOENT { return nil }
-            throw LifecycleError("cannot open \(directory.lock): \(HostCommand.describe(errno))")
+            throw LifecycleError("cannot open \(directory.lock): \(HostCalls.words(errno))")
         }
         defer { close(file) }
         var lock: flock = wholeFile

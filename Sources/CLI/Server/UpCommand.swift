@@ -4,6 +4,7 @@ internal import Containerd
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
+internal import HostSystem
 internal import MachineChecks
 internal import MachineInspection
 
@@ -112,8 +113,9 @@ struct UpCommand: ParsableCommand {
         let nothing: Int32 = unsafe open("/dev/null", O_RDONLY | O_CLOEXEC)
         defer { for file in [log, nothing] { close(file) } }
         let offset: Int = Int(lseek(log, 0, SEEK_END))
-        let server: pid_t = try HostCommand.spawn(
-            program, [program, "server"] + flags, standard: [nothing, log, log])
+        let server: pid_t = try Spawn(
+            path: program, arguments: [program, "server"] + flags, standard: [nothing, log, log]
+        ).start()
         let deadline: ContinuousClock.Instant = .now + Self.patience
         while .now < deadline {
             var status: Int32 = 0

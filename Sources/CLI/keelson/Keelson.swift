@@ -2,9 +2,7 @@ internal import ArgumentParser
 internal import Commands
 internal import Console
 internal import EtcdServer
-internal import Gateway
-internal import NameServer
-internal import Runtimes
+internal import Server
 internal import StoreCommands
 
 /// The one binary: each part of the control plane is a subcommand.
@@ -17,15 +15,12 @@ struct Keelson: ParsableCommand {
         groupedSubcommands: [
             CommandGroup(
                 name: "Cluster",
-                subcommands: [
-                    UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self,
-                    ImageCommand.self, SnapshotCommand.self, DoctorCommand.self,
-                ]),
+                subcommands: ServerCommands.cluster + [SnapshotCommand.self, DoctorCommand.self]),
             CommandGroup(name: "Object", subcommands: ClusterCommands.all),
             CommandGroup(
                 name: "Store",
                 subcommands: [
-                    StoreCommand.self, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
+                    ServerCommands.store, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
                     DefragCommand.self, CheckCommand.self,
                 ]),
             CommandGroup(name: "Other", subcommands: [CompletionCommand.self]),
@@ -33,9 +28,7 @@ struct Keelson: ParsableCommand {
 
     /// Parses the arguments and runs what they ask for.
     static func main() {
-        ContainerShim.runIfAsked(CommandLine.arguments)
-        GatewayMain.runIfAsked(CommandLine.arguments)
-        DNSMain.runIfAsked(CommandLine.arguments)
+        ServerCommands.runHelperIfAsked(CommandLine.arguments)
         TrialServer.runIfAsked(CommandLine.arguments)
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(

@@ -1,9 +1,9 @@
 package import APIClient
 internal import Kinds
 package import Logging
-internal import Planning
+package import Planning
 package import Reconciliation
-internal import ResourceModel
+package import ResourceModel
 internal import ZoneDatabase
 
 /// The controllers of the control plane: everything that makes the actual state follow the
@@ -15,6 +15,10 @@ package struct ControllerService: Sendable {
     private let log: Logger
     private let cluster: ClusterFacts?
     private let isAlone: @Sendable () -> Bool
+    /// The planners of subjects above this one.
+    package var addedPlanners: [any Planner] = []
+    /// Their kinds, which the garbage collector watches too.
+    package var addedKinds: [KindDefinition] = []
 
     /// - Parameter instance: the name of this process among those that run controllers.
     /// - Parameter cluster: nil leaves out the controllers of the network and of in-cluster clients.
@@ -39,7 +43,8 @@ package struct ControllerService: Sendable {
         let election = LeaderElection(settings, client: client, clockwork: clockwork, log: log)
         await election.run(until: stop) { leadership in
             let loop = ControllerLoop(
-                Self.planners + (cluster?.planners ?? []), watching: Self.watched, client: client,
+                Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? []),
+                watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
             let autoscaler: AutoscalerController = AutoscalerController(
                 client, instance: instance, clockwork: clockwork, log: log,
@@ -57,7 +62,6 @@ package struct ControllerService: Sendable {
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
         DisruptionPlanner(), RuntimeClassPlanner(),
         ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
-        ModelDeploymentPlanner(), ModelPlanner(), GarbageCollector(),
     ]
 
     /// What the garbage collector sees beside what the others read: all that may be deleted in the

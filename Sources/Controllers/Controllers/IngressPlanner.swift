@@ -47,7 +47,7 @@ struct IngressPlanner: Planner {
         guard IngressContract.isEntry(service) else {
             let text: String =
                 "Not served: Service \(service.key) lacks the annotation "
-                + "\(GatewayContract.endpointAnnotation): ingress"
+                + "\(ReleasedNames.endpointAnnotation): ingress"
             plan.append(.warning("ServiceNameTaken", text, about: ingress, by: Self.name))
             return plan
         }
@@ -95,7 +95,7 @@ struct IngressPlanner: Planner {
         let metadata: JSON = [
             "name": .string(Self.entry.name), "namespace": .string(Self.entry.namespace),
             "labels": [Self.managerLabel: .string(Self.name)],
-            "annotations": [GatewayContract.endpointAnnotation: "ingress"],
+            "annotations": [ReleasedNames.endpointAnnotation: "ingress"],
         ]
         let ports: JSON = [["name": "http", "port": 80], ["name": "https", "port": 443]]
         return [

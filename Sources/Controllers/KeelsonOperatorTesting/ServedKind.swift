@@ -9,6 +9,9 @@ struct ServedKind: Sendable {
             kind: definition.groupVersionKind, plural: definition.resource,
             isNamespaced: definition.isNamespaced, hasStatus: definition.hasStatus,
             shape: { ObjectShape(definition.schema) })
+    } + ReleasedNames.resources.sorted { $0.value < $1.value }.map { kind, plural in
+        ServedKind(
+            kind: kind, plural: plural, isNamespaced: true, hasStatus: true, shape: { customShape })
     }
 
     var kind: GroupVersionKind

@@ -105,13 +105,4 @@ extension GroupVersionKind {
     /// A kind of custom resources.
     package static let customResourceDefinition = GroupVersionKind(
         group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition")
-    /// A trained model.
-    public static let model = GroupVersionKind(
-        group: "models.keelson.dev", version: "v1alpha1", kind: "Model")
-    /// What serves models of some formats.
-    public static let servingRuntime = GroupVersionKind(
-        group: "models.keelson.dev", version: "v1alpha1", kind: "ServingRuntime")
-    /// A model that is served.
-    public static let modelDeployment = GroupVersionKind(
-        group: "models.keelson.dev", version: "v1alpha1", kind: "ModelDeployment")
 }

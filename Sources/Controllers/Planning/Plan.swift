@@ -1,4 +1,4 @@
-import ResourceModel
+package import ResourceModel
 
 /// What is to be done about one object: the answer of a planner. Actions are in the order in
 /// which they are to be performed, save that those of one of its `stages` need not wait for each
@@ -43,7 +43,7 @@ extension Plan: CustomStringConvertible {
 
 extension Plan {
     /// Tells what happened to an object.
-    mutating func emit(
+    package mutating func emit(
         _ type: EventNote.Kind, _ reason: String, _ message: String, about object: some ObjectView,
         by component: String
     ) {
@@ -55,7 +55,7 @@ extension Plan {
     }
 
     /// Sets an object's status, if that changes it.
-    mutating func updateStatus(of object: some ObjectView, to status: JSON) {
+    package mutating func updateStatus(of object: some ObjectView, to status: JSON) {
         guard object.json["status"] ?? .emptyObject != status else { return }
         append(
             .updateStatus(

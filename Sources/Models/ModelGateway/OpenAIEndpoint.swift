@@ -1,5 +1,7 @@
-internal import FoundationEssentials
+internal import Gateway
 internal import GatewayModel
+internal import JSONModel
+internal import ModelRouting
 internal import NIOCore
 
 /// One address for all models of a namespace, as OpenAI clients expect it: `/v1/models` lists
@@ -40,8 +42,8 @@ struct OpenAIEndpoint {
     private func describe(_ path: Substring, to client: any MessageStream) {
         func entry(_ live: LiveRoute) -> String {
             let route: Route = live.balancer.route
-            return "{\"id\":\(jsonString(route.name)),\"object\":\"model\",\"created\":0,"
-                + "\"owned_by\":\(jsonString(route.namespace))}"
+            return "{\"id\":\(JSON.string(route.name).encodedText),\"object\":\"model\",\"created\":0,"
+                + "\"owned_by\":\(JSON.string(route.namespace).encodedText)}"
         }
         let prefix: String = "/v1/models/"
         if path == "/v1/models" || path == prefix {
@@ -60,7 +62,7 @@ struct OpenAIEndpoint {
     private func forward(_ request: MessageHead, _ body: ByteBuffer, from client: any MessageStream)
     {
         guard let text = JSONMembers.value(of: "model", in: Array(body.readableBytesView)),
-            let name = try? JSONDecoder().decode(String.self, from: Data(text))
+            let name = (try? JSON(parsing: Array(text))).stringValue
         else {
             return refuse(
                 client, 400, "missing_model",
@@ -79,14 +81,7 @@ struct OpenAIEndpoint {
     {
         client.respond(
             status: status, type: "application/json",
-            "{\"error\":{\"message\":\(jsonString(text)),\"type\":\"invalid_request_error\","
+            "{\"error\":{\"message\":\(JSON.string(text).encodedText),\"type\":\"invalid_request_error\","
                 + "\"param\":null,\"code\":\"\(code)\"}}\n")
     }
-}
-
-func jsonString(_ text: String) -> String {
-    let encoder: JSONEncoder = JSONEncoder()
-    encoder.outputFormatting = .withoutEscapingSlashes
-    // Encoding a string cannot fail.
-    return (try? encoder.encode(text)).map { String(decoding: $0, as: UTF8.self) } ?? "\"\""
 }

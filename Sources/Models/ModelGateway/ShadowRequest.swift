@@ -1,4 +1,6 @@
+internal import Gateway
 internal import GatewayModel
+internal import ModelRouting
 internal import NIOCore
 
 /// A copy of a finished request for the candidate. Its response is compared and dropped.
@@ -6,6 +8,7 @@ final class ShadowRequest {
     private static let defaultTimeoutSeconds: Int = 60
 
     private let route: LiveRoute
+    private let observer: TrialObserver
     private let expected: (status: Int, body: [UInt8])
     private let start: NIODeadline = .now()
     private var choice: RouteBalancer.Choice?
@@ -15,13 +18,12 @@ final class ShadowRequest {
     private var isError: Bool = false
     private var body: [UInt8] = []
 
-    init(_ route: LiveRoute, expecting status: Int, _ body: [UInt8]) {
-        self.route = route
+    init(_ route: LiveRoute, for observer: TrialObserver, expecting status: Int, _ body: [UInt8]) {
+        (self.route, self.observer) = (route, observer)
         expected = (status, body)
     }
 
-    func send(_ request: MessageHead, body: [ByteBuffer], port: String) {
-        guard let choice = route.balancer.chooseShadow(port: port) else { return }
+    func send(_ request: MessageHead, body: [ByteBuffer], port: String, to choice: RouteBalancer.Choice) {
         self.choice = choice
         let settings: Route = route.balancer.route
         let seconds: Int = settings.timeoutSeconds ?? Self.defaultTimeoutSeconds
@@ -64,14 +66,14 @@ final class ShadowRequest {
         stream?.onEvent = nil
         (timer, stream) = (nil, nil)
         if isComplete {
-            route.balancer.recordComparison(
+            observer.judge?.recordComparison(
                 agrees: status == expected.status
                     && JSONMembers.prediction(in: body) == JSONMembers.prediction(in: expected.body)
             )
         }
-        let isCondemned: Bool = route.balancer.record(
+        observer.record(
             choice.revision, isError: isError || !isComplete,
-            microseconds: Int((NIODeadline.now() - start).nanoseconds / 1_000), isShadow: true)
-        if route.balancer.release(choice) || isCondemned { route.reportSoon() }
+            microseconds: Int((NIODeadline.now() - start).nanoseconds / 1_000))
+        if route.balancer.release(choice) { route.reportSoon() }
     }
 }

@@ -1,3 +1,4 @@
+internal import Kinds
 import ResourceModel
 
 extension ObjectSchema {

@@ -1,3 +1,4 @@
+internal import Kinds
 internal import ResourceModel
 
 extension Findings {

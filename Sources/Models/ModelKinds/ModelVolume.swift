@@ -1,4 +1,5 @@
 internal import Primitives
+package import ResourceModel
 
 /// A model's file as a volume of a pod: what is asked of the node, in the form of an inline CSI
 /// volume of the node's own driver.

@@ -1,3 +1,4 @@
+internal import Kinds
 package import ResourceModel
 
 extension KindDefinition {

@@ -1,12 +1,12 @@
 package import GatewayModel
+internal import ModelRouting
+package import Planning
 package import ResourceModel
 
 /// How the controller and the gateways talk through the API. Settings go down in annotations of
 /// the model's Service. Counts come back in one Lease for each deployment and node.
 package enum GatewayContract {
     package static let settingsAnnotation: String = "keelson.dev/gateway"
-    /// With the value `openai`, makes a Service the OpenAI-style endpoint of its namespace.
-    package static let endpointAnnotation: String = "models.keelson.dev/endpoint"
     package static let reportAnnotation: String = "models.keelson.dev/report"
     package static let deploymentLabel: String = "models.keelson.dev/deployment"
 
@@ -22,7 +22,7 @@ package enum GatewayContract {
         route.timeoutSeconds = number(settings["timeoutSeconds"])
         route.queueLimit = number(settings["queueLimit"]) ?? 0
         route.queueSeconds = number(settings["queueSeconds"]) ?? 0
-        let shares: JSON? = parsed(service.annotation(ModelDeploymentPlanner.trafficAnnotation))
+        let shares: JSON? = parsed(service.annotation(EndpointSlicePlanner.trafficAnnotation))
         for member in shares.objectValue?.members ?? [] {
             route.shares[member.name] = number(member.value)
         }
@@ -73,16 +73,21 @@ package enum GatewayContract {
         -> RouteReport
     {
         var total: RouteReport = RouteReport()
+        var trials: TrialReport?
         for lease in leases {
             guard var report = parsed(lease.annotation(reportAnnotation)).map(report) else {
                 continue
             }
-            if report.trial?.id != trial { report.trial = nil }
+            if let part = report.trial, part.id == trial {
+                trials = trials ?? TrialReport(id: part.id)
+                trials?.add(part)
+            }
             if now.seconds > report.lastActive + loadSeconds {
                 (report.inFlight, report.queued) = (0, 0)
             }
             total.add(report)
         }
+        total.trial = trials
         return total
     }
 
@@ -92,24 +97,10 @@ package enum GatewayContract {
             "refused": JSON(count: report.refused), "lastActive": .integer(report.lastActive),
         ]
         for (name, counts) in report.revisions.sorted(by: { $0.key < $1.key }) {
-            result["revisions"][name] = json(counts)
+            result["revisions"][name] = counts.json
         }
-        guard let trial = report.trial else { return result }
-        result["trial"] = [
-            "id": .string(trial.id), "candidate": json(trial.candidate),
-            "stable": json(trial.stable), "compared": JSON(count: trial.compared),
-            "disagreements": JSON(count: trial.disagreements),
-        ]
-        result["trial"]["verdict"] = trial.verdict.map(JSON.string)
+        result["trial"] = report.findings?.json
         return result
-    }
-
-    private static func json(_ counts: RequestCounts) -> JSON {
-        [
-            "requests": JSON(count: counts.requests), "errors": JSON(count: counts.errors),
-            "microseconds": JSON(count: counts.microseconds),
-            "buckets": .array(counts.buckets.map { JSON(count: $0) }),
-        ]
     }
 
     private static func report(_ json: JSON) -> RouteReport {
@@ -117,34 +108,12 @@ package enum GatewayContract {
         report.inFlight = min(max(0, json["inFlight"].numberValue ?? 0), 1e9)
         report.queued = number(json["queued"]) ?? 0
         report.refused = number(json["refused"]) ?? 0
-        report.lastActive = Int64(count(json["lastActive"]))
+        report.lastActive = Int64(json["lastActive"].count)
         for member in json["revisions"].objectValue?.members ?? [] {
-            report.revisions[member.name] = counts(member.value)
+            report.revisions[member.name] = RequestCounts(member.value)
         }
-        guard let given = json["trial"] else { return report }
-        var trial: TrialReport = TrialReport(id: given["id"].stringValue ?? "")
-        (trial.candidate, trial.stable) = (counts(given["candidate"]), counts(given["stable"]))
-        (trial.compared, trial.disagreements) = (
-            count(given["compared"]), count(given["disagreements"])
-        )
-        trial.verdict = given["verdict"].stringValue
-        report.trial = trial
+        report.findings = json["trial"].map(CodableJSON.init)
         return report
-    }
-
-    private static func counts(_ json: JSON?) -> RequestCounts {
-        var counts: RequestCounts = RequestCounts()
-        (counts.requests, counts.errors) = (count(json["requests"]), count(json["errors"]))
-        counts.microseconds = count(json["microseconds"])
-        for index in counts.buckets.indices {
-            counts.buckets[index] = count(json["buckets"][index])
-        }
-        return counts
-    }
-
-    /// Annotations can be edited by hand, so numbers are clamped to where sums cannot overflow.
-    private static func count(_ json: JSON?) -> Int {
-        Int(min(max(0, json.integerValue ?? 0), 1 << 52))
     }
 
     private static func number(_ json: JSON?) -> Int? {
@@ -152,8 +121,4 @@ package enum GatewayContract {
     }
 
     private static func parsed(_ text: String?) -> JSON? { text.flatMap { try? JSON(parsing: $0) } }
-}
-
-extension JSON {
-    init(count: Int) { self = .integer(Int64(count)) }
 }

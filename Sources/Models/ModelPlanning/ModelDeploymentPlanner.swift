@@ -1,3 +1,4 @@
+package import Planning
 package import ResourceModel
 
 /// Serves a model: a Deployment for each revision (a version of the model on a version of its
@@ -12,7 +13,6 @@ package struct ModelDeploymentPlanner: Planner {
         .modelDeployment, .model, .servingRuntime, .deployment, .service, .pod, .leaseResource,
         .controllerRevision,
     ]
-    package static let trafficAnnotation = "keelson.dev/traffic"
     /// On a ModelDeployment, with `status.rollout.id` as the value: end that rollout now.
     package static let promoteAnnotation: String = "models.keelson.dev/promote"
     package static let abortAnnotation: String = "models.keelson.dev/abort"

@@ -1,3 +1,5 @@
+internal import ModelKinds
+package import Planning
 package import ResourceModel
 
 /// Tells in the status of each version of a model who serves it, whether it can be loaded, and

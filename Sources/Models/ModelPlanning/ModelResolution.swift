@@ -1,3 +1,5 @@
+internal import ModelKinds
+internal import Planning
 import ResourceModel
 
 /// What a model deployment asks for, looked up: the model's files and what serves them.

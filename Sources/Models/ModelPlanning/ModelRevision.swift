@@ -1,3 +1,5 @@
+internal import ModelKinds
+internal import Planning
 import ResourceModel
 
 /// One version of a model on one version of its runtime: what a Deployment of its own runs. Its

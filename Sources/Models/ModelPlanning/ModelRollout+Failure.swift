@@ -1,3 +1,5 @@
+internal import ModelKinds
+internal import Planning
 import ResourceModel
 
 /// Why a revision does not serve, as its copies tell it.

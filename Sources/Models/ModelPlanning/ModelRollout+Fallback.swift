@@ -1,4 +1,6 @@
 internal import GatewayModel
+internal import ModelRouting
+internal import Planning
 internal import ResourceModel
 
 /// After an automatic promotion the old revision stays, without replicas, as `status.fallback`.

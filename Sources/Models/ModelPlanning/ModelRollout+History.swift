@@ -1,3 +1,5 @@
+internal import ModelRouting
+internal import Planning
 internal import ResourceModel
 
 /// One ControllerRevision for each revision, with the part of the spec that made it: what

@@ -1,3 +1,5 @@
+internal import ModelRouting
+internal import Planning
 internal import ResourceModel
 
 /// The Service of a ModelDeployment, whose annotations configure the gateways.
@@ -17,7 +19,7 @@ extension ModelRollout {
             shares[name] = JSON(count: share)
         }
         let annotations: JSON = [
-            ModelDeploymentPlanner.trafficAnnotation: .string(shares.encodedText),
+            EndpointSlicePlanner.trafficAnnotation: .string(shares.encodedText),
             GatewayContract.settingsAnnotation: .string(gatewaySettings.encodedText),
         ]
         let wanted: [JSON] = (try? target.get())?.servicePorts ?? []
@@ -41,7 +43,7 @@ extension ModelRollout {
         }
         guard patch != .emptyObject else { return }
         plan.append(.patch(service.reference, patch))
-        if patch["metadata"]["annotations"][ModelDeploymentPlanner.trafficAnnotation] != nil {
+        if patch["metadata"]["annotations"][EndpointSlicePlanner.trafficAnnotation] != nil {
             tell(.normal, "TrafficChanged", "Requests go by \(shares.encodedText)")
         }
     }

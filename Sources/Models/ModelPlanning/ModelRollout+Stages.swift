@@ -1,4 +1,6 @@
 internal import GatewayModel
+internal import ModelRouting
+internal import Planning
 internal import ResourceModel
 
 /// A period of a rollout during which the candidate has a fixed share of the requests.

@@ -1,3 +1,5 @@
+internal import ModelKinds
+internal import Planning
 import ResourceModel
 
 /// What is told of a model deployment.

@@ -1,4 +1,6 @@
 internal import GatewayModel
+internal import ModelRouting
+internal import Planning
 internal import ResourceModel
 
 /// One reconciliation of a ModelDeployment.

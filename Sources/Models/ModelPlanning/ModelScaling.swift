@@ -1,4 +1,6 @@
 internal import GatewayModel
+internal import ModelRouting
+internal import Planning
 internal import ResourceModel
 
 /// How many replicas a ModelDeployment needs: up at once, down only after the load has stayed

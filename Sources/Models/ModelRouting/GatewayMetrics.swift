@@ -1,3 +1,5 @@
+package import GatewayModel
+
 /// Reports in Prometheus' text format.
 package enum GatewayMetrics {
     package static func text(_ routes: [(route: Route, report: RouteReport)]) -> String {

@@ -1,5 +1,7 @@
+internal import GatewayModel
+
 /// How much worse than the stable revision a candidate may be.
-package struct RolloutMargins: Codable, Equatable, Sendable {
+package struct RolloutMargins: Equatable, Sendable {
     /// Percentage points of failed requests.
     package var errorPercent: Int = 5
     /// Percent of the stable revision's 95th percentile; nil leaves latency unjudged.

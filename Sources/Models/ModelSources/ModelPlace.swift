@@ -1,5 +1,6 @@
+package import ModelKinds
 package import Primitives
-package import ResourceModel
+internal import ResourceModel
 
 /// Where a model's file is, read from its address.
 package enum ModelPlace: Sendable, Equatable {

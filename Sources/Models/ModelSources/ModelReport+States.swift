@@ -1,3 +1,4 @@
+package import ModelKinds
 package import ResourceModel
 
 extension ModelReport {

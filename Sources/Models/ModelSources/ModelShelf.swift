@@ -1,4 +1,5 @@
-package import ResourceModel
+package import ModelKinds
+package import PodModel
 
 /// A model that a node has.
 package struct StoredModel: Sendable, Hashable {

@@ -1,5 +1,6 @@
-internal import PodModel
+internal import ModelSources
 internal import Primitives
+internal import Runtimes
 
 /// The files of a packed model.
 struct ModelArchive {

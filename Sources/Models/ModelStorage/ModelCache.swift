@@ -1,11 +1,11 @@
 internal import FoundationEssentials
 package import HTTPClient
 package import Logging
-package import PodModel
+package import ModelKinds
+package import ModelSources
 internal import Primitives
 package import Reconciliation
-package import ResourceModel
-internal import Runtimes
+internal import ResourceModel
 
 /// The models of a machine: each is fetched once for all pods that ask for it, checked against its
 /// hash, and kept while it is used and as long as there is room. What to do is decided by

@@ -1,6 +1,6 @@
 internal import HTTPClient
+internal import ModelSources
 internal import ObjectStorage
-internal import PodModel
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes

@@ -1,9 +1,9 @@
 internal import APIClient
 internal import HTTPClient
-internal import PodModel
+internal import ModelKinds
+internal import ModelSources
 internal import Primitives
 internal import ResourceModel
-internal import Runtimes
 
 /// What a pod brings to the download of its model.
 package struct ModelAccess: Sendable {

@@ -1,6 +1,8 @@
 internal import Glibc
-package import PodModel
+internal import HostSystem
+package import ModelSources
 package import Primitives
+internal import Runtimes
 internal import Synchronization
 
 /// A model that is being written: one file, or the files of a directory one after the other. What

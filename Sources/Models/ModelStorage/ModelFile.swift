@@ -1,6 +1,8 @@
 internal import Glibc
-package import PodModel
+internal import HostSystem
+package import ModelSources
 package import Primitives
+internal import Runtimes
 
 /// A file of this machine that is read in pieces, or a directory of such files.
 package actor ModelFile {

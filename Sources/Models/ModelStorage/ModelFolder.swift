@@ -1,6 +1,8 @@
 internal import Glibc
-package import PodModel
+internal import HostSystem
+package import ModelSources
 internal import Primitives
+package import Runtimes
 
 /// The models' files of a node on its disk (docs/formats/models.md). A file is under its hash only
 /// when it is whole; who is interrupted leaves a draft, which the next start removes.

@@ -1,109 +1,138 @@
-internal import PodModel
-internal import Primitives
-internal import ResourceModel
-internal import Runtimes
+package import ModelKinds
+internal import ModelSources
+package import NodeAgent
+package import PodModel
+package import ResourceModel
 
-/// Models that are to be there before the containers.
-extension PodWorker {
-    /// It is looked so often how much of a model has come.
-    private static let progressMilliseconds: Int64 = 2_000
+/// Gives pods their models, from the node's cache.
+package actor ModelVolumeDriver: VolumeDriver {
+    /// How often the progress of a download is reported.
+    private static let progressInterval: Duration = .seconds(2)
 
-    /// Has the models fetched, and tells how far they are.
-    func tendModels() async {
-        let wanted = ModelVolume.all(of: pod)
-        guard !wanted.isEmpty else { return }
-        for (name, volume) in wanted where modelFolders[name] == nil {
-            do throws(ModelFailure) {
-                await models.grant(try await access(to: volume), to: volume)
-            } catch {
-                // A pod that has its model needs no credentials, also after a restart of the agent.
-                guard ModelReport(of: pod)?.isFetched != true else { continue }
-                modelReport = .failed("\(volume.shortURI): \(error)")
-                return lookAgain(inMilliseconds: Self.progressMilliseconds)
-            }
-        }
-        let states = await models.look(at: wanted.map(\.volume), for: uid) { self.wake() }
-        modelFolders = [:]
-        for ((name, volume), state) in zip(wanted, states) {
-            switch state {
-            case .present(let model): modelFolders[name] = models.folder(of: model)
-            case .fetching: lookAgain(inMilliseconds: Self.progressMilliseconds)
-            case .failed(_, let retryAt):
-                lookAgain(inMilliseconds: (retryAt - now).milliseconds)
-            }
-            await tell(volume, state)
-        }
-        modelReport = ModelReport(zip(wanted.map(\.volume), states).map { ($0, $1) })
+    private struct PodModels {
+        /// By volume name.
+        var directories: [String: String] = [:]
+        /// The last Event of each model.
+        var told: [ModelVolume: String] = [:]
     }
 
-    private func access(to volume: ModelVolume) async throws(ModelFailure) -> ModelAccess {
+    private let cache: ModelCache
+    /// By UID.
+    private var pods: [String: PodModels] = [:]
+
+    package init(_ cache: ModelCache) { self.cache = cache }
+
+    package func open() async { await cache.open() }
+
+    package func run() async { await cache.run() }
+
+    package func retain(for pod: JSON) async {
+        await cache.use(ModelVolume.all(of: pod).map(\.volume), by: Self.uid(of: pod))
+    }
+
+    package func release(_ uid: String) async {
+        pods[uid] = nil
+        await cache.release(uid)
+    }
+
+    package func prepare(
+        _ pod: JSON, _ inputs: any VolumeInputs, now: Duration, wake: @escaping @Sendable () -> Void
+    ) async -> DrivenVolumes? {
+        let wanted: [(name: String, volume: ModelVolume)] = ModelVolume.all(of: pod)
+        guard !wanted.isEmpty else { return nil }
+        let uid: String = Self.uid(of: pod)
+        var own: PodModels = pods[uid] ?? PodModels()
+        defer { pods[uid] = own }
+        let wasFetched: Bool = ModelReport(of: pod)?.isFetched == true
+        for (name, volume) in wanted where own.directories[name] == nil {
+            do throws(ModelFailure) {
+                await cache.grant(try await access(to: volume, inputs), to: volume)
+            } catch {
+                // A pod that has its model needs no credentials, also after a restart of the agent.
+                guard !wasFetched else { continue }
+                var result: DrivenVolumes = DrivenVolumes(.failed("\(volume.shortURI): \(error)"))
+                result.recheck = Self.progressInterval
+                return result
+            }
+        }
+        let volumes: [ModelVolume] = wanted.map(\.volume)
+        let states: [ModelShelf.State] = await cache.look(at: volumes, for: uid, wake: wake)
+        var result: DrivenVolumes = DrivenVolumes(ModelReport(zip(volumes, states).map { ($0, $1) }))
+        for ((name, volume), state) in zip(wanted, states) {
+            switch state {
+            case .present(let model): result.directories[name] = cache.folder(of: model)
+            case .fetching: result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
+            case .failed(_, let retryAt):
+                result.recheck = min(result.recheck ?? retryAt - now, retryAt - now)
+            }
+            if let note = Self.news(of: state, volume, &own.told[volume], wasFetched: wasFetched) {
+                result.notes.append(note)
+            }
+        }
+        own.directories = result.directories
+        return result
+    }
+
+    /// Where a container finds the pod's first model.
+    package nonisolated func variables(of container: JSON, in pod: JSON, _ volumes: DrivenVolumes)
+        -> [String: String]
+    {
+        guard let name = ModelVolume.all(of: pod).first?.name,
+            let directory = volumes.directories[name]
+        else { return [:] }
+        return ["MODEL_PATH": ModelVolume.path(in: container, volume: name, folder: directory)]
+    }
+
+    private static func uid(of pod: JSON) -> String { pod["metadata"]["uid"].stringValue ?? "" }
+
+    private func access(to volume: ModelVolume, _ inputs: any VolumeInputs)
+        async throws(ModelFailure) -> ModelAccess
+    {
         var access: ModelAccess = ModelAccess()
-        let (secret, storage): (JSON?, VolumeContent?)
+        var secret: [String: String]? = [:]
         do throws(APIFailure) {
-            secret = volume.secretName.isEmpty ? nil : try await object("Secret", volume.secretName)
-            storage = volume.claimName == nil ? nil : try await self.storage(ofClaim: volume.claimName ?? "")
+            if !volume.secretName.isEmpty { secret = try await inputs.secret(volume.secretName) }
+            if let claim = volume.claimName {
+                access.claimDirectory = try await inputs.directory(ofClaim: claim)
+            }
         } catch {
             throw .unavailable(error.message)
         }
-        guard secret != nil || volume.secretName.isEmpty else {
+        guard let secret else {
             throw .unavailable("Secret \(GoText.quoted(volume.secretName)) not found")
         }
-        access.secret = (secret.map(VolumeSources.entries(ofSecret:)) ?? [:])
-            .mapValues { String(decoding: $0, as: UTF8.self) }
-        switch storage {
-        case .kept(let path)?, .host(let path, _)?: access.claimDirectory = path
-        default: break
-        }
+        access.secret = secret
         return access
     }
 
-    /// Tells of what is new.
-    private func tell(_ volume: ModelVolume, _ state: ModelShelf.State) async {
-        let uri = volume.shortURI
-        let before = toldOfModels[volume]
+    private static func news(
+        of state: ModelShelf.State, _ volume: ModelVolume, _ told: inout String?, wasFetched: Bool
+    ) -> PodNote? {
+        let (uri, before): (String, String?) = (volume.shortURI, told)
         switch state {
         case .fetching:
-            guard before == nil else { return }
-            toldOfModels[volume] = "fetching"
-            await tell(.normal, "FetchingModel", "Fetching model \(uri)")
+            told = before ?? "fetching"
+            return before == nil ? .normal("FetchingModel", "Fetching model \(uri)") : nil
         case .failed(let failure, let retryAt):
-            guard before != "failed \(retryAt)" else { return }
-            toldOfModels[volume] = "failed \(retryAt)"
-            await tell(.warning, "FailedToFetchModel", "Model \(uri): \(failure)")
+            told = "failed \(retryAt)"
+            return told == before ? nil : .warning("FailedToFetchModel", "Model \(uri): \(failure)")
         case .present(let model):
-            guard before != "present" else { return }
-            toldOfModels[volume] = "present"
-            let facts = "\(model.sizeBytes) bytes, sha256 \(model.sha256)"
-            if before != nil {
-                await tell(.normal, "FetchedModel", "Fetched model \(uri): \(facts)")
-            } else if ModelReport(of: pod)?.isFetched != true {
-                let message = "Model \(uri) is already cached on this node: \(facts)"
-                await tell(.normal, "FetchedModel", message)
-            }
+            told = "present"
+            guard told != before, before != nil || !wasFetched else { return nil }
+            let what: String =
+                before == nil ? "Model \(uri) is already cached on this node" : "Fetched model \(uri)"
+            return .normal("FetchedModel", "\(what): \(model.sizeBytes) bytes, sha256 \(model.sha256)")
         }
     }
+}
 
-    /// Where a container finds the pod's first model; nil if there is none.
-    func modelPath(in container: JSON) -> String? {
-        guard let name = ModelVolume.all(of: pod).first?.name, let folder = modelFolders[name]
-        else { return nil }
-        return ModelVolume.path(in: container, volume: name, folder: folder)
-    }
-
-    /// Lets a container read the models and, where mounts can be had, not change them.
-    func lendModels(to spec: inout ContainerSpec) async {
-        guard !modelFolders.isEmpty else { return }
-        let mayMount = await runtime.status().features.contains {
-            $0.name == "Mounts" && $0.isAvailable
-        }
-        for folder in modelFolders.values.sorted() {
-            let places = spec.mounts.indices.filter {
-                BytePath(spec.mounts[$0].source).isWithin(folder)
-            }
-            for place in places { spec.mounts[place].isReadOnly = true }
-            if places.isEmpty, mayMount {
-                spec.mounts.append(Mount(source: folder, target: folder, isReadOnly: true))
-            }
+extension DrivenVolumes {
+    package init(_ report: ModelReport) {
+        self.init(conditionType: ModelReport.type, reason: report.reason, message: report.message)
+        switch report {
+        case .fetching: waitingReason = "FetchingModel"
+        case .failed: waitingReason = "ModelFetchBackOff"
+        case .fetched: break
         }
     }
 }

@@ -1,13 +1,13 @@
 internal import GatewayModel
-internal import NIOCore
+package import NIOCore
 
 /// One request on its way to a replica, and the response on its way back.
 ///
 /// Each side is read only while the other can be written. A request goes to another replica only
 /// if the first certainly did not process it: the connection failed, or HTTP/2 refused the stream.
-final class Exchange {
+package final class Exchange {
     /// A body up to this size is kept for a retry or a shadow request.
-    static let keptBytesMax: Int = 1 << 20
+    package static let keptBytesMax: Int = 1 << 20
     /// What a request reads ahead while it has no replica.
     private static let waitingBytesMax: Int = 64 << 10
     private static let attemptsMax: Int = 4
@@ -36,11 +36,11 @@ final class Exchange {
     /// The response's body, while it is wanted for a comparison.
     private var response: [UInt8]?
 
-    /// Scraping a replica's metrics is not load on its model.
+    /// Scraping a replica's metrics is not load on it.
     private let counts: Bool
 
     /// - Parameter body: the whole body, if it was read already.
-    init(
+    package init(
         _ request: MessageHead, from client: any MessageStream, to route: LiveRoute, port: String,
         body: ByteBuffer? = nil
     ) {
@@ -52,9 +52,9 @@ final class Exchange {
         if let body { (kept, keptBytes, requestTrailers) = ([body], body.readableBytes, []) }
     }
 
-    func begin() {
+    package func begin() {
         if counts { route.changeActive(by: 1, at: start) }
-        if route.balancer.route.trial?.shadows == true, counts { response = [] }
+        if route.observer?.wantsResponses == true, counts { response = [] }
         client?.onEvent = { self.fromClient($0) }
         dispatch()
     }
@@ -64,7 +64,10 @@ final class Exchange {
     func dispatch() {
         isQueued = false
         guard client != nil else { return }
-        guard let next = route.balancer.choose(port: port, avoiding: avoided) else { return wait() }
+        let steering: RouteBalancer.Steering = route.observer?.steering ?? RouteBalancer.Steering()
+        guard let next = route.balancer.choose(port: port, avoiding: avoided, steering) else {
+            return wait()
+        }
         choice = next
         attempts += 1
         if attempts == 1 { startClock() }
@@ -165,6 +168,7 @@ final class Exchange {
         case .writable: upstream?.setReading(true)
         case .broken:
             upstream?.abort()
+            response = nil
             end(records: isError)
         }
     }
@@ -189,7 +193,6 @@ final class Exchange {
             if Self.isGRPCError(trailers) { isError = true }
             if requestTrailers == nil { upstream?.abort() }
             client.finish(trailers: trailers)
-            shadow()
             end(records: true)
         case .writable: client.setReading(true)
         case .broken(let wasRefused):
@@ -206,15 +209,8 @@ final class Exchange {
         }
     }
 
-    static func isGRPCError(_ fields: [HeaderField]) -> Bool {
+    package static func isGRPCError(_ fields: [HeaderField]) -> Bool {
         fields.contains { $0.name == "grpc-status" && Self.grpcErrors.contains($0.text) }
-    }
-
-    private func shadow() {
-        guard let response, let kept, let status, requestTrailers != nil, status != 101,
-            !request.isOpaque, choice?.revision == route.balancer.route.trial?.stable
-        else { return }
-        ShadowRequest(route, expecting: status, response).send(request, body: kept, port: port)
     }
 
     private func fail(_ code: Int, _ message: String) {
@@ -228,7 +224,7 @@ final class Exchange {
         } else {
             client.abort()
         }
-        isError = true
+        (isError, response) = (true, nil)
         end(records: true)
     }
 
@@ -244,9 +240,12 @@ final class Exchange {
         if counts { route.changeActive(by: -1, at: now) }
         if records, counts, let choice {
             let elapsed: Int = Int((now - start).nanoseconds / 1_000)
-            if route.balancer.record(choice.revision, isError: isError, microseconds: elapsed) {
-                route.reportSoon()
-            }
+            route.balancer.record(choice.revision, isError: isError, microseconds: elapsed)
+            route.observer?.finished(
+                FinishedRequest(
+                    head: request, port: port, revision: choice.revision,
+                    body: requestTrailers == nil ? nil : kept, status: status, response: response,
+                    isError: isError, microseconds: elapsed))
         }
         releaseReplica()
     }

@@ -5,6 +5,7 @@ internal import GatewayModel
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import ResourceModel
 
 /// The gateway process. It serves the routes that it last stored, whether or not a node agent is
 /// connected, so requests go on while the server restarts.
@@ -12,9 +13,6 @@ internal import NIOPosix
 /// SAFETY: `@unchecked Sendable` because after `init` it is used only on its event loop. Paths
 /// passed to the C library outlive the calls.
 package final class GatewayMain: @unchecked Sendable {
-    /// The hidden first argument of the program that makes it a gateway.
-    package static let verb: String = "model-gateway"
-
     /// How long a retiring gateway keeps listening, so that its successor can bind first.
     private static let handOverTime: TimeAmount = .seconds(5)
     private static let drainTime: TimeAmount = .minutes(10)
@@ -33,8 +31,8 @@ package final class GatewayMain: @unchecked Sendable {
     private var exitDeadline: NIODeadline?
 
     /// Runs the gateway if the program's arguments ask for one; then it does not return.
-    package static func runIfAsked(_ arguments: [String]) {
-        guard arguments.count == 3, arguments[1] == verb else { return }
+    package static func runIfAsked(_ arguments: [String], with added: any GatewayExtension & Sendable) {
+        guard arguments.count == 3, arguments[1] == ReleasedNames.gatewayVerb else { return }
         _ = signal(SIGPIPE, SIG_IGN)
         var limit: rlimit = rlimit()
         let files: __rlimit_resource_t = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
@@ -54,16 +52,16 @@ package final class GatewayMain: @unchecked Sendable {
         _ = ftruncate(lock, 0)
         _ = unsafe pwrite(lock, pid, pid.utf8.count, 0)
         MultiThreadedEventLoopGroup.withCurrentThreadAsEventLoop { loop in
-            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock)
+            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock, added)
             loop.execute { gateway.start() }
         }
         exit(0)
     }
 
-    private init(loop: any EventLoop, lock: Int32) {
+    private init(loop: any EventLoop, lock: Int32, _ added: any GatewayExtension) {
         self.loop = loop
         self.lock = lock
-        server = GatewayServer(loop: loop)
+        server = GatewayServer(loop: loop, added: added)
     }
 
     private func start() {

@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import GatewayModel
 internal import Glibc
+internal import JSONModel
 internal import NIOCore
 internal import NIOPosix
 internal import Primitives
@@ -11,8 +12,6 @@ internal import Transport
 /// SAFETY: `@unchecked Sendable` because it is used only on the one event loop that it is given;
 /// NIO's bootstraps want closures that could leave it.
 final class GatewayServer: @unchecked Sendable {
-    /// On a model's Service its own metrics; on an OpenAI-style endpoint the namespace's.
-    private static let metricsPath: String = "/-/metrics"
     private static let connectionsMax: Int = 30_000
 
     private struct Port {
@@ -28,6 +27,7 @@ final class GatewayServer: @unchecked Sendable {
     private let loop: any EventLoop
     private let connections: ConnectionSet
     private let pool: ReplicaPool
+    private let added: any GatewayExtension
     private var routes: [String: LiveRoute] = [:]
     /// Routes that were removed while they had requests.
     private var leaving: [LiveRoute] = []
@@ -35,7 +35,8 @@ final class GatewayServer: @unchecked Sendable {
     private var contexts: [String: TLSContext] = [:]
     private var isDraining: Bool = false
 
-    init(loop: any EventLoop) {
+    init(loop: any EventLoop, added: any GatewayExtension) {
+        self.added = added
         self.loop = loop
         connections = ConnectionSet(loop: loop)
         pool = ReplicaPool(connections)
@@ -56,6 +57,9 @@ final class GatewayServer: @unchecked Sendable {
                 routes[key]
                 ?? LiveRoute(pool: pool, loop: loop) { [unowned self] in onUrgentReport() }
             routes[key] = live
+            if live.observer == nil, route.policy != .emptyObject {
+                live.observer = added.observer(of: live)
+            }
             live.update(route)
         }
         listen(on: new.listeners)
@@ -201,7 +205,6 @@ final class GatewayServer: @unchecked Sendable {
     ) {
         var request: MessageHead = head
         var target: GatewayListener.Target? = entry
-        var wantsMetrics: Bool = request.method == "GET" && request.path == Self.metricsPath
         if case .ingress(let usesTLS) = entry {
             (request.fields, request.lines) = (request.allFields, nil)
             // A backend may resolve `..` and so leave the path that the rule has opened.
@@ -212,7 +215,6 @@ final class GatewayServer: @unchecked Sendable {
                 return client.refuse(request, status: 400, "the path must not contain ..")
             }
             target = configuration.ingress?.target(host: request["host"] ?? "", path: request.path)
-            wantsMetrics = false
             request.fields.removeAll { $0.name.hasPrefix("x-forwarded-") || $0.name == "forwarded" }
             request.fields += [
                 HeaderField("x-forwarded-for", peer),
@@ -226,26 +228,17 @@ final class GatewayServer: @unchecked Sendable {
             guard let live = routes[key] else {
                 return client.refuse(request, status: 503, "the Service or its port does not exist")
             }
-            guard !wantsMetrics else { return sendMetrics(of: [live], to: client) }
+            if entry == target, added.intercept(request, on: client, at: live) { return }
             Exchange(request, from: client, to: live, port: port).begin()
-        case .openAI(let namespace):
-            guard !wantsMetrics else { return sendMetrics(of: models(in: namespace), to: client) }
-            OpenAIEndpoint { self.models(in: namespace) }.serve(request, on: client)
+        case .namespace(let namespace):
+            added.serve(request, on: client) { self.routes(in: namespace) }
         case .ingress, nil: client.refuse(request, status: 404, "no Ingress rule matches")
         }
     }
 
-    private func models(in namespace: String) -> [LiveRoute] {
+    private func routes(in namespace: String) -> [LiveRoute] {
         routes.values
-            .filter { $0.balancer.route.namespace == namespace && $0.balancer.route.model != nil }
+            .filter { $0.balancer.route.namespace == namespace && $0.observer != nil }
             .sorted { $0.balancer.route.name < $1.balancer.route.name }
-    }
-
-    private func sendMetrics(of models: [LiveRoute], to client: any MessageStream) {
-        let seconds: Int64 = Int64(Date().timeIntervalSince1970)
-        client.respond(
-            status: 200, type: "text/plain; version=0.0.4",
-            GatewayMetrics.text(models.map { ($0.balancer.route, $0.report(wallSeconds: seconds)) })
-        )
     }
 }

@@ -1,28 +1,24 @@
-internal import CNGHTTP2
 internal import NIOCore
+internal import Transport
 
 /// An HTTP/2 connection from a client or to a replica, on an nghttp2 session.
 ///
 /// Callbacks only collect events, which are delivered after nghttp2 has returned: it must not be
 /// re-entered. Stream windows are replenished by hand, which is what carries back-pressure.
 ///
-/// SAFETY: the session lives on the channel's event loop, its user data is this object, and it is
-/// deleted with this object. Pointers given to callbacks are read during the callback only, and
-/// nghttp2 copies the headers that are submitted.
-@safe
-final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
+/// SAFETY: pointers that the session hands over are used during the call only.
+final class HTTP2Link: ChannelInboundHandler, GatewayConnection, HTTP2SessionDelegate {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    private static let streamsMax: UInt32 = 1_024
-    private static let streamWindowBytes: UInt32 = 256 << 10
-    private static let connectionWindowBytes: Int32 = 16 << 20
     private static let replicaIdleTime: TimeAmount = .seconds(60)
 
     /// Nil on a connection to a replica.
     private let accept: ((any MessageStream, MessageHead) -> Void)?
     private let connections: ConnectionSet
-    private var session: OpaquePointer?
+    private lazy var session: HTTP2Session = HTTP2Session(
+        HTTP2Options(isServer: accept != nil, streamsMax: 1_024, streamWindowBytes: 256 << 10),
+        delegate: self)
     private var context: ChannelHandlerContext?
     private var streams: [Int32: HTTP2Stream] = [:]
     private var events: [(stream: HTTP2Stream, event: StreamEvent)] = []
@@ -33,40 +29,11 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
     init(in connections: ConnectionSet, accept: ((any MessageStream, MessageHead) -> Void)?) {
         self.accept = accept
         self.connections = connections
-        var callbacks: OpaquePointer?
-        var option: OpaquePointer?
-        unsafe nghttp2_session_callbacks_new(&callbacks)
-        unsafe nghttp2_option_new(&option)
-        defer {
-            unsafe nghttp2_session_callbacks_del(callbacks)
-            unsafe nghttp2_option_del(option)
-        }
-        unsafe Self.register(callbacks)
-        unsafe nghttp2_option_set_no_auto_window_update(option, 1)
-        var made: OpaquePointer?
-        let user: UnsafeMutableRawPointer = unsafe Unmanaged.passUnretained(self).toOpaque()
-        if accept == nil {
-            unsafe nghttp2_session_client_new2(&made, callbacks, user, option)
-        } else {
-            unsafe nghttp2_session_server_new2(&made, callbacks, user, option)
-        }
-        unsafe session = made
-        let settings: [nghttp2_settings_entry] = [
-            (NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, Self.streamsMax),
-            (NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, Self.streamWindowBytes),
-            (NGHTTP2_SETTINGS_ENABLE_PUSH, 0),
-        ].map { nghttp2_settings_entry(settings_id: Int32($0.0.rawValue), value: $0.1) }
-        unsafe nghttp2_submit_settings(made, 0, settings, accept == nil ? 3 : 2)
-        unsafe nghttp2_session_set_local_window_size(made, 0, 0, Self.connectionWindowBytes)
-    }
-
-    deinit {
-        unsafe nghttp2_session_del(session)
     }
 
     var takesRequests: Bool {
         guard context != nil, !isClosing else { return false }
-        return unsafe nghttp2_session_check_request_allowed(session) != 0
+        return session.takesRequests
     }
 
     // MARK: The channel
@@ -80,7 +47,7 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
     func channelInactive(context: ChannelHandlerContext) {
         self.context = nil
         connections.remove(self)
-        for id in streams.keys.sorted() { closed(id, wasRefused: false) }
+        for id in streams.keys.sorted() { closed(id, code: .cancel) }
         deliver()
     }
 
@@ -89,12 +56,9 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let taken: Int = unsafe unwrapInboundIn(data).withUnsafeReadableBytes { bytes in
-            unsafe nghttp2_session_mem_recv(
-                session, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), bytes.count)
-        }
+        let isValid: Bool = session.receive(unwrapInboundIn(data))
         deliver()
-        if taken < 0 { context.close(promise: nil) } else { markDirty() }
+        if isValid { markDirty() } else { context.close(promise: nil) }
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
@@ -121,21 +85,9 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
 
     func flush() {
         isDirty = false
-        while let context, context.channel.isWritable {
-            var buffer: ByteBuffer = ByteBuffer()
-            while buffer.readableBytes < 128 << 10 {
-                var data: UnsafePointer<UInt8>?
-                let count: Int = unsafe nghttp2_session_mem_send(session, &data)
-                guard count > 0 else { break }
-                unsafe buffer.writeBytes(UnsafeRawBufferPointer(start: data, count: count))
-            }
-            guard buffer.readableBytes > 0 else { break }
-            context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
-        }
+        if let context { session.flush(to: context) }
         deliver()
-        let wishes: Int32 =
-            unsafe nghttp2_session_want_read(session) + nghttp2_session_want_write(session)
-        guard wishes == 0, !isClosing else { return }
+        guard session.isOver, !isClosing else { return }
         isClosing = true
         context?.closeOnceWritten()
     }
@@ -147,152 +99,88 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
 
     func drain() {
         guard accept != nil else { return }
-        let last: Int32 = unsafe nghttp2_session_get_last_proc_stream_id(session)
-        unsafe nghttp2_submit_goaway(session, 0, last, NGHTTP2_NO_ERROR.rawValue, nil, 0)
+        session.goAway()
         markDirty()
     }
 
     // MARK: What streams ask for
 
     func submit(_ head: MessageHead, on stream: HTTP2Stream) {
-        var provider: nghttp2_data_provider = unsafe nghttp2_data_provider()
-        unsafe provider.read_callback = { _, id, target, length, flags, _, user in
-            unsafe HTTP2Link.link(user).fill(
-                id, UnsafeMutableRawBufferPointer(start: target, count: length), flags)
+        if accept != nil {
+            let isSent: Bool = session.respond(
+                on: stream.id, status: head.status, Self.block(head.allFields),
+                hasBody: head.hasBody)
+            if !isSent { events.append((stream, .broken(wasRefused: true))) }
+            return markDirty()
         }
         let fields: [HeaderField] =
-            accept != nil
-            ? [HeaderField(":status", String(head.status))] + head.allFields
-            : [
+            [
                 HeaderField(":method", head.method), HeaderField(":scheme", "http"),
                 HeaderField(":path", head.target), HeaderField(":authority", head["host"] ?? ""),
                 HeaderField("te", "trailers"),
             ] + head.allFields.filter { $0.name != "host" }
-        let result: Int32 = unsafe withUnsafePointer(to: provider) { pointer in
-            unsafe Self.withPairs(fields) { pairs, count in
-                let body: UnsafePointer<nghttp2_data_provider>? =
-                    unsafe head.hasBody ? pointer : nil
-                guard accept == nil else {
-                    return unsafe nghttp2_submit_response(session, stream.id, pairs, count, body)
-                }
-                return unsafe nghttp2_submit_request(session, nil, pairs, count, body, nil)
-            }
-        }
-        if result < 0 {
+        let id: Int32 = session.request(Self.block(fields), hasBody: head.hasBody)
+        if id < 0 {
             events.append((stream, .broken(wasRefused: true)))
-        } else if accept == nil {
-            stream.id = result
-            streams[result] = stream
-            lastUse = .now()
+        } else {
+            (stream.id, streams[id], lastUse) = (id, stream, .now())
         }
         markDirty()
     }
 
     func resume(_ id: Int32) {
-        unsafe nghttp2_session_resume_data(session, id)
+        session.resume(id)
         markDirty()
     }
 
     func reset(_ id: Int32) {
-        let code: nghttp2_error_code = accept == nil ? NGHTTP2_CANCEL : NGHTTP2_INTERNAL_ERROR
-        if streams[id] != nil { unsafe nghttp2_submit_rst_stream(session, 0, id, code.rawValue) }
+        if streams[id] != nil { session.reset(id, accept == nil ? .cancel : .internalError) }
         markDirty()
     }
 
     /// Lets the peer send so many more bytes on a stream.
     func consume(_ count: Int, on id: Int32) {
-        unsafe nghttp2_session_consume_stream(session, id, count)
+        session.consume(count, on: id)
         markDirty()
-    }
-
-    private static func withPairs(
-        _ fields: [HeaderField], _ body: (UnsafePointer<nghttp2_nv>?, Int) -> Int32
-    ) -> Int32 {
-        var bytes: [UInt8] = []
-        for field in fields {
-            bytes += field.name.utf8
-            bytes += field.value.readableBytesView
-        }
-        return unsafe bytes.withUnsafeMutableBufferPointer { buffer in
-            guard var next = buffer.baseAddress else { return -1 }
-            var pairs: [nghttp2_nv] = unsafe []
-            for field in fields {
-                let (name, value): (Int, Int) = (field.name.utf8.count, field.value.readableBytes)
-                unsafe pairs.append(
-                    nghttp2_nv(
-                        name: next, value: next + name, namelen: name, valuelen: value, flags: 0))
-                unsafe next += name + value
-            }
-            return unsafe body(pairs, fields.count)
-        }
     }
 
     // MARK: Callbacks
 
-    private static func link(_ user: UnsafeMutableRawPointer?) -> HTTP2Link {
-        unsafe Unmanaged<HTTP2Link>.fromOpaque(user!).takeUnretainedValue()
+    func begins(_ id: Int32) {
+        if accept != nil { streams[id] = HTTP2Stream(on: self, id: id) }
     }
 
-    private static func register(_ callbacks: OpaquePointer?) {
-        unsafe nghttp2_session_callbacks_set_on_header_callback(callbacks) {
-            _, frame, name, nameLength, value, valueLength, _, user in
-            let field: HeaderField = unsafe HeaderField(
-                name: String(
-                    decoding: UnsafeBufferPointer(start: name, count: nameLength), as: UTF8.self),
-                value: ByteBuffer(bytes: UnsafeRawBufferPointer(start: value, count: valueLength)))
-            let fits: Bool = unsafe HTTP2Link.link(user).header(
-                field, on: frame!.pointee.hd.stream_id)
-            return fits ? 0 : NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue
-        }
-        unsafe nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks) { _, frame, user in
-            unsafe HTTP2Link.link(user).received(frame!.pointee.hd)
-            return 0
-        }
-        unsafe nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks) {
-            session, _, id, data, length, user in
-            unsafe nghttp2_session_consume_connection(session, length)
-            let link: HTTP2Link = unsafe HTTP2Link.link(user)
-            let bytes: ByteBuffer = unsafe ByteBuffer(
-                bytes: UnsafeRawBufferPointer(start: data, count: length))
-            if let stream = link.streams[id] { link.events.append((stream, .body(bytes))) }
-            return 0
-        }
-        unsafe nghttp2_session_callbacks_set_on_stream_close_callback(callbacks) {
-            _, id, code, user in
-            unsafe HTTP2Link.link(user).closed(
-                id, wasRefused: code == NGHTTP2_REFUSED_STREAM.rawValue)
-            return 0
-        }
-    }
-
-    private func header(_ field: HeaderField, on id: Int32) -> Bool {
-        if streams[id] == nil, accept != nil { streams[id] = HTTP2Stream(on: self, id: id) }
+    func received(_ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>)
+        -> Bool
+    {
+        let field: HeaderField = unsafe HeaderField(
+            name: String(decoding: name, as: UTF8.self), value: ByteBuffer(bytes: value))
         return streams[id]?.take(field) ?? true
     }
 
-    private func received(_ frame: nghttp2_frame_hd) {
-        guard frame.type <= UInt8(NGHTTP2_HEADERS.rawValue), let stream = streams[frame.stream_id]
-        else { return }
-        let isLast: Bool = frame.flags & UInt8(NGHTTP2_FLAG_END_STREAM.rawValue) != 0
-        if frame.type == UInt8(NGHTTP2_HEADERS.rawValue), let head = stream.takeHead(isLast: isLast)
+    func received(_ id: Int32, _ bytes: UnsafeRawBufferPointer) {
+        guard let stream = streams[id] else { return }
+        events.append((stream, .body(unsafe ByteBuffer(bytes: bytes))))
+    }
+
+    func received(_ frame: HTTP2Frame) {
+        guard let stream = streams[frame.id] else { return }
+        if frame.kind == .request || frame.kind == .headers,
+            let head = stream.takeHead(isLast: frame.endsStream)
         {
             events.append((stream, .head(head)))
         }
-        if isLast { events.append((stream, .end(trailers: stream.takeTrailers()))) }
+        if frame.endsStream { events.append((stream, .end(trailers: stream.takeTrailers()))) }
     }
 
-    private func closed(_ id: Int32, wasRefused: Bool) {
+    func closed(_ id: Int32, code: HTTP2ErrorCode) {
         guard let stream = streams.removeValue(forKey: id) else { return }
         // Whoever has seen the stream through to its end no longer listens.
-        events.append((stream, .broken(wasRefused: wasRefused)))
+        events.append((stream, .broken(wasRefused: code == .refusedStream)))
     }
 
-    private func fill(
-        _ id: Int32, _ target: UnsafeMutableRawBufferPointer, _ flags: UnsafeMutablePointer<UInt32>?
-    ) -> Int {
-        guard let stream = streams[id] else {
-            return Int(NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue)
-        }
+    func fill(_ id: Int32, _ target: UnsafeMutableRawBufferPointer) -> HTTP2Fill {
+        guard let stream = streams[id] else { return .failed }
         var filled: Int = 0
         while filled < target.count, let piece = stream.nextOutput(atMost: target.count - filled) {
             unsafe piece.withUnsafeReadableBytes {
@@ -303,15 +191,12 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection {
         }
         if stream.takeUnblocking() { events.append((stream, .writable)) }
         guard let trailers = stream.trailersOnceDrained else {
-            return filled > 0 ? filled : Int(NGHTTP2_ERR_DEFERRED.rawValue)
+            return filled > 0 ? .filled(filled) : .deferred
         }
-        unsafe flags?.pointee |= NGHTTP2_DATA_FLAG_EOF.rawValue
-        if !trailers.isEmpty {
-            unsafe flags?.pointee |= NGHTTP2_DATA_FLAG_NO_END_STREAM.rawValue
-            _ = unsafe Self.withPairs(trailers) {
-                unsafe nghttp2_submit_trailer(session, id, $0, $1)
-            }
-        }
-        return filled
+        return .ended(filled, trailers: Self.block(trailers))
+    }
+
+    private static func block(_ fields: [HeaderField]) -> HTTP2Fields {
+        .bytes(fields.map { ($0.name, $0.value) })
     }
 }

@@ -1,14 +1,15 @@
-internal import GatewayModel
-internal import NIOCore
+package import GatewayModel
+package import NIOCore
 
 /// A route with its requests: those that wait for a replica, and the load of those in flight.
-final class LiveRoute {
-    var balancer: RouteBalancer = RouteBalancer()
+package final class LiveRoute {
+    package var balancer: RouteBalancer = RouteBalancer()
     var refused: Int = 0
-    let pool: ReplicaPool
-    let loop: any EventLoop
+    var observer: (any RouteObserver)?
+    package let pool: ReplicaPool
+    package let loop: any EventLoop
     /// Has the gateway report now instead of at its next tick.
-    let reportSoon: () -> Void
+    package let reportSoon: () -> Void
 
     private(set) var active: Int = 0
     private var queue: [Exchange] = []
@@ -28,7 +29,7 @@ final class LiveRoute {
 
     func update(_ route: Route) {
         guard route != balancer.route else { return }
-        balancer.update(route)
+        balancer.update(route, others: observer?.update(route) ?? [])
         let waiting: [Exchange] = queue
         queue = []
         for exchange in waiting { exchange.dispatch() }
@@ -59,7 +60,7 @@ final class LiveRoute {
         (area, lastTick) = (0, now)
     }
 
-    func report(wallSeconds: Int64) -> RouteReport {
+    package func report(wallSeconds: Int64) -> RouteReport {
         if wasActive { lastActive = wallSeconds }
         wasActive = active > 0
         var report: RouteReport = RouteReport()
@@ -68,7 +69,7 @@ final class LiveRoute {
         report.queued = queue.count
         report.refused = refused
         report.lastActive = lastActive
-        report.trial = balancer.trialReport
+        report.findings = observer?.findings
         return report
     }
 }

@@ -1,7 +1,8 @@
-internal import NIOCore
+internal import JSONModel
+package import NIOCore
 
 /// A header or trailer. Values stay bytes, so that they pass through unchanged.
-struct HeaderField {
+package struct HeaderField {
     /// In lower case.
     var name: String
     var value: ByteBuffer
@@ -17,30 +18,30 @@ struct HeaderField {
 }
 
 extension HeaderField {
-    init(_ name: String, _ text: String) {
+    package init(_ name: String, _ text: String) {
         self.init(name: name, value: ByteBuffer(string: text))
     }
 }
 
 /// The head of a request or response of either HTTP version, without hop-by-hop headers.
-struct MessageHead {
-    var method: String = ""
+package struct MessageHead {
+    package var method: String = ""
     var target: String = ""
-    var status: Int = 0
+    package var status: Int = 0
     /// `:authority` is kept as `host`.
-    var fields: [HeaderField] = []
+    package var fields: [HeaderField] = []
     /// Further headers, which come before `fields`.
     var lines: HeaderLines?
     var hasBody: Bool = true
     var isHTTP2: Bool = false
     /// The protocol that an HTTP/1.1 peer asks to switch to, such as `websocket`.
-    var upgrade: String?
+    package var upgrade: String?
     /// The connection does not speak HTTP: all its bytes are the body.
-    var isOpaque: Bool = false
+    package var isOpaque: Bool = false
 
     var allFields: [HeaderField] { lines.map { $0.fields + fields } ?? fields }
 
-    subscript(name: String) -> String? { allFields.first { $0.name == name }?.text }
+    package subscript(name: String) -> String? { allFields.first { $0.name == name }?.text }
 
     var hasHost: Bool { lines?.hasHost == true || fields.contains { $0.name == "host" } }
 
@@ -48,15 +49,15 @@ struct MessageHead {
         lines?.hasLength == true || fields.contains { $0.name == "content-length" }
     }
 
-    var path: Substring { Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") }) }
+    package var path: Substring { Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") }) }
 
-    var isGRPC: Bool {
+    package var isGRPC: Bool {
         guard isHTTP2, let type = self["content-type"] else { return false }
         return type.hasPrefix("application/grpc") && !type.hasPrefix("application/grpc-web")
     }
 }
 
-enum StreamEvent {
+package enum StreamEvent {
     case head(MessageHead)
     case body(ByteBuffer)
     case end(trailers: [HeaderField])
@@ -68,7 +69,7 @@ enum StreamEvent {
 
 /// One request and its response, towards a client or a replica. Calls never report events before
 /// they return. Like everything in this module it belongs to the gateway's one event loop.
-protocol MessageStream: AnyObject {
+package protocol MessageStream: AnyObject {
     var onEvent: ((StreamEvent) -> Void)? { get set }
     /// A sender that sees false pauses its source until `.writable`.
     var isWritable: Bool { get }
@@ -81,7 +82,7 @@ protocol MessageStream: AnyObject {
 }
 
 extension MessageStream {
-    func respond(status: Int, type: String, _ text: String, fields: [HeaderField] = []) {
+    package func respond(status: Int, type: String, _ text: String, fields: [HeaderField] = []) {
         onEvent = nil
         var head: MessageHead = MessageHead(status: status, fields: fields)
         head.fields.append(HeaderField("content-type", type))
@@ -97,7 +98,7 @@ extension MessageStream {
         guard !request.isOpaque else { return abort() }
         guard request.isGRPC else {
             return respond(
-                status: status, type: "application/json", "{\"error\":\(jsonString(message))}\n",
+                status: status, type: "application/json", "{\"error\":\(JSON.string(message).encodedText)}\n",
                 fields: status == 503 ? [HeaderField("retry-after", "1")] : [])
         }
         let fields: [HeaderField] =

@@ -1,11 +1,11 @@
-internal import GatewayModel
+package import GatewayModel
 internal import NIOCore
 internal import NIOPosix
 
 /// Connections to replicas: idle HTTP/1.1 connections are reused, and all HTTP/2 streams to one
 /// port share a connection.
-final class ReplicaPool {
-    typealias Opened = (Result<any MessageStream, any Error>) -> Void
+package final class ReplicaPool {
+    package typealias Opened = (Result<any MessageStream, any Error>) -> Void
 
     private struct Place: Hashable {
         var address: String
@@ -24,7 +24,7 @@ final class ReplicaPool {
     }
 
     /// A failure means that nothing was sent.
-    func open(_ choice: RouteBalancer.Choice, usesHTTP2: Bool, _ opened: @escaping Opened) {
+    package func open(_ choice: RouteBalancer.Choice, usesHTTP2: Bool, _ opened: @escaping Opened) {
         let place: Place = Place(address: choice.address, port: choice.port)
         guard !usesHTTP2 else { return openStream(at: place, opened) }
         while let link = idle[place]?.popLast() {

@@ -1,3 +1,5 @@
+package import JSONModel
+
 /// Everything a gateway needs to serve without the API server. It is stored as JSON
 /// (docs/formats/models.md), so a new field must be optional.
 package struct GatewayConfiguration: Codable, Equatable, Sendable {
@@ -12,9 +14,14 @@ package struct GatewayConfiguration: Codable, Equatable, Sendable {
 package struct GatewayListener: Codable, Hashable, Sendable {
     package enum Target: Codable, Hashable, Sendable {
         case route(key: String, port: String)
-        /// Routes by the `model` field of the body to the models of one namespace.
-        case openAI(namespace: String)
+        /// The gateway's extension chooses among the routes of one namespace.
+        case namespace(namespace: String)
         case ingress(usesTLS: Bool)
+
+        private enum CodingKeys: String, CodingKey {
+            case route, ingress
+            case namespace = "openAI"
+        }
     }
 
     package var address: String
@@ -31,12 +38,10 @@ package struct GatewayListener: Codable, Hashable, Sendable {
 }
 
 /// How the requests to one Service are shared among its replicas.
-package struct Route: Codable, Equatable, Sendable {
+package struct Route: Equatable, Sendable {
     package var namespace: String = ""
     package var name: String = ""
-    /// Nil for a plain Service behind an Ingress.
-    package var model: String?
-    /// The port that the OpenAI-style endpoint leads to.
+    /// The port that a namespace's entry leads to.
     package var mainPort: String = "http"
     /// Ports that speak HTTP/2 without TLS to every request, not only to gRPC calls.
     package var http2Ports: [String] = []
@@ -47,9 +52,48 @@ package struct Route: Codable, Equatable, Sendable {
     /// Requests that may wait while no replica is ready; 0 refuses them at once.
     package var queueLimit: Int = 0
     package var queueSeconds: Int = 0
-    package var trial: Trial?
+    /// The settings of the gateway's extension; empty for a plain Service behind an Ingress.
+    package var policy: JSON = .emptyObject
 
     package init() {}
+}
+
+/// The members of `policy` stand beside the others.
+extension Route: Codable {
+    private enum CodingKeys: String, CodingKey {
+        case namespace, name, mainPort, http2Ports, shares, replicas, timeoutSeconds, queueLimit
+        case queueSeconds
+    }
+
+    package init(from decoder: any Decoder) throws {
+        let values: KeyedDecodingContainer<CodingKeys> = try decoder.container(
+            keyedBy: CodingKeys.self)
+        namespace = try values.decode(String.self, forKey: .namespace)
+        name = try values.decode(String.self, forKey: .name)
+        mainPort = try values.decode(String.self, forKey: .mainPort)
+        http2Ports = try values.decode([String].self, forKey: .http2Ports)
+        shares = try values.decode([String: Int].self, forKey: .shares)
+        replicas = try values.decode([Replica].self, forKey: .replicas)
+        timeoutSeconds = try values.decodeIfPresent(Int.self, forKey: .timeoutSeconds)
+        queueLimit = try values.decode(Int.self, forKey: .queueLimit)
+        queueSeconds = try values.decode(Int.self, forKey: .queueSeconds)
+        policy = try CodableJSON(from: decoder).json
+        for key in values.allKeys { policy[key.rawValue] = nil }
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var values: KeyedEncodingContainer<CodingKeys> = encoder.container(keyedBy: CodingKeys.self)
+        try values.encode(namespace, forKey: .namespace)
+        try values.encode(name, forKey: .name)
+        try values.encode(mainPort, forKey: .mainPort)
+        try values.encode(http2Ports, forKey: .http2Ports)
+        try values.encode(shares, forKey: .shares)
+        try values.encode(replicas, forKey: .replicas)
+        try values.encodeIfPresent(timeoutSeconds, forKey: .timeoutSeconds)
+        try values.encode(queueLimit, forKey: .queueLimit)
+        try values.encode(queueSeconds, forKey: .queueSeconds)
+        try CodableJSON(policy).encode(to: encoder)
+    }
 }
 
 package struct Replica: Codable, Equatable, Sendable {
@@ -62,22 +106,5 @@ package struct Replica: Codable, Equatable, Sendable {
         self.address = address
         self.revision = revision
         self.ports = ports
-    }
-}
-
-/// A new revision that is being compared with the stable one.
-package struct Trial: Codable, Equatable, Sendable {
-    /// Counting starts again when this changes.
-    package var id: String
-    package var candidate: String
-    package var stable: String
-    /// Whether the candidate gets copies of the stable revision's requests.
-    package var shadows: Bool = false
-    package var margins: RolloutMargins = RolloutMargins()
-
-    package init(id: String, candidate: String, stable: String) {
-        self.id = id
-        self.candidate = candidate
-        self.stable = stable
     }
 }

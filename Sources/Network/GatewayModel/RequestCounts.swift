@@ -58,11 +58,17 @@ package struct RouteReport: Codable, Equatable, Sendable {
     package var refused: Int = 0
     /// When a request was last in flight, in seconds since 1970.
     package var lastActive: Int64 = 0
-    package var trial: TrialReport?
+    /// What the route's observer has found.
+    package var findings: CodableJSON?
+
+    private enum CodingKeys: String, CodingKey {
+        case revisions, inFlight, queued, refused, lastActive
+        case findings = "trial"
+    }
 
     package init() {}
 
-    /// Adds the report of another gateway.
+    /// Adds the counts of another gateway.
     package mutating func add(_ other: RouteReport) {
         for (name, counts) in other.revisions {
             revisions[name, default: RequestCounts()].add(counts)
@@ -71,31 +77,5 @@ package struct RouteReport: Codable, Equatable, Sendable {
         queued &+= other.queued
         refused &+= other.refused
         lastActive = max(lastActive, other.lastActive)
-        guard let theirs = other.trial else { return }
-        guard var ours = trial else {
-            trial = theirs
-            return
-        }
-        ours.candidate.add(theirs.candidate)
-        ours.stable.add(theirs.stable)
-        ours.compared &+= theirs.compared
-        ours.disagreements &+= theirs.disagreements
-        ours.verdict = ours.verdict ?? theirs.verdict
-        trial = ours
-    }
-}
-
-package struct TrialReport: Codable, Equatable, Sendable {
-    package var id: String
-    package var candidate: RequestCounts = RequestCounts()
-    package var stable: RequestCounts = RequestCounts()
-    /// Shadowed requests that both revisions answered, and those they answered differently.
-    package var compared: Int = 0
-    package var disagreements: Int = 0
-    /// Why the gateway sends the candidate no more requests.
-    package var verdict: String?
-
-    package init(id: String) {
-        self.id = id
     }
 }

@@ -9,9 +9,17 @@ package struct RouteBalancer: Sendable {
         package var revision: String
     }
 
-    /// Requests in flight at a candidate that has not answered one successfully yet. Bounds what
-    /// a broken revision can fail before its verdict, however many clients there are.
-    package static let unprovenInFlightMax: Int = 10
+    /// What a route's observer wants of the next choice.
+    package struct Steering: Sendable {
+        /// Gets no request, whatever its share.
+        package var heldBack: String?
+        /// Gets the requests that no revision with a share can take.
+        package var fallback: String?
+
+        package init(heldBack: String? = nil, fallback: String? = nil) {
+            (self.heldBack, self.fallback) = (heldBack, fallback)
+        }
+    }
 
     package private(set) var route: Route = Route()
     package private(set) var revisions: [String: RequestCounts] = [:]
@@ -22,16 +30,12 @@ package struct RouteBalancer: Sendable {
     private var credits: [String: [Int]] = [:]
     /// As `groups`.
     private var turns: [Int] = []
-    private var trial: TrialReport?
-    /// The candidate's failures since its last success.
-    private var streak: Int = 0
-
     package init() {}
 
-    package mutating func update(_ new: Route) {
+    /// - Parameter others: revisions to keep track of although they have no share.
+    package mutating func update(_ new: Route, others: [String] = []) {
         let shares: [String: Int] = new.shares.isEmpty ? ["": 1] : new.shares
-        var names: Set<String> = Set(shares.keys)
-        if let trial = new.trial { names.formUnion([trial.stable, trial.candidate]) }
+        let names: Set<String> = Set(shares.keys).union(others)
         if names.sorted() != groups.map(\.revision) || new.shares != route.shares { credits = [:] }
         groups = names.sorted().map { name in
             let replicas: [Replica] = new.replicas.filter {
@@ -41,16 +45,15 @@ package struct RouteBalancer: Sendable {
         }
         revisions = revisions.filter { names.contains($0.key) }
         if turns.count != groups.count { turns = Array(repeating: 0, count: groups.count) }
-        if trial?.id != new.trial?.id {
-            (trial, streak) = (new.trial.map { TrialReport(id: $0.id) }, 0)
-        }
         route = new
     }
 
     /// The replica for a request, which counts as in flight until `release`.
     /// - Parameter avoiding: addresses that have just refused a connection.
-    package mutating func choose(port: String, avoiding: [String] = []) -> Choice? {
-        if groups.count == 1, groups[0].weight > 0, trial == nil {
+    package mutating func choose(
+        port: String, avoiding: [String] = [], _ steering: Steering = Steering()
+    ) -> Choice? {
+        if groups.count == 1, groups[0].weight > 0, steering.heldBack == nil {
             return leastLoaded(in: 0, port: port, avoiding: avoiding)
         }
         func isUsable(_ index: Int) -> Bool {
@@ -58,13 +61,13 @@ package struct RouteBalancer: Sendable {
                 $0.ports[port] != nil && !avoiding.contains($0.address)
             }
         }
-        let stable: Int? = groups.firstIndex { $0.revision == route.trial?.stable }
+        let stable: Int? = groups.firstIndex { $0.revision == steering.fallback }
             .flatMap { isUsable($0) ? $0 : nil }
         var credit: [Int] = credits[port] ?? Array(repeating: 0, count: groups.count)
         var total: Int = 0
         var best: Int?
         for index in groups.indices where groups[index].weight > 0 && isUsable(index) {
-            if isHeldBack(index, hasFallback: stable != nil) { continue }
+            if groups[index].revision == steering.heldBack { continue }
             credit[index] += groups[index].weight
             total += groups[index].weight
             if best.map({ credit[index] > credit[$0] }) ?? true { best = index }
@@ -74,24 +77,22 @@ package struct RouteBalancer: Sendable {
         return (best ?? stable).flatMap { leastLoaded(in: $0, port: port, avoiding: avoiding) }
     }
 
-    /// The candidate's replica for a copy of a request; nil if none is wanted.
-    package mutating func chooseShadow(port: String) -> Choice? {
-        guard let wanted = route.trial, wanted.shadows, trial?.verdict == nil,
-            let index = groups.firstIndex(where: { $0.revision == wanted.candidate }),
-            load(of: index) < Self.unprovenInFlightMax
+    /// The same within one revision.
+    package mutating func choose(port: String, of revision: String) -> Choice? {
+        groups.firstIndex { $0.revision == revision }
+            .flatMap { leastLoaded(in: $0, port: port, avoiding: []) }
+    }
+
+    /// The requests in flight at a revision; nil if it has no replica.
+    package func load(of revision: String) -> Int? {
+        guard let group = groups.first(where: { $0.revision == revision }), !group.replicas.isEmpty
         else { return nil }
-        return leastLoaded(in: index, port: port, avoiding: [])
+        return group.replicas.reduce(0) { $0 + inFlight[$1.address, default: 0] }
     }
 
-    private func isHeldBack(_ index: Int, hasFallback: Bool) -> Bool {
-        guard let trial, groups[index].revision == route.trial?.candidate else { return false }
-        if trial.verdict != nil { return true }
-        return hasFallback && trial.candidate.requests == trial.candidate.errors
-            && load(of: index) >= Self.unprovenInFlightMax
-    }
-
-    private func load(of index: Int) -> Int {
-        groups[index].replicas.reduce(0) { $0 + inFlight[$1.address, default: 0] }
+    package mutating func record(_ revision: String, isError: Bool, microseconds: Int) {
+        revisions[revision, default: RequestCounts()]
+            .record(isError: isError, microseconds: microseconds)
     }
 
     private mutating func leastLoaded(in index: Int, port: String, avoiding: [String]) -> Choice? {
@@ -117,42 +118,5 @@ package struct RouteBalancer: Sendable {
         let left: Int = inFlight[choice.address, default: 1] - 1
         inFlight[choice.address] = left > 0 ? left : nil
         return left == 0 && !route.replicas.contains { $0.address == choice.address }
-    }
-
-    /// - Returns: whether this request has condemned the candidate.
-    package mutating func record(
-        _ revision: String, isError: Bool, microseconds: Int, isShadow: Bool = false
-    ) -> Bool {
-        if !isShadow {
-            revisions[revision, default: RequestCounts()]
-                .record(isError: isError, microseconds: microseconds)
-        }
-        guard let wanted = route.trial else { return false }
-        if revision == wanted.stable {
-            trial?.stable.record(isError: isError, microseconds: microseconds)
-        }
-        guard revision == wanted.candidate else { return false }
-        trial?.candidate.record(isError: isError, microseconds: microseconds)
-        streak = isError ? streak + 1 : 0
-        guard let report = trialReport, report.verdict == nil else { return false }
-        trial?.verdict =
-            RolloutAnalysis.verdict(on: report, wanted.margins)
-            ?? RolloutAnalysis.verdict(onStreak: streak, in: report, wanted.margins)
-        return trial?.verdict != nil
-    }
-
-    package mutating func recordComparison(agrees: Bool) {
-        trial?.compared += 1
-        if !agrees { trial?.disagreements += 1 }
-    }
-
-    /// While the stable revision has had too few requests during the trial, its whole history is
-    /// the baseline: it gets none once the candidate has all the traffic.
-    package var trialReport: TrialReport? {
-        guard var report = trial, let stable = route.trial?.stable else { return nil }
-        if report.stable.requests < RolloutAnalysis.samplesMin, let history = revisions[stable] {
-            report.stable = history
-        }
-        return report
     }
 }

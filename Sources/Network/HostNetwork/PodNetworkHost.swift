@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import Glibc
+internal import HostSystem
 package import ServiceModel
 package import ServiceRules
 
@@ -20,7 +21,7 @@ package struct PodNetworkHost: Sendable {
         let packages: [(program: String, name: String)] = [
             ("nft", "nftables"), ("ip", "iproute2"), ("conntrack", "conntrack"),
         ]
-        for (program, name) in packages where HostCommand.find(program) == nil {
+        for (program, name) in packages where Spawn.find(program) == nil {
             return "the pod network needs \(program): install the package \(name)"
         }
         return nil
@@ -190,7 +191,7 @@ package struct PodNetworkHost: Sendable {
 
     /// Removes the table, the routes and the bridge, unless they are another cluster's.
     package func purge() throws(HostNetworkError) {
-        guard HostCommand.find("ip") != nil, otherOwner() == nil,
+        guard Spawn.find("ip") != nil, otherOwner() == nil,
             FileManager.default.fileExists(atPath: nodeDirectory + "/cni") || owner() == alias
         else { return }
         if installedRules() != nil {

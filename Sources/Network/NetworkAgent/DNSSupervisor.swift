@@ -1,8 +1,8 @@
 internal import FoundationEssentials
+internal import HostSystem
 internal import Logging
 internal import NameServer
 internal import Reconciliation
-internal import Runtimes
 internal import ServiceModel
 internal import ServiceRules
 

@@ -1,11 +1,11 @@
 internal import Environment
 internal import HostNetwork
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
-internal import Runtimes
 internal import ServiceModel
 internal import ServiceProxy
 internal import ServiceRules

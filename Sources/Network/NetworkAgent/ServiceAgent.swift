@@ -17,7 +17,7 @@ package actor ServiceAgent {
     private let settings: ServiceAgentSettings
     private let clockwork: Clockwork
     private let log: Logger
-    nonisolated let gateway: GatewayAgent?
+    package nonisolated let gateway: GatewayAgent?
     private var services = ObjectCache()
     private var slices = ObjectCache()
     /// What the proxy and the zone have.

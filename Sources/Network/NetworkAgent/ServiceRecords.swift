@@ -99,7 +99,7 @@ extension ServiceRecord {
     }
 
     private static func shares(of service: Resource) -> [String: Int] {
-        guard let text = service.annotation(ModelDeploymentPlanner.trafficAnnotation) else {
+        guard let text = service.annotation(EndpointSlicePlanner.trafficAnnotation) else {
             return [:]
         }
         // With a malformed annotation all pods are equal.

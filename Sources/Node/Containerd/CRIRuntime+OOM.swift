@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import Runtimes
 
 /// OOM kills that containerd misses. On cgroup v2 it watches the container's cgroup, which may go

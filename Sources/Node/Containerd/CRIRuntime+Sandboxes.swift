@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import PodModel
 internal import ResourceModel
 package import Runtimes

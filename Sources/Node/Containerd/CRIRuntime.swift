@@ -1,3 +1,4 @@
+internal import HostSystem
 package import Logging
 internal import ResourceModel
 package import Runtimes

@@ -1,4 +1,5 @@
 internal import HostNetwork
+internal import HostSystem
 package import MachineChecks
 internal import ResourceModel
 internal import Runtimes
@@ -26,7 +27,7 @@ package enum FirewallInspection {
         }
         func iptables(_ variant: String) -> FilterTable? {
             let isDefault: Bool =
-                ["iptables", variant].map(HostCommand.find).allSatisfy { $0 != nil }
+                ["iptables", variant].map(Spawn.find).allSatisfy { $0 != nil }
                 && (try? HostCommand.run(["iptables", "--version"]))?.contains("legacy")
                     == variant.hasSuffix("legacy")
             return (try? HostCommand.run([variant + "-save", "-t", "filter"])).flatMap {

@@ -1,4 +1,5 @@
 internal import HostNetwork
+internal import HostSystem
 package import MachineChecks
 internal import Runtimes
 
@@ -60,7 +61,7 @@ package enum KernelInspection {
     /// Runs a command in a network namespace that ends with it. Failures that do not come from the
     /// kernel's lack of the feature, such as a missing program, are other checks' to report.
     private static func isSupported(_ command: [String]) -> Bool {
-        guard let program = HostCommand.find(command[0]) else { return true }
+        guard let program = Spawn.find(command[0]) else { return true }
         do {
             try HostCommand.run(
                 ["env", "LC_ALL=C", "unshare", "--net", program] + command.dropFirst())

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import HostSystem
 internal import Planning
 internal import PodModel
 internal import ResourceModel
@@ -45,14 +46,14 @@ struct LocalVolume {
     }
 }
 
-extension PodWorker {
+extension ContainerFactory {
     /// The storage behind a claim, with the directory of a new local volume made.
-    /// - Throws: `Delay` while the directory of a used one is missing.
+    /// - Throws: a delay while the directory of a used one is missing.
     func preparedStorage(ofClaim name: String) async throws -> VolumeContent? {
         guard let volume = try await volume(ofClaim: name) else { return nil }
         guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
         if let obstacle = local.obstacle {
-            throw Delay(
+            throw PodFailure.delay(
                 reason: "FailedMount",
                 message: "persistentvolumeclaim \(GoText.quoted(name)): \(obstacle)",
                 milliseconds: 2_000)

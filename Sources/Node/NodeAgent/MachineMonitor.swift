@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostNetwork
+internal import HostSystem
 internal import Logging
 internal import MachineChecks
 internal import MachineInspection

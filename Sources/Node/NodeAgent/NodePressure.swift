@@ -38,7 +38,7 @@ actor NodePressure {
                 for worker in await workers() {
                     guard let bytes = await worker.usedBytes(signal) else { continue }
                     candidates.append(worker)
-                    usage.append((await worker.pod, bytes))
+                    usage.append((await worker.life.pod, bytes))
                 }
                 guard let index = Eviction.victim(among: usage, for: signal) else { continue }
                 await candidates[index].evict(message)
@@ -96,41 +96,24 @@ actor NodePressure {
 extension PodWorker {
     /// Nil for a pod that is ending or over.
     func usedBytes(_ signal: Eviction.Signal) async -> Int64? {
-        let phase: JSON? = pod.value(at: "status.phase")
-        guard rejection == nil, !isTerminating, phase != "Succeeded", phase != "Failed" else {
-            return nil
-        }
-        guard signal == .memory else { return await ephemeralStorage().totalBytes }
-        guard let sandboxID, let records = try? await runtime.containers(in: sandboxID) else {
-            return nil
-        }
+        let phase: JSON? = life.pod["status"]["phase"]
+        guard life.rejection == nil, !life.isTerminating, phase != "Succeeded", phase != "Failed"
+        else { return nil }
+        let runs: [ContainerRun] = await running()
+        guard signal == .memory else { return await factory.ephemeralStorage(of: runs).totalBytes }
+        guard !runs.isEmpty else { return nil }
         var total: Int64 = 0
-        for record in records where record.state.isRunning {
-            total += (try? await runtime.stats(record.id).memoryBytes) ?? 0
-        }
+        for run in runs { total += (try? await runtime.stats(run.id).memoryBytes) ?? 0 }
         return total
     }
 
-    /// Ends the pod without its grace period, as the kubelet does at a hard threshold.
+    /// Ends the pod without its grace period, as the kubelet does at a hard threshold. It does not
+    /// wait for the pod's next round, which may wait for the API.
     func evict(_ message: String) async {
-        rejection = ("Evicted", message)
-        log.warning("evicting pod", metadata: ["pod": "\(name)", "reason": "\(message)"])
-        if let sandboxID {
-            for record in (try? await runtime.containers(in: sandboxID)) ?? []
-            where record.state.isRunning {
-                // The worker's next step stops whatever is left.
-                try? await runtime.stopContainer(record.id, grace: .zero)
-            }
-        }
-        releaseIfEvicted()
-        wake()
-        await tell(.warning, "Evicted", message)
-    }
-
-    /// Frees the volumes of an evicted pod, none of whose containers runs. The pod object stays.
-    func releaseIfEvicted() {
-        guard rejection?.reason == "Evicted" else { return }
-        // If it fails, deleting the pod frees them.
-        try? PodFolders.remove(folder + "/volumes")
+        take(.evicted(message))
+        node.log.warning("evicting pod", metadata: ["pod": "\(name)", "reason": "\(message)"])
+        // The next round stops and frees whatever is left.
+        for run in await running() { try? await runtime.stopContainer(run.id, grace: .zero) }
+        try? PodFolders.remove(factory.folder + "/volumes")
     }
 }

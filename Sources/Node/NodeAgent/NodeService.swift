@@ -1,5 +1,6 @@
 package import APIClient
 package import Logging
+package import NetworkAgent
 internal import Planning
 package import PodModel
 internal import Primitives
@@ -18,7 +19,7 @@ package actor NodeService {
     private let pace: RestartBackOff.Pace
     private let log: Logger
     private let services: ServiceAgent?
-    private let models: ModelCache
+    private let driver: (any VolumeDriver)?
     private let devices: DeviceManager
     private let recorder: EventRecorder
 
@@ -35,11 +36,11 @@ package actor NodeService {
 
     /// - Parameters:
     ///   - pace: how fast containers that keep ending are started again.
-    ///   - models: fetches what pods serve.
+    ///   - driver: brings volumes that the node does not know itself.
     ///   - services: leads requests to pods; asked to stop that before a pod ends.
     package init(
         _ settings: NodeSettings, _ transport: any APITransport, runtime: any ContainerRuntime,
-        models: ModelCache, services: ServiceAgent? = nil, clockwork: Clockwork,
+        driver: (any VolumeDriver)? = nil, services: ServiceAgent? = nil, clockwork: Clockwork,
         pace: RestartBackOff.Pace = RestartBackOff.Pace(), log: Logger
     ) {
         self.settings = settings
@@ -49,7 +50,7 @@ package actor NodeService {
         self.pace = pace
         self.log = log
         self.services = services
-        self.models = models
+        self.driver = driver
         devices = DeviceManager(settings: settings, client: client, clockwork: clockwork, log: log)
         recorder = EventRecorder(
             client: client, instance: settings.name, clockwork: clockwork, log: log)
@@ -74,19 +75,15 @@ package actor NodeService {
             settings: settings, client: client, clockwork: clockwork, log: log)
         let usage = UsageReporter(
             node: settings.name, client: client, runtime: runtime, clockwork: clockwork, log: log)
-        await models.open()
+        await driver?.open()
         await withDiscardingTaskGroup { group in
             group.addTask { [heart] in await heart.run() }
             group.addTask { await pressure.run { Array(await self.workers.values) } }
             group.addTask { await self.monitorMachine() }
             group.addTask { await keeper.run() }
-            group.addTask { [settings, clockwork] in
-                await PodWorker.followNodeAddress(settings, clockwork) {
-                    Array(await self.workers.values)
-                }
-            }
+            group.addTask { await self.followNodeAddress() }
             group.addTask { await usage.run() }
-            group.addTask { await self.models.run() }
+            group.addTask { await self.driver?.run() }
             group.addTask { await self.devices.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }
@@ -97,6 +94,16 @@ package actor NodeService {
                     await self.ended(worker)
                 }
             }
+        }
+    }
+
+    private func followNodeAddress() async {
+        var known: String = settings.address
+        while !Task.isCancelled {
+            await clockwork.pause(milliseconds: 2_000)
+            guard settings.address != known else { continue }
+            known = settings.address
+            for worker in workers.values { await worker.take(.nodeMoved(address: known)) }
         }
     }
 
@@ -113,7 +120,10 @@ package actor NodeService {
         isShuttingDown = true
         let start: ContinuousClock.Instant = .now
         var stages: [[PodWorker]] = [[], []]
-        for worker in workers.values { stages[await worker.isCritical ? 1 : 0].append(worker) }
+        for worker in workers.values {
+            let priority: Int64 = await worker.life.pod["spec"]["priority"].integerValue ?? 0
+            stages[priority >= Eviction.criticalPriority ? 1 : 0].append(worker)
+        }
         await withTaskGroup { all in
             all.addTask { [heart] in await heart?.announceShutdown() }
             for (stage, end) in zip(stages, [stages[1].isEmpty ? bound : bound * 3 / 4, bound]) {
@@ -148,16 +158,14 @@ package actor NodeService {
         case .list(let pods, _):
             let uids = Set(pods.map { Resource($0).uid })
             // What they use must not be given up for the first of them.
-            for pod in pods {
-                await models.use(ModelVolume.all(of: pod).map(\.volume), by: Resource(pod).uid)
-            }
+            for pod in pods { await driver?.retain(for: pod) }
             for pod in pods { await take(pod) }
             for (uid, worker) in workers where !uids.contains(uid) {
-                if await isGone(worker.address, uid) { await worker.vanish() }
+                if await isGone(worker.address, uid) { await worker.take(.podVanished) }
             }
             sweep.yield()
         case .event(.added(let pod)), .event(.modified(let pod)): await take(pod)
-        case .event(.deleted(let pod)): await workers[Resource(pod).uid]?.vanish()
+        case .event(.deleted(let pod)): await workers[Resource(pod).uid]?.take(.podVanished)
         case .event(.bookmark): break
         }
     }
@@ -165,23 +173,23 @@ package actor NodeService {
     private func take(_ pod: JSON) async {
         let uid = Resource(pod).uid
         if let worker = workers[uid] {
-            await worker.update(pod)
+            await worker.take(.podChanged(pod))
             return
         }
         if isShuttingDown { return }
         let isOnHost = pod.value(at: "spec.hostNetwork") == true
         let address =
             isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""
-        let worker = PodWorker(
-            pod, address: address, settings: settings, client: client, runtime: runtime,
-            services: services, models: models, devices: devices, clockwork: clockwork, pace: pace,
-            recorder: recorder, log: log)
+        let parts = NodeParts(
+            settings: settings, client: client, runtime: runtime, services: services, driver: driver,
+            devices: devices, recorder: recorder, clockwork: clockwork, log: log)
+        let worker = PodWorker(pod, address: address, on: parts, pace: pace)
         workers[uid] = worker
         start.yield(worker)
     }
 
     private func ended(_ worker: PodWorker) async {
-        await models.release(worker.uid)
+        await driver?.release(worker.uid)
         // A worker that is cancelled leaves its containers running.
         if !Task.isCancelled { await devices.release(pods: [worker.uid]) }
         guard workers[worker.uid] === worker else { return }
@@ -211,7 +219,7 @@ package actor NodeService {
                     return false
                 }
             }
-            await clockwork.pause(milliseconds: PodWorker.retryMilliseconds)
+            await clockwork.pause(milliseconds: PodLife.retryInterval.milliseconds)
         }
         return false
     }
@@ -220,7 +228,7 @@ package actor NodeService {
     private func sweepStrangers() async {
         for await _ in sweeps {
             while !Task.isCancelled, (try? await removeStrangers()) == nil {
-                await clockwork.pause(milliseconds: PodWorker.retryMilliseconds)
+                await clockwork.pause(milliseconds: PodLife.retryInterval.milliseconds)
             }
         }
     }
@@ -329,12 +337,12 @@ package actor NodeService {
     private func passOnChanges() async {
         for await id in runtime.changes {
             if let worker = workers[id] {
-                worker.wake()
+                await worker.take(.woken)
                 continue
             }
             do {
                 let labels = try await runtime.container(id).spec.labels
-                labels[PodWorker.uidLabel].flatMap { workers[$0] }?.wake()
+                await labels[PodWorker.uidLabel].flatMap { workers[$0] }?.take(.woken)
             } catch {
                 // Removed: by the one whom it concerns.
             }

@@ -1,327 +1,236 @@
 internal import APIClient
 internal import Environment
+internal import HostSystem
 internal import Logging
+internal import NetworkAgent
 internal import Planning
 internal import PodModel
-internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
 
-/// Looks after one pod: what is to be done for it is planned anew (`PodPlan`) whenever the pod,
-/// one of its containers or an answer to a probe has changed.
+/// What the pods of a node share.
+struct NodeParts: Sendable {
+    let settings: NodeSettings
+    let client: ObjectClient
+    let runtime: any ContainerRuntime
+    let services: ServiceAgent?
+    let driver: (any VolumeDriver)?
+    let devices: DeviceManager
+    let recorder: EventRecorder
+    let clockwork: Clockwork
+    let log: Logger
+
+    var now: Duration { .nanoseconds(clockwork.monotonic().nanoseconds) }
+}
+
+/// The shell of one pod's `PodLife`: it performs the effects in order, and tells the outcomes.
 actor PodWorker {
-    /// Files of config maps and secrets are brought up to date so often.
-    static let refreshMilliseconds: Int64 = 10_000
-    /// It is looked again so often though nothing seems to happen.
-    private static let resyncMilliseconds: Int64 = 30_000
-    /// What failed at the API or the runtime is tried again after this time.
-    static let retryMilliseconds: Int64 = 1_000
-
-    /// Requests under way to a pod that ends are waited for so long, and for half of its grace
-    /// period at most.
-    static let drainMilliseconds: Int64 = 10_000
-
     /// The label of a container that names its pod, as in CRI.
     static let uidLabel = "io.kubernetes.pod.uid"
 
     nonisolated let uid: String
-    let settings: NodeSettings
-    let client: ObjectClient
-    let runtime: any ContainerRuntime
-    let clockwork: Clockwork
-    let pace: RestartBackOff.Pace
-    let services: ServiceAgent?
-    let models: ModelCache
-    let devices: DeviceManager
-    let recorder: EventRecorder
-    let log: Logger
-
-    var pod: JSON
-    /// It is not in the API any more.
-    private(set) var isGone = false
-    private var isDone = false
-    /// The machine shuts down: nothing is started, and the pod is not ready.
-    var isShuttingDown: Bool = false
-    var sandboxID: String?
-    /// Containers that are being ended, and until when they may take for it.
-    var ending: [String: Duration] = [:]
-    /// Containers whose latest start had a hook that failed.
-    var failedHooks: Set<String> = []
-    var backOffs: [String: RestartBackOff] = [:]
-    /// Containers that cannot be made, or wait, and why.
-    var waiting: [String: (reason: String, message: String)] = [:]
-    var probers: [String: ContainerProber] = [:]
-    /// When each container was seen to have ended, by its identifier.
-    var ends: [String: Duration] = [:]
-    /// Until when containers that could not be made are left alone.
-    var refusedUntil: [String: Duration] = [:]
-    /// When files from the API are to be looked at again.
-    var refreshDue: Duration = .zero
-    /// How far the pod's models are; nil if it has none.
-    var modelReport: ModelReport?
-    /// The folders of the models that are there, by the names of their volumes.
-    var modelFolders: [String: String] = [:]
-    /// What was told last of each model.
-    var toldOfModels: [ModelVolume: String] = [:]
-    /// Containers whose records and logs nobody needs any more.
-    var obsolete: [ContainerRecord] = []
-    /// The pod's address; on a pod network empty until it has a sandbox.
-    var podAddress: String
-    /// The attempt of the present sandbox, or of the next if there is none.
-    var sandboxAttempt = 0
-    /// Failures in a row to make one.
-    var sandboxFailures = 0
-    var stoppedSandboxes: Set<String> = []
-    /// By container name, like the next two.
-    var pulls: [String: ImagePull] = [:]
-    var pullFailures: [String: Int] = [:]
-    var wantedImages: [String: String] = [:]
-    /// Whether the node mounts the ServiceAccount token; nil until that is decided.
-    var automounts: Bool?
-    /// Each with the wall-clock second of its renewal.
-    var tokens: [TokenProjection: (text: String, renewAt: Int64)] = [:]
-    /// Volumes that were given to `fsGroup`.
-    var ownedVolumes: Set<String> = []
-    /// By container ID.
-    var terminationMessages: [String: String] = [:]
-    /// Why the node has failed the pod.
-    var rejection: (reason: String, message: String)?
-    /// When the size of emptyDir volumes is measured again.
-    var usageDue: Duration = .zero
-    /// The end of the grace period, once the pod ends.
-    var podEndsAt: Duration?
-    /// When this worker took the pod.
-    let createdAt: Duration
-    private var warnings: Set<String> = []
-    /// When to look again though nothing happens, as the last look has it.
-    private var nextLook: MonotonicInstant?
+    nonisolated let address: ObjectClient.Address
+    let node: NodeParts
+    let factory: ContainerFactory
+    var life: PodLife
+    /// What `admit` has found, for the creation that follows.
+    private var image: ImageRecord?
     private var alarms = Alarms()
+    private nonisolated let wakeups: Wakeups = Wakeups()
 
-    private nonisolated let wakes: AsyncStream<Void>
-    private nonisolated let waker: AsyncStream<Void>.Continuation
-
-    init(
-        _ pod: JSON, address: String, settings: NodeSettings, client: ObjectClient,
-        runtime: any ContainerRuntime, services: ServiceAgent?, models: ModelCache,
-        devices: DeviceManager, clockwork: Clockwork, pace: RestartBackOff.Pace,
-        recorder: EventRecorder, log: Logger
-    ) {
-        self.pod = InClusterAccess.replacingAdmittedVolume(in: pod)
-        podAddress = address
-        createdAt = .nanoseconds(clockwork.monotonic().nanoseconds)
-        if pod.value(at: "status.phase") == "Failed",
-            let reason = pod.value(at: "status.reason").stringValue
-        {
-            rejection = (reason, pod.value(at: "status.message").stringValue ?? "")
-        }
-        uid = Resource(pod).uid
-        self.settings = settings
-        self.client = client
-        self.runtime = runtime
-        self.services = services
-        self.models = models
-        self.devices = devices
-        self.clockwork = clockwork
-        self.pace = pace
-        self.recorder = recorder
-        self.log = log
-        // One wake-up stands for any number of them.
-        (wakes, waker) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    init(_ pod: JSON, address podAddress: String, on node: NodeParts, pace: RestartBackOff.Pace) {
+        let object: Resource = Resource(pod)
+        uid = object.uid
+        address = ObjectClient.Address(.pod, namespace: object.namespace, name: object.name)
+        self.node = node
+        factory = ContainerFactory(pod, on: node)
+        life = PodLife(
+            pod, podAddress: podAddress, hostAddress: node.settings.address,
+            hasEngine: node.runtime.images != nil, pace: pace)
     }
 
-    /// Has it look again.
-    nonisolated func wake() {
-        waker.yield()
-    }
+    var runtime: any ContainerRuntime { node.runtime }
+    var name: String { "\(address.namespace)/\(address.name)" }
 
-    /// The pod has changed.
-    func update(_ pod: JSON) {
-        guard Resource(pod).version >= Resource(self.pod).version else { return }
-        self.pod = InClusterAccess.replacingAdmittedVolume(in: pod)
-        wake()
-    }
-
-    /// The pod is gone from the API: nothing of it may go on.
-    func vanish() {
-        isGone = true
-        wake()
+    func take(_ event: PodEvent) {
+        life.take(event, at: node.now)
+        wakeups.send()
     }
 
     /// Looks after the pod until it is gone, or the task is cancelled: then everything goes on
     /// without the agent.
     func run() async {
-        wake()
+        let (hints, hint) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        wakeups.send()
         await withDiscardingTaskGroup { group in
-            for await _ in wakes {
-                // Hints of changes may be lost.
-                lookAgain(inMilliseconds: Self.resyncMilliseconds)
-                await look(&group)
-                if isDone { break }
-                if let next = nextLook, alarms.add(next) {
-                    group.addTask { await self.sleep(until: next) }
+            group.addTask { for await _ in hints { await self.take(.woken) } }
+            for await _ in wakeups.stream {
+                while !Task.isCancelled,
+                    let effect = life.nextEffect(at: node.now, wallSeconds: node.clockwork.wall().seconds)
+                {
+                    let outcome: PodEvent
+                    do {
+                        outcome = try await perform(effect, &group) { hint.yield() }
+                    } catch {
+                        outcome = .failed(effect, await failure(error, of: effect))
+                    }
+                    for note in await factory.takeWarnings() { life.take(.warned(note), at: node.now) }
+                    life.take(outcome, at: node.now)
                 }
-                nextLook = nil
+                if life.isDone { break }
+                let next: MonotonicInstant = life.nextRound.instant
+                if alarms.add(next) { group.addTask { await self.sleep(until: next) } }
             }
             group.cancelAll()
         }
     }
 
     private func sleep(until instant: MonotonicInstant) async {
-        await clockwork.wait(instant)
+        await node.clockwork.wait(instant)
         alarms.remove(instant)
-        wake()
+        wakeups.send()
     }
 
-    /// Looks again at the latest after so long.
-    func lookAgain(inMilliseconds milliseconds: Int64) {
-        let instant = clockwork.monotonic().adding(milliseconds: max(milliseconds, 1))
-        if nextLook.map({ instant < $0 }) ?? true { nextLook = instant }
-    }
-
-    private func look(_ group: inout DiscardingTaskGroup) async {
-        do {
-            if isGone {
-                try await cleanUp()
-                isDone = true
-                return
+    private func perform(
+        _ effect: PodEffect, _ group: inout DiscardingTaskGroup, wake: @escaping @Sendable () -> Void
+    ) async throws -> PodEvent {
+        await factory.follow(life)
+        switch effect {
+        case .observe: return .observed(try await observe())
+        case .record(let note):
+            await node.recorder.tell(
+                EventNote(
+                    about: Resource(life.pod).reference, uid: uid,
+                    type: note.isWarning ? .warning : .normal, reason: note.reason,
+                    message: note.message, component: "kubelet"))
+        case .driveVolumes:
+            return .volumesDriven(
+                await node.driver?.prepare(life.pod, factory, now: node.now, wake: wake))
+        case .refreshVolumes: try await factory.refreshVolumes()
+        case .measureStorage: return .storageMeasured(await factory.ephemeralStorage(of: running()))
+        case .admit(let launch, let named, let isFirstRun):
+            try await factory.admit(spec(of: launch.name), isProcess: named == nil, isFirstRun: isFirstRun)
+            image = nil
+            if let reference = named.flatMap(ImageReference.init) {
+                image = try await runtime.images?.image(reference.description)
             }
-            try await step(&group)
-        } catch let failure as APIFailure where failure.reason == .conflict {
+            return .admitted(launch, hasImage: image != nil)
+        case .createSandbox(let launch, let attempt):
+            return .sandboxCreated(launch, try await factory.createSandbox(attempt: attempt))
+        case .createContainer(let launch, let sandbox):
+            let made: ContainerSpec = try await factory.spec(
+                of: spec(of: launch.name), launch.attempt, image, in: sandbox)
+            return .containerCreated(launch, id: try await runtime.makeContainer(made))
+        case .startContainer(_, let id): try await runtime.startContainer(id)
+        case .runPostStart(let launch, let id):
+            guard await runPostStart(launch.name, id) else { return .failed(effect, .other("")) }
+        case .removeContainer(let run):
+            // An attempt that is created anew writes to the same file.
+            try PodFolders.removeLog(LogPolicy(path: run.logPath))
+            try await runtime.removeContainer(run.id)
+        case .stopSandbox(let id): try await runtime.stopSandbox(id)
+        case .removeSandbox(let id): try await runtime.removeSandbox(id)
+        case .releaseVolumes: try PodFolders.remove(factory.folder + "/volumes")
+        case .releaseDevices: await node.devices.release(pods: [uid])
+        case .updateStatus(let pod):
+            var status: ObjectClient.Address = address
+            status.subresource = "status"
+            return .statusStored(try await node.client.update(pod, at: status))
+        case .deletePod: try await node.client.delete(address, uid: uid, graceSeconds: 0)
+        case .cleanUp:
+            for sandbox in try await runtime.sandboxes(ofPod: uid) {
+                try await runtime.removeSandbox(sandbox.id)
+            }
+            try PodFolders.remove(factory.folder)
+            try PodFolders.remove(factory.logFolder)
+        case .pull(let name, let image):
+            group.addTask { await self.take(.pulled(container: name, image: image, self.pull(image))) }
+        case .stop(let stop): group.addTask { await self.stop(stop) }
+        case .probe(let key): group.addTask { await self.probe(key) }
+        }
+        return .performed(effect)
+    }
+
+    private func failure(_ error: any Error, of effect: PodEffect) async -> PodFailure {
+        var message: String = "\(error)"
+        switch error {
+        case let failure as PodFailure: return failure
+        case let failure as ConfigurationFailure: return .configuration(failure.description)
+        // The runtime reports an outage itself.
+        case RuntimeFailure.unavailable, RuntimeFailure.cancelled: return .transient
+        case _ where Task.isCancelled: return .transient
+        case let failure as APIFailure: message = failure.message
+        default: break
+        }
+        switch effect {
+        case .updateStatus, .deletePod, .observe, .removeContainer, .cleanUp:
+            let reason: APIFailure.Reason? = (error as? APIFailure)?.reason
+            if reason == .notFound { return .podGone }
             // The watch will bring what is new.
-            lookAgain(inMilliseconds: Self.retryMilliseconds)
-        } catch let failure as APIFailure where failure.reason == .notFound {
-            isGone = true
-            wake()
-        } catch RuntimeFailure.unavailable {
-            // The runtime reports the outage once; the pod keeps its last status.
-            lookAgain(inMilliseconds: Self.retryMilliseconds)
-        } catch {
-            if Task.isCancelled { return }
-            let reason = (error as? APIFailure)?.message ?? "\(error)"
-            log.warning("failed to sync pod", metadata: ["pod": "\(name)", "reason": "\(reason)"])
-            lookAgain(inMilliseconds: Self.retryMilliseconds)
+            if reason == .conflict { return .transient }
+            node.log.warning("failed to sync pod", metadata: ["pod": "\(name)", "reason": "\(message)"])
+        case .startContainer(_, let id):
+            // While the engine is away a plain retry is right.
+            if (try? await runtime.container(id))?.state.exit != nil { return .exited(message) }
+        default: break
         }
+        return .other(message)
     }
 
-    /// One step towards what the pod is to be.
-    private func step(_ group: inout DiscardingTaskGroup) async throws {
-        let records = try await records()
-        await tendProbers(records, &group)
-        let observations = observations(records)
-        let isFinal = PodPhase.isOver(pod, observations)
-        if isTerminating, !observations.contains(where: \.isRunning), ending.isEmpty {
-            try await report(observations)
-            try await client.delete(address, uid: uid, graceSeconds: 0)
-            try await cleanUp()
-            isDone = true
-            return
-        }
-        if isShuttingDown { return try await report(observations) }
-        if !isFinal, !isTerminating {
-            await tendModels()
-            await tendPulls()
-            await enforceLimits()
-        }
-        if !observations.contains(where: \.isRunning) { releaseIfEvicted() }
-        if isFinal, hasEngine, let sandboxID, !observations.contains(where: \.isRunning) {
-            await stop(sandbox: sandboxID)
-        }
-        if isFinal, !observations.contains(where: \.isRunning) {
-            await devices.release(pods: [uid])
-        }
-        var situation = PodSituation()
-        situation.lacksModel = modelReport.map { !$0.isFetched } ?? false
-        situation.containers = observations
-        situation.isEnding = isTerminating || rejection != nil
-        for (name, runs) in Dictionary(grouping: records, by: \.spec.name) {
-            guard let latest = runs.max(by: { $0.spec.attempt < $1.spec.attempt }) else { continue }
-            if latest.spec.sandboxID != sandboxID { situation.inLostSandbox.insert(name) }
-            if hasEngine, let image = latest.spec.labels[Self.imageLabel],
-                image != wantedImages[name] ?? image
-            {
-                situation.withOldImage.insert(name)
-            }
-        }
-        situation.failedProbes = probers.compactMapValues(\.failedProbe)
-        situation.failedHooks = failedHooks
-        situation.waits = waits(records)
-        let actions = PodPlan.actions(for: pod, situation)
-        for action in actions { await perform(action, records, &group) }
-        if !isFinal, !isTerminating { await refreshVolumes() }
-        for record in obsolete {
-            try PodFolders.removeLog(record.spec.log)
-            try await runtime.removeContainer(record.id)
-        }
-        obsolete = []
-        try await report(self.observations(actions.isEmpty ? records : try await self.records()))
+    func spec(of name: String) -> JSON {
+        PodContainers.all(of: life.pod).first { $0["name"] == .string(name) } ?? .emptyObject
     }
 
-    var isTerminating: Bool { Resource(pod).isTerminating }
-    var name: String { "\(Resource(pod).namespace)/\(Resource(pod).name)" }
-    var address: ObjectClient.Address {
-        ObjectClient.Address(
-            .pod, namespace: Resource(pod).namespace, name: Resource(pod).name)
-    }
-
-    /// Where files of the pod are.
-    var folder: String { "\(settings.dataFolder)/pods/\(uid)" }
-    /// Where its logs are: as kubelet has it.
-    var logFolder: String {
-        let pod = Resource(pod)
-        return "\(settings.dataFolder)/logs/\(pod.namespace)_\(pod.name)_\(uid)"
-    }
-
-    /// Tells what happens to the pod.
-    func tell(_ type: EventNote.Kind, _ reason: String, _ message: String) async {
-        // An API server that has gone first must not take the pod's time.
-        if isShuttingDown { return }
-        let pod = Resource(pod)
-        await recorder.tell(
-            EventNote(
-                about: pod.reference, uid: uid, type: type, reason: reason, message: message,
-                component: "kubelet"))
-    }
-
-    /// Records a Warning event, unless it was recorded before.
-    func warnOnce(_ reason: String, _ message: String) async {
-        // Messages of an engine may differ each time.
-        if warnings.count > 256 { warnings = [] }
-        if warnings.insert(message).inserted { await tell(.warning, reason, message) }
-    }
-
-    func observations(_ records: [ContainerRecord]) -> [ContainerObservation] {
-        ContainerObservation.observations(
-            records, waiting: waiting,
-            isStarted: { self.probers[$0.spec.name]?.isStarted ?? false },
-            isReady: { !self.isShuttingDown && self.probers[$0.spec.name]?.isReady == true })
-    }
-
-    private func report(_ observations: [ContainerObservation]) async throws(APIFailure) {
-        let now = clockwork.wall()
-        let facts = PodStatusReport.Facts(
-            now: Timestamp.text(seconds: now.seconds),
-            startTime: pod.value(at: "status.startTime").stringValue
-                ?? Timestamp.text(seconds: now.seconds),
-            hostAddress: settings.address, podAddress: podAddress, rejection: rejection,
-            model: modelReport)
-        let status = PodStatusReport.status(of: pod, observations, facts)
-        guard status != pod["status"] else { return }
-        var reported = pod
-        reported["status"] = status
-        var statusAddress = address
-        statusAddress.subresource = "status"
-        let stored = try await client.update(reported, at: statusAddress)
-        if Resource(stored).version >= Resource(pod).version {
-            pod = InClusterAccess.replacingAdmittedVolume(in: stored)
-        }
-    }
-
-    private func cleanUp() async throws {
+    func observe() async throws(RuntimeFailure) -> RuntimeView {
+        var view: RuntimeView = RuntimeView()
+        var records: [ContainerRecord] = []
         for sandbox in try await runtime.sandboxes(ofPod: uid) {
-            try await runtime.removeSandbox(sandbox.id)
+            view.sandboxes.append(
+                RuntimeView.Sandbox(
+                    id: sandbox.id, attempt: sandbox.spec.attempt, isReady: sandbox.isReady,
+                    address: sandbox.spec.address))
+            records += try await runtime.containers(in: sandbox.id)
         }
-        try PodFolders.remove(folder)
-        try PodFolders.remove(logFolder)
+        view.containers = await factory.withTerminationMessages(records).map(\.run)
+        return view
+    }
+
+    /// None while the engine is away.
+    func running() async -> [ContainerRun] {
+        ((try? await observe().containers) ?? []).filter(\.isRunning)
+    }
+
+    private func pull(_ given: String) async -> PullOutcome {
+        guard let reference = ImageReference(given), let store = runtime.images else {
+            return .interrupted
+        }
+        let began: Duration = node.now
+        var reason: String = ""
+        do throws(APIFailure) {
+            let logins: [RegistryCredential] = try await factory.credentials(for: reference)
+            for login in logins.isEmpty ? [nil] : logins.map(Optional.some) {
+                do throws(RuntimeFailure) {
+                    try await store.pull(reference.description, credential: login)
+                    return .pulled(milliseconds: (node.now - began).milliseconds)
+                } catch {
+                    if case .unavailable = error { return .interrupted }
+                    if error == .cancelled { return .interrupted }
+                    reason = error.description
+                }
+            }
+        } catch {
+            reason = "cannot read the image pull secrets: \(error.message)"
+        }
+        // An imported image has no registry; `nginx` without a tag would never start from one.
+        let present: ImageRecord? = try? await store.image(reference.description)
+        return present?.digests.isEmpty == true ? .imported(reason: reason) : .failed(reason: reason)
+    }
+}
+
+extension Duration {
+    var instant: MonotonicInstant {
+        MonotonicInstant(
+            nanoseconds: components.seconds * 1_000_000_000 + components.attoseconds / 1_000_000_000)
     }
 }

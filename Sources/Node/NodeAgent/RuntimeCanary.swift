@@ -1,4 +1,5 @@
 internal import Environment
+internal import HostSystem
 internal import MachineChecks
 internal import PodModel
 internal import Reconciliation
@@ -29,7 +30,7 @@ struct RuntimeCanary {
 
     mutating func check(beside workers: [PodWorker]) async {
         var pause: Int64 = Self.idleMilliseconds
-        for worker in workers where await worker.failsToCreate { pause = Self.suspectMilliseconds }
+        for worker in workers where await worker.life.failsToCreate { pause = Self.suspectMilliseconds }
         let now: MonotonicInstant = clockwork.monotonic()
         guard hasFailed || lastSuccess.map({ $0.adding(milliseconds: pause) < now }) ?? true,
             // A runtime that is not ready shows in the Node's Ready condition.
@@ -80,11 +81,5 @@ struct RuntimeCanary {
         for sandbox in try await runtime.sandboxes(ofPod: Self.name) {
             try await runtime.removeSandbox(sandbox.id)
         }
-    }
-}
-
-extension PodWorker {
-    fileprivate var failsToCreate: Bool {
-        sandboxFailures > 0 || waiting.values.contains { $0.reason == "CreateContainerError" }
     }
 }

@@ -103,7 +103,7 @@ struct VolumeKeeper {
 }
 
 /// What a pod's claims have on this node.
-extension PodWorker {
+extension ContainerFactory {
     /// The storage behind a claim; nil if it has none that can be reached from here.
     func storage(ofClaim name: String) async throws(APIFailure) -> VolumeContent? {
         guard let volume = try await volume(ofClaim: name) else { return nil }

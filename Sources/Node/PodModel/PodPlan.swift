@@ -34,8 +34,8 @@ package struct PodSituation: Sendable {
     package var failedHooks: Set<String> = []
     /// How long each ended container has to wait for its restart: what is left, and the whole.
     package var waits: [String: (remaining: Duration, whole: Duration)] = [:]
-    /// Whether a model is not there yet: nothing is started before it is.
-    package var lacksModel = false
+    /// Whether a driver's volume is not there yet: nothing is started before it is.
+    package var lacksVolumes = false
     /// The containers whose latest run was in a sandbox that has ended, as after a reboot.
     package var inLostSandbox: Set<String> = []
     /// The containers whose latest run is of an image that the pod does not name any more.
@@ -52,7 +52,7 @@ package enum PodPlan {
     /// The next steps, in order.
     package static func actions(for pod: JSON, _ situation: PodSituation) -> [PodAction] {
         let steps = steps(for: pod, situation)
-        guard situation.lacksModel else { return steps }
+        guard situation.lacksVolumes else { return steps }
         return steps.filter { if case .start = $0 { false } else { true } }
     }
 

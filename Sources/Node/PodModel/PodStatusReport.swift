@@ -14,20 +14,20 @@ package enum PodStatusReport {
         package var podAddress: String
         /// Why the node will not run it at all, as in `Evicted`; makes it Failed.
         package var rejection: (reason: String, message: String)?
-        /// How far its model is; nil if it has none.
-        package var model: ModelReport?
+        /// How far the volumes of a driver are; nil if it has none.
+        package var volumes: DrivenVolumes?
 
         /// What is known.
         package init(
             now: String, startTime: String, hostAddress: String, podAddress: String,
-            rejection: (reason: String, message: String)? = nil, model: ModelReport? = nil
+            rejection: (reason: String, message: String)? = nil, volumes: DrivenVolumes? = nil
         ) {
             self.now = now
             self.startTime = startTime
             self.hostAddress = hostAddress
             self.podAddress = podAddress
             self.rejection = rejection
-            self.model = model
+            self.volumes = volumes
         }
     }
 
@@ -59,9 +59,9 @@ package enum PodStatusReport {
         for (type, problem) in conditions(of: pod, containers, phase, facts) {
             set(type, holds: problem == nil, problem, at: facts.now, in: &status)
         }
-        if let model = facts.model {
-            let note = Note(reason: model.reason, message: model.message)
-            set(ModelReport.type, holds: model.isFetched, note, at: facts.now, in: &status)
+        if let volumes = facts.volumes {
+            let note = Note(reason: volumes.reason, message: volumes.message)
+            set(volumes.conditionType, holds: volumes.isReady, note, at: facts.now, in: &status)
         }
         return status
     }
@@ -94,16 +94,13 @@ package enum PodStatusReport {
             })
     }
 
-    /// What was never seen waits for its model, for others, or is about to be made.
+    /// What was never seen waits for its volumes, for others, or is about to be made.
     private static func unseen(_ pod: JSON, _ facts: Facts) -> ContainerObservation.State {
-        switch facts.model {
-        case .fetching(let message): .waiting(reason: "FetchingModel", message: message)
-        case .failed(let message): .waiting(reason: "ModelFetchBackOff", message: message)
-        case .fetched, nil:
-            .waiting(
-                reason: PodContainers.initial(of: pod).isEmpty
-                    ? "ContainerCreating" : "PodInitializing")
+        if let volumes = facts.volumes, let reason = volumes.waitingReason {
+            return .waiting(reason: reason, message: volumes.message)
         }
+        return .waiting(
+            reason: PodContainers.initial(of: pod).isEmpty ? "ContainerCreating" : "PodInitializing")
     }
 
     /// Why a condition does not hold, or what else there is to say about it.

@@ -97,3 +97,23 @@ package struct ProbeMachine: Sendable, Equatable {
         if let next = nextAt, next < time { nextAt = time }
     }
 }
+
+/// The answer to a probe.
+package struct ProbeAnswer: Sendable, Equatable {
+    /// Whether it is good.
+    package var isGood: Bool
+    /// What was said, or what was wrong; for events.
+    package var message: String
+    /// Whether a container may go on though its hook got this answer: Kubernetes takes any answer
+    /// to a hook by HTTP for a good one, and no container is to blame for what a node cannot ask.
+    package var isExcused = false
+    /// The engine was away, so the answer says nothing of the container.
+    package var isUnknown = false
+    /// Another program has answered in the container's place.
+    package var isForeign = false
+
+    package init(isGood: Bool, message: String, isExcused: Bool = false, isUnknown: Bool = false) {
+        (self.isGood, self.message) = (isGood, message)
+        (self.isExcused, self.isUnknown) = (isExcused, isUnknown)
+    }
+}

@@ -1,3 +1,4 @@
+package import JSONModel
 package import Primitives
 package import Wire
 
@@ -24,7 +25,7 @@ package struct GatewayRoute: Sendable {
     }
 
     /// A request in protobuf.
-    package func encode(_ value: JSONValue) throws(JSONProblem) -> Bytes {
+    package func encode(_ value: JSON) throws(JSONProblem) -> Bytes {
         try Transcoder.protobuf(value, as: request)
     }
 

@@ -1,4 +1,14 @@
+package import JSONModel
 package import Primitives
+
+/// What is wrong with a JSON request.
+package struct JSONProblem: Error, Equatable, CustomStringConvertible {
+    package let description: String
+
+    init(_ description: String) {
+        self.description = description
+    }
+}
 
 /// Cuts a body that arrives in pieces into the JSON objects that follow each other in it.
 package struct JSONSplitter {
@@ -17,11 +27,11 @@ package struct JSONSplitter {
     package var isInObject: Bool { !pending.isEmpty }
 
     /// The objects that end within the next bytes.
-    package mutating func take(_ bytes: Bytes) throws(JSONProblem) -> [JSONValue] {
-        var objects: [JSONValue] = []
+    package mutating func take(_ bytes: Bytes) throws(JSONProblem) -> [JSON] {
+        var objects: [JSON] = []
         for byte in bytes {
             if depth == 0 {
-                if isJSONSpace(byte) { continue }
+                if [0x20, 0x0A, 0x0D, 0x09].contains(byte) { continue }
                 guard byte == UInt8(ascii: "{") else { throw JSONProblem("expected a JSON object") }
             }
             guard pending.count < bytesMax else {
@@ -37,10 +47,22 @@ package struct JSONSplitter {
             if byte == UInt8(ascii: "{") { depth += 1 }
             if byte == UInt8(ascii: "}") { depth -= 1 }
             guard depth == 0 else { continue }
-            objects.append(try JSONValue(parsing: pending))
+            objects.append(try Self.parse(pending))
             pending = []
         }
         return objects
+    }
+
+    private static func parse(_ bytes: Bytes) throws(JSONProblem) -> JSON {
+        var duplicates: [String] = []
+        let object: JSON
+        do {
+            object = try JSON(parsingProtobuf: bytes, duplicates: &duplicates)
+        } catch {
+            throw JSONProblem("invalid JSON: \(error)")
+        }
+        guard let path = duplicates.first else { return object }
+        throw JSONProblem("duplicate field \(path)")
     }
 }
 
@@ -57,15 +79,7 @@ package struct JSONWriter {
 
     /// Appends a string; what is not UTF-8 becomes U+FFFD.
     package mutating func write(string: Bytes) {
-        bytes.append(0x22)
-        for byte in String(decoding: string, as: UTF8.self).utf8 {
-            switch byte {
-            case 0x22, 0x5C: bytes += [0x5C, byte]
-            case ..<0x20: write(raw: "\\u" + String(0x10000 + Int(byte), radix: 16).dropFirst())
-            default: bytes.append(byte)
-            }
-        }
-        bytes.append(0x22)
+        bytes += JSON.string(String(decoding: string, as: UTF8.self)).encoded
     }
 }
 

@@ -1,20 +1,22 @@
+internal import JSONModel
 internal import Primitives
 internal import Wire
 
 /// protobuf's JSON mapping as etcd configures it: fields have their names from the .proto files,
 /// defaults are left out, 64-bit numbers are strings, and unknown members are passed over.
 enum Transcoder {
-    static func protobuf(_ value: JSONValue, as message: String) throws(JSONProblem) -> Bytes {
-        guard case .object(let names, let values) = value else {
+    static func protobuf(_ value: JSON, as message: String) throws(JSONProblem) -> Bytes {
+        guard case .object(let object) = value else {
             throw JSONProblem("expected a JSON object")
         }
         let fields: [MessageSchema.Field] = MessageSchema.messages[message] ?? []
         var bytes: Bytes = []
         var seen: Set<Int> = []
-        for (name, value) in zip(names, values) where value != .null {
+        for member in object.members where member.value != .null {
+            let (name, value): (String, JSON) = (member.name, member.value)
             guard
                 let field = fields.first(where: {
-                    name.elementsEqual($0.name.utf8) || name.elementsEqual($0.camelName.utf8)
+                    name == $0.name || name == $0.camelName
                 })
             else { continue }
             guard seen.insert(field.number).inserted else {
@@ -34,13 +36,13 @@ enum Transcoder {
 
     /// Writes defaults too: in a oneof or a list they count.
     private static func append(
-        _ value: JSONValue, _ field: MessageSchema.Field, to bytes: inout Bytes
+        _ value: JSON, _ field: MessageSchema.Field, to bytes: inout Bytes
     ) throws(JSONProblem) {
         var run: Bytes?
         switch (field.kind, value) {
         case (.message(let name), .object): run = try protobuf(value, as: name)
-        case (.string, .string(let text)): run = text
-        case (.bytes, .string(let text)): run = LenientBase64.decode(text)
+        case (.string, .string(let text)): run = Bytes(text.utf8)
+        case (.bytes, .string(let text)): run = LenientBase64.decode(Bytes(text.utf8))
         default: break
         }
         guard let number = run.map({ UInt64($0.count) }) ?? number(value, field.kind) else {
@@ -57,12 +59,13 @@ enum Transcoder {
         bytes += run ?? []
     }
 
-    private static func number(_ value: JSONValue, _ kind: MessageSchema.Field.Kind) -> UInt64? {
+    private static func number(_ value: JSON, _ kind: MessageSchema.Field.Kind) -> UInt64? {
         let text: String
         switch value {
         case .bool(let flag): return kind == .bool ? (flag ? 1 : 0) : nil
-        case .number(let digits): text = digits
-        case .string(let bytes): text = String(decoding: bytes, as: UTF8.self)
+        case .integer(let number): text = String(number)
+        case .number(let number): text = String(number)
+        case .string(let digits): text = digits
         default: return nil
         }
         // 30.0 and 1e3 are whole numbers too, as far as a double is exact.

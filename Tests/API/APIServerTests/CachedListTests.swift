@@ -99,7 +99,7 @@ import Testing
             let selected = "\(Self.address)?labelSelector=tenth%3Dyes"
             #expect(Self.names(try await server.send("GET", selected)).count == 110)
             let keys = RegistryKeys(group: "", resource: "configmaps", isNamespaced: true)
-            let isCached = try await server.parts.service.onLoop { $0.known(keys) != nil }
+            let isCached = try await server.parts.service.caches.onLoop { $0.known(keys) != nil }
             #expect(isCached)
             for round in 1...20 {
                 _ = try await server.send("DELETE", "\(Self.address)/c\(1_000 + round * 10)")

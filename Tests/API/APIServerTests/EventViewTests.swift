@@ -78,7 +78,7 @@ import Testing
                 }
             }
             for _ in 0..<2 {
-                #expect(await server.parts.service.prepareDefaults())
+                #expect(await server.parts.service.bootstrap.prepareDefaults())
                 #expect(try await notes() == ["old=placed", "taken=own", "uid-taken=placed"])
             }
             try await server.store.revokeLease(lease)

@@ -1,3 +1,4 @@
+import ModelKinds
 import ResourceModel
 import Testing
 

@@ -1,4 +1,4 @@
-import ResourceModel
+import JSONModel
 import Testing
 
 /// Canonically equivalent spellings are different text.

@@ -1,4 +1,4 @@
-import ResourceModel
+import JSONModel
 import Testing
 
 /// Go's strconv and fmt, byte for byte.

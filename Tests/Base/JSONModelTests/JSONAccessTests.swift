@@ -1,4 +1,4 @@
-import ResourceModel
+import JSONModel
 import Testing
 
 @Suite struct JSONAccessTests {

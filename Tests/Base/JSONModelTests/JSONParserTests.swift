@@ -1,5 +1,5 @@
 import Primitives
-import ResourceModel
+import JSONModel
 import Testing
 
 /// RFC 8259, with Go's words for errors.

@@ -1,5 +1,5 @@
 import Primitives
-import ResourceModel
+import JSONModel
 import Testing
 
 /// Texts must be those of Go's encoding/json, byte for byte.

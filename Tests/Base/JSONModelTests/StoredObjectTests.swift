@@ -1,5 +1,5 @@
 import Primitives
-import ResourceModel
+import JSONModel
 import Testing
 
 @Suite struct StoredObjectTests {

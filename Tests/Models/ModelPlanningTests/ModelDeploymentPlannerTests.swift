@@ -1,3 +1,4 @@
+import ModelPlanning
 import Planning
 import Primitives
 import ResourceModel

@@ -1,3 +1,5 @@
+import ModelKinds
+import ModelPlanning
 import Planning
 import Primitives
 import ResourceModel

@@ -1,4 +1,6 @@
 import GatewayModel
+import ModelPlanning
+import ModelRouting
 import Planning
 import ResourceModel
 import Testing

@@ -1,4 +1,5 @@
 import GatewayModel
+import ModelRouting
 import Testing
 
 @Suite struct RouteBalancerTests {

@@ -1,4 +1,5 @@
-import PodModel
+import ModelKinds
+import ModelSources
 import Primitives
 import ResourceModel
 import Testing
@@ -140,12 +141,12 @@ import Testing
 
     @Test func `nothing is started before the model is there, and what runs goes on`() {
         var situation = PodSituation()
-        situation.lacksModel = true
+        situation.lacksVolumes = true
         #expect(PodPlan.actions(for: Self.pod(), situation).isEmpty)
-        situation.lacksModel = false
+        situation.lacksVolumes = false
         #expect(
             PodPlan.actions(for: Self.pod(), situation) == [.start(container: "a", attempt: 0)])
-        situation.lacksModel = true
+        situation.lacksVolumes = true
         situation.isEnding = true
         situation.containers = [ContainerObservation(name: "a", state: .running(startedAt: ""))]
         #expect(

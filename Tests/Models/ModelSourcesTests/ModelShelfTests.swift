@@ -1,4 +1,5 @@
-import PodModel
+import ModelKinds
+import ModelSources
 import Primitives
 import ResourceModel
 import Testing

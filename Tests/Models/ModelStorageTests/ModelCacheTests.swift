@@ -1,7 +1,7 @@
 import Foundation
 import HTTPClient
-import NodeAgent
-import PodModel
+import ModelKinds
+import ModelSources
 import ResourceModel
 import Testing
 

@@ -1,5 +1,7 @@
 import Foundation
-import PodModel
+import HostSystem
+import ModelSources
+import ModelStorage
 import Primitives
 import Runtimes
 import Testing

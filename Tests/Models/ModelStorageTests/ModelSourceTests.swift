@@ -1,6 +1,6 @@
 import Foundation
-import NodeAgent
-import PodModel
+import ModelKinds
+import ModelStorage
 import ResourceModel
 import Testing
 

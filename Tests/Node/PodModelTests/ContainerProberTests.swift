@@ -1,7 +1,6 @@
-import PodModel
 import Testing
 
-@testable import NodeAgent
+@testable import PodModel
 
 /// When the probes of a container are asked.
 struct ContainerProberTests {

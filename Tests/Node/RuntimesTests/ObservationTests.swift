@@ -40,13 +40,14 @@ import Testing
 
     private func record(
         _ name: String, _ attempt: Int, _ state: ContainerState
-    ) -> ContainerRecord {
+    ) -> ContainerRun {
         ContainerRecord(
             id: "\(name)-\(attempt)",
             spec: ContainerSpec(
                 sandboxID: "s", name: name, attempt: attempt, command: ["true"],
                 log: LogPolicy(path: "/log")),
-            createdAt: 1, state: state)
+            createdAt: 1, state: state
+        ).run
     }
 
     private func exit(_ code: Int32) -> ContainerExit {

@@ -86,7 +86,7 @@ extension APIService {
     ) {
         guard let entry, let sink = facts.cluster?.hooks.audit else { return }
         let event: JSON = entry.event(
-            of: request, id: GeneratedName.uid(surroundings.random(), surroundings.random()),
+            of: request, id: surroundings.uid(),
             status: status, failure: failure,
             isStream: isStream, atMicroseconds: sink.nowMicroseconds)
         sink.append(event.encoded + [0x0A])

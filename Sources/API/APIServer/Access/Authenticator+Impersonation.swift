@@ -2,7 +2,7 @@ internal import Authorization
 internal import ResourceModel
 
 /// Acting as somebody else, as with `kubectl --as`.
-extension APIService {
+extension Authenticator {
     /// As whom a request is made: its client, or whom its headers name if the client may act so.
     func actor(
         of request: HTTPRequest, _ client: UserInfo
@@ -49,7 +49,7 @@ extension APIService {
         _ resource: String, part: String = "", group: String = "", _ name: String,
         in namespace: String = "", _ client: UserInfo
     ) async throws(APIFailure) {
-        try await authorize(
+        try await authorizer.require(
             AccessAttributes(
                 verb: "impersonate", group: group, resource: resource, subresource: part,
                 namespace: namespace, name: name), client)

@@ -32,6 +32,29 @@ struct Authorizer: Sendable {
         return try await policy().decide(attributes, by: user.name, in: user.groups)
     }
 
+    /// Lets a request through or says that it is forbidden, as Kubernetes words it.
+    func require(
+        _ attributes: AccessAttributes, _ user: UserInfo
+    ) async throws(APIFailure) {
+        let decision = try await decide(attributes, by: user)
+        guard !decision.isAllowed else { return }
+        var message = "User \(GoText.quoted(user.name)) cannot "
+        guard !attributes.resource.isEmpty else {
+            message += "\(attributes.verb) path \(GoText.quoted(attributes.path))"
+            throw .forbidden(GroupName("", group: ""), "", message)
+        }
+        var qualified = attributes.resource
+        if !attributes.subresource.isEmpty { qualified += "/\(attributes.subresource)" }
+        message += "\(attributes.verb) resource \(GoText.quoted(qualified)) in API group "
+        message += GoText.quoted(attributes.group)
+        message +=
+            attributes.namespace.isEmpty
+            ? " at the cluster scope" : " in the namespace \(GoText.quoted(attributes.namespace))"
+        if !decision.reason.isEmpty { message += ": \(decision.reason)" }
+        throw .forbidden(
+            GroupName(attributes.resource, group: attributes.group), attributes.name, message)
+    }
+
     /// Everybody may ask for health and version; who has shown a valid identity may look at the API
     /// itself and ask what they may do. That holds whatever roles there are.
     private static func isOpen(_ attributes: AccessAttributes, to user: UserInfo) -> Bool {
@@ -39,7 +62,7 @@ struct Authorizer: Sendable {
         guard attributes.resource.isEmpty else {
             return isAuthenticated && attributes.verb == "create"
                 && reviews.contains(attributes.resource)
-                && APIService.reviewGroups.contains(attributes.group)
+                && Reviews.groups.contains(attributes.group)
         }
         guard ["get", "head"].contains(attributes.verb) else { return false }
         let first = BytePath(attributes.path).components.first ?? ""

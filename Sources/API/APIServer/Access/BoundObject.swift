@@ -63,7 +63,7 @@ struct BoundObject: Sendable, Equatable {
     }
 }
 
-extension APIService {
+extension TokenIssuer {
     /// Looks up the `boundObjectRef` of a TokenRequest; nil if it has none.
     func boundObject(
         _ reference: JSON?, of account: ServiceAccountName
@@ -97,18 +97,5 @@ extension APIService {
                     + "record. The object might have been deleted and then recreated")
         }
         return BoundObject(kind: kind, name: name, uid: uid)
-    }
-
-    /// Whether the object to which a client's token is bound, if any, is still there.
-    func hasBoundObject(_ client: UserInfo) async throws(APIFailure) -> Bool {
-        guard let bound = client.bound else { return true }
-        guard let keys = registry.contents.stored(bound.kind.resource)?.keys else { return false }
-        let key: Bytes = keys.key(namespace: client.account?.namespace, name: bound.name)
-        let cached: VersionedObject? = try await onLoop { caches in
-            caches.cache(keys)?.object(at: keys.place(of: key))
-        }
-        if bound.isHeld(by: cached, nowSeconds: surroundings.now()) { return true }
-        // The cache may have yet to hear of a new object.
-        return bound.isHeld(by: try await store.object(key), nowSeconds: surroundings.now())
     }
 }

@@ -18,27 +18,16 @@ extension UserInfo {
 }
 
 /// Applies `NodeRules`.
-extension APIService {
+extension RequestAuthorizer {
     private static let podKeys: RegistryKeys = RegistryKeys(
         group: "", resource: "pods", isNamespaced: true)
-
-    /// Refuses the certificate of an agent that has been removed.
-    func checkRegistration(of user: UserInfo) async throws(APIFailure) {
-        guard let registration = user.registration, let node = user.node else { return }
-        for isLocal in [true, false] {
-            let record: JSON? = try await records(.agents).get(node, isLocal: isLocal)
-            if record["registration"].stringValue == registration { return }
-        }
-        throw APIFailure(
-            401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
-    }
 
     /// Authorizes a request for a resource, by the rules for nodes and then by RBAC.
     func authorize(
         _ attributes: AccessAttributes, _ user: UserInfo, _ request: HTTPRequest
     ) async throws(APIFailure) {
         if let node = user.node, try await allows(node, attributes, request) { return }
-        try await authorize(attributes, user)
+        try await authorizer.require(attributes, user)
     }
 
     func checkNodeWrite(_ object: JSON, old: JSON?, _ call: ResourceCall) throws(APIFailure) {
@@ -74,7 +63,7 @@ extension APIService {
             }
             return found == node
         case .podToken:
-            let bound: JSON? = try body(of: request).json["spec"]["boundObjectRef"]
+            let bound: JSON? = try decoder.body(of: request).json["spec"]["boundObjectRef"]
             guard bound["kind"] == "Pod", let pod = bound["name"].stringValue else { return false }
             return try await boundNode(attributes.namespace, pod) == node
         case .usedByPod:
@@ -104,7 +93,7 @@ extension APIService {
         -> Bool
     {
         let index: NodePods = nodePods
-        let pods: [VersionedObject] = try await onLoop { caches in
+        let pods: [VersionedObject] = try await caches.onLoop { caches in
             caches.cache(Self.podKeys).map { index.pods(of: node, in: attributes.namespace, $0) }
                 ?? []
         }

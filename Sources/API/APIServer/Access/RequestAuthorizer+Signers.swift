@@ -1,15 +1,15 @@
 internal import Authorization
 internal import ResourceModel
 
-extension APIService {
+extension RequestAuthorizer {
     /// Approving or signing a CertificateSigningRequest takes that verb on its signer, by name or
     /// as `DOMAIN/*`.
     func authorizeSigner(_ verb: String, _ call: ResourceCall) async throws(APIFailure) {
-        guard let stored = try await store.object(call.key) else {
+        guard let stored = try await call.store.object(call.key) else {
             throw .notFound(call.kind, call.name)
         }
         let signer: String =
-            try parse(stored, call.resource)["spec"]["signerName"].stringValue ?? ""
+            try call.resource.parse(stored)["spec"]["signerName"].stringValue ?? ""
         let domain: Substring = signer.prefix { $0 != "/" }
         for name in [signer, "\(domain)/*"] {
             let attributes: AccessAttributes = AccessAttributes(

@@ -1,8 +1,18 @@
 internal import Authorization
+internal import NIOCore
 internal import ResourceModel
 
-/// Who may do what, where that is more than a look at the address.
-extension APIService {
+/// The stage that authorizes: a request by its address, and a write by what its object grants.
+struct RequestAuthorizer: Sendable {
+    let authorizer: Authorizer
+    let store: ObjectStore
+    let caches: NIOLoopBound<CacheDirectory>
+    let decoder: RequestDecoder
+    let added: KindExtension
+    let nodePods = NodePods()
+
+    var loop: any EventLoop { caches.eventLoop }
+
     /// What a request for a resource wants, in the words of roles.
     static func attributes(
         of address: ResourceAddress, _ verb: String, _ request: HTTPRequest
@@ -28,17 +38,16 @@ extension APIService {
     /// Who may change what is there need not be allowed to make what is not.
     func authorizeCreation(_ call: ResourceCall) async throws(APIFailure) {
         guard !call.user.isMaster else { return }
-        try await authorize(Self.attributes(of: call.address, "create", call.request), call.user)
+        try await authorizer.require(Self.attributes(of: call.address, "create", call.request), call.user)
     }
 
-    /// Completes an object on its way into the store, and sees whether its writer may say that.
-    func completed(
-        _ given: JSON, old: JSON?, _ call: ResourceCall
+    /// An object on its way into the store, if its writer may say what it says.
+    func authorized(
+        _ object: JSON, old: JSON?, _ call: ResourceCall
     ) async throws(APIFailure) -> JSON {
-        let object = try completed(given, old: old, call.resource)
         try checkNodeWrite(object, old: old, call)
         try await checkGrant(object, old: old, call)
-        try await checkModelFile(object, old: old, call)
+        try await checkPodPermission(object, old: old, call)
         if old == nil, call.kind.group == "certificates.k8s.io", !call.resource.isCustom {
             // Signers trust these fields, so the client cannot choose them.
             var request: JSON = object
@@ -49,6 +58,18 @@ extension APIService {
             return request
         }
         return object
+    }
+
+    private func checkPodPermission(
+        _ object: JSON, old: JSON?, _ call: ResourceCall
+    ) async throws(APIFailure) {
+        guard !call.user.isMaster, added.has(call.kind),
+            let reason = added.needsPodPermission(object, old)
+        else { return }
+        let pods = AccessAttributes(
+            verb: "create", group: "", resource: "pods", namespace: call.address.namespace ?? "")
+        guard try await !authorizer.decide(pods, by: call.user).isAllowed else { return }
+        throw .forbidden(call.kind.groupVersionResource.groupResource, Self.name(of: object), reason)
     }
 
     /// Nobody gives rights that they don't have themselves. Who writes a role must have what is in

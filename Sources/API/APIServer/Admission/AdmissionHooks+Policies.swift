@@ -6,7 +6,7 @@ internal import ResourceModel
 internal import StoreModel
 
 /// ValidatingAdmissionPolicies.
-extension APIService {
+extension AdmissionHooks {
     func check(
         _ request: AdmissionRequest, _ policy: ValidatingPolicy, _ binding: PolicyBinding,
         _ call: ResourceCall
@@ -67,11 +67,11 @@ extension APIService {
                 "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources"
             )
         }
-        let reader: APIService = converting(resource)
+        let reader: ObjectStore = store.converting(resource, webhooks)
         var stored: [VersionedObject] = []
         if let name = reference["name"].stringValue, !name.isEmpty {
             stored =
-                try await reader.store.object(resource.keys.key(namespace: place, name: name)).map {
+                try await reader.object(resource.keys.key(namespace: place, name: name)).map {
                     [$0]
                 } ?? []
         } else {
@@ -82,7 +82,7 @@ extension APIService {
         let selector: LabelSelector? = reference["selector"].flatMap {
             try? LabelSelector(object: $0)
         }
-        let found: [JSON] = stored.compactMap { try? parse($0, resource) }
+        let found: [JSON] = stored.compactMap { try? resource.parse($0) }
             .filter { selector?.matches($0["metadata"]["labels"]) ?? true }
         guard !found.isEmpty || reference["parameterNotFoundAction"] == "Allow" else {
             throw .badRequest(

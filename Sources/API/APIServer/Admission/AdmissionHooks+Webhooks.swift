@@ -5,7 +5,7 @@ internal import Logging
 internal import Patching
 internal import ResourceModel
 
-extension APIService {
+extension AdmissionHooks {
     /// Calls the webhooks one after another. Those with `reinvocationPolicy: IfNeeded` are called
     /// once more if a later one has changed the object.
     func mutate(
@@ -82,7 +82,7 @@ extension APIService {
     private func ask(
         _ webhook: Webhook, _ request: AdmissionRequest, _ version: String, mayPatch: Bool
     ) async -> Webhook.Verdict {
-        let uid: String = GeneratedName.uid(surroundings.random(), surroundings.random())
+        let uid: String = surroundings.uid()
         do {
             let response: JSON = try await webhooks.post(
                 webhook.review(of: request, version: version, uid: uid), to: webhook.clientConfig,

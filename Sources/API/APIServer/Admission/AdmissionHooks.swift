@@ -1,68 +1,17 @@
 internal import AdmissionControl
+internal import Logging
 internal import ResourceModel
 
-/// The admission chain. A write goes through `mutated`, then schema validation, then `validate`;
-/// quotas come last, in the transaction that stores the object.
-extension APIService {
-    /// LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
-    func mutated(
-        _ given: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
-    ) async throws(APIFailure) -> JSON {
-        let webhooks: [Webhook] = hooks(for: call).mutating
-        let isPod: Bool = call.isOfPods && call.address.subresource == nil
-        guard isPod || !webhooks.isEmpty else { return given }
-        var object: JSON = given
-        if let namespace = call.address.namespace, (object["metadata"]["namespace"] ?? "") == "" {
-            object["metadata", default: .emptyObject]["namespace"] = .string(namespace)
-        }
-        let ranges: [JSON] =
-            isPod && old == nil
-            ? admission.objects(.limitRanges, in: call.address.namespace ?? "") : []
-        if !webhooks.isEmpty || !ranges.isEmpty {
-            ObjectAdmission.setDefaults(&object, call.resource)
-        }
-        var request: AdmissionRequest = try await request(
-            old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
-        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
-        let before: JSON? = request.object
-        try await mutate(&request, by: webhooks, call)
-        guard request.object != before else {
-            return call.isOfScale ? given : request.object ?? given
-        }
-        if call.isOfScale, let paths = call.kind.scale {
-            object.setValue(request.object["spec"]["replicas"] ?? 0, at: paths.specReplicas)
-            return object
-        }
-        // Containers that a webhook has added get their defaults too.
-        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
-        return request.object ?? given
-    }
-
-    private func mutatePod(
-        _ request: inout AdmissionRequest, _ ranges: LimitRanges, _ call: ResourceCall
-    ) async throws(APIFailure) {
-        guard var pod = request.object else { return }
-        ranges.setDefaults(in: &pod)
-        request.object = pod
-        try await completePod(&request, call)
-        try PodPriority.admit(&request, classes: admission.objects(.priorityClasses))
-        try PodRuntimeClass.admit(&request, classes: admission.objects(.runtimeClasses))
-    }
-
-    /// LimitRange bounds, Pod Security, ValidatingAdmissionPolicies, then validating webhooks.
-    func validate(_ object: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool)
-        async throws(APIFailure)
-    {
-        let hooks: AdmissionState.Hooks = hooks(for: call)
-        let hasBuiltIn: Bool =
-            call.address.subresource != "status" && !call.resource.isCustom
-            && (call.kind.traits.podSpecPath != nil || Self.checkedKinds.contains(call.kind.kind))
-        guard hasBuiltIn || !hooks.isEmpty else { return }
-        let request: AdmissionRequest = try await request(
-            old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
-        if hasBuiltIn, !call.isOfScale { try await checkBuiltIn(request, call) }
-        try await check(request, hooks, call)
-    }
+/// What objects configure of admission: webhooks and ValidatingAdmissionPolicies.
+struct AdmissionHooks: Sendable {
+    let admission: AdmissionState
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let decoder: RequestDecoder
+    let authorizer: Authorizer
+    let webhooks: WebhookClient
+    let surroundings: Surroundings
+    let log: Logger
 
     /// Both phases for a request that stores no object of its own: a deletion, a connection to a
     /// pod, an eviction, a binding or a token.
@@ -104,46 +53,33 @@ extension APIService {
             try await admit(.connect, call, object)
         } else if verb == "create" {
             try await admit(
-                .create, call, try body(of: call.request).json, isDryRun: query["dryRun"] != nil)
+                .create, call, try decoder.body(of: call.request).json, isDryRun: query["dryRun"] != nil)
         }
     }
 
     /// None for the resources that configure them, so that a broken one can always be removed.
-    private func hooks(for call: ResourceCall) -> AdmissionState.Hooks {
+    func hooks(for call: ResourceCall) -> AdmissionState.Hooks {
         call.kind.group == "admissionregistration.k8s.io" ? AdmissionState.Hooks() : admission.hooks
     }
 
-    private func check(
+    func check(
         _ request: AdmissionRequest, _ hooks: AdmissionState.Hooks, _ call: ResourceCall
     ) async throws(APIFailure) {
         for (policy, binding) in hooks.policies { try await check(request, policy, binding, call) }
         try await check(request, by: hooks.validating, call)
     }
 
-    func bareRequest(
-        _ operation: AdmissionRequest.Operation, _ call: ResourceCall, _ object: JSON?, old: JSON?
-    ) -> AdmissionRequest {
-        var request: AdmissionRequest = AdmissionRequest(
-            operation, call.kind.groupVersionKind, call.kind.groupVersionResource)
-        request.subresource = call.address.subresource ?? ""
-        request.namespace = call.kind.isNamespaced ? call.address.namespace ?? "" : ""
-        request.name = call.address.name ?? (object ?? old)["metadata"]["name"].stringValue ?? ""
-        request.object = object
-        request.oldObject = old
-        return request
-    }
-
-    private func request(
+    func request(
         _ operation: AdmissionRequest.Operation, _ call: ResourceCall, _ object: JSON?, old: JSON?,
         isDryRun: Bool
     ) async throws(APIFailure) -> AdmissionRequest {
-        var request: AdmissionRequest = bareRequest(operation, call, object, old: old)
+        var request: AdmissionRequest = call.bareRequest(operation, object, old: old)
         request.isDryRun = isDryRun
         if call.resource.isCustom { request.equivalentVersions = call.resource.versions }
         if call.isOfScale, let paths = call.kind.scale {
             request.kind = GroupVersionKind(group: "autoscaling", version: "v1", kind: "Scale")
-            request.object = object.map { Self.scale(of: $0, paths) }
-            request.oldObject = old.map { Self.scale(of: $0, paths) }
+            request.object = object.map { Subresources.scale(of: $0, paths) }
+            request.oldObject = old.map { Subresources.scale(of: $0, paths) }
         }
         if !request.namespace.isEmpty {
             request.namespaceObject = try await namespace(request.namespace)
@@ -177,6 +113,19 @@ extension APIService {
 }
 
 extension ResourceCall {
+    func bareRequest(
+        _ operation: AdmissionRequest.Operation, _ object: JSON?, old: JSON?
+    ) -> AdmissionRequest {
+        var request: AdmissionRequest = AdmissionRequest(
+            operation, kind.groupVersionKind, kind.groupVersionResource)
+        request.subresource = address.subresource ?? ""
+        request.namespace = kind.isNamespaced ? address.namespace ?? "" : ""
+        request.name = address.name ?? (object ?? old)["metadata"]["name"].stringValue ?? ""
+        request.object = object
+        request.oldObject = old
+        return request
+    }
+
     var isOfPods: Bool { kind.group.isEmpty && kind.kind == "Pod" }
     var isOfScale: Bool { address.subresource == "scale" }
 }

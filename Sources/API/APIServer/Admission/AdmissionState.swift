@@ -1,4 +1,5 @@
 internal import AdmissionControl
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -175,16 +176,4 @@ final class AdmissionState: Sendable {
                 }
             })
     }
-}
-
-/// Tells one task that there is work. One wake-up stands for any number of them.
-struct Wakeups: Sendable {
-    let stream: AsyncStream<Void>
-    private let continuation: AsyncStream<Void>.Continuation
-
-    init() {
-        (stream, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    }
-
-    func send() { continuation.yield() }
 }

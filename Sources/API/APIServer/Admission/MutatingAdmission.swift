@@ -2,12 +2,59 @@ internal import AdmissionControl
 internal import Primitives
 internal import ResourceModel
 
-/// Gives pods their ServiceAccount's token and pull secrets, and the default tolerations.
-extension APIService {
+/// The stage that changes an object before it is validated.
+struct MutatingAdmission: Sendable {
+    let external: AdmissionHooks
+
     private static let accountKeys: RegistryKeys = RegistryKeys(
         group: "", resource: "serviceaccounts", isNamespaced: true)
 
-    func completePod(_ request: inout AdmissionRequest, _ call: ResourceCall)
+    /// LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
+    func mutated(
+        _ given: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
+    ) async throws(APIFailure) -> JSON {
+        let webhooks: [Webhook] = external.hooks(for: call).mutating
+        let isPod: Bool = call.isOfPods && call.address.subresource == nil
+        guard isPod || !webhooks.isEmpty else { return given }
+        var object: JSON = given
+        if let namespace = call.address.namespace, (object["metadata"]["namespace"] ?? "") == "" {
+            object["metadata", default: .emptyObject]["namespace"] = .string(namespace)
+        }
+        let ranges: [JSON] =
+            isPod && old == nil
+            ? external.admission.objects(.limitRanges, in: call.address.namespace ?? "") : []
+        if !webhooks.isEmpty || !ranges.isEmpty {
+            ObjectAdmission.setDefaults(&object, call.resource)
+        }
+        var request: AdmissionRequest = try await external.request(
+            old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
+        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
+        let before: JSON? = request.object
+        try await external.mutate(&request, by: webhooks, call)
+        guard request.object != before else {
+            return call.isOfScale ? given : request.object ?? given
+        }
+        if call.isOfScale, let paths = call.kind.scale {
+            object.setValue(request.object["spec"]["replicas"] ?? 0, at: paths.specReplicas)
+            return object
+        }
+        // Containers that a webhook has added get their defaults too.
+        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
+        return request.object ?? given
+    }
+
+    private func mutatePod(
+        _ request: inout AdmissionRequest, _ ranges: LimitRanges, _ call: ResourceCall
+    ) async throws(APIFailure) {
+        guard var pod = request.object else { return }
+        ranges.setDefaults(in: &pod)
+        request.object = pod
+        try await completePod(&request, call)
+        try PodPriority.admit(&request, classes: external.admission.objects(.priorityClasses))
+        try PodRuntimeClass.admit(&request, classes: external.admission.objects(.runtimeClasses))
+    }
+
+    private func completePod(_ request: inout AdmissionRequest, _ call: ResourceCall)
         async throws(APIFailure)
     {
         guard var spec = request.object["spec"], spec.objectValue != nil else { return }
@@ -15,7 +62,7 @@ extension APIService {
         if let old = request.oldObject["spec"] {
             var account: JSON?
             if spec["imagePullSecrets"] != old["imagePullSecrets"] {
-                account = try await serviceAccount(name, in: request.namespace)
+                account = try await serviceAccount(name, in: request.namespace, call)
             }
             PodAdditions.restore(in: &spec, from: old, account: account)
             request.object?["spec"] = spec
@@ -24,7 +71,7 @@ extension APIService {
         let metadata: JSON? = request.object["metadata"]
         // A kubelet's static pod has no credentials.
         if metadata["annotations"]["kubernetes.io/config.mirror"] == nil {
-            var account: JSON? = try await serviceAccount(name, in: request.namespace)
+            var account: JSON? = try await serviceAccount(name, in: request.namespace, call)
             // A controller is about to create it, with no settings.
             if account == nil, name == "default" { account = JSON.emptyObject }
             if account == nil { try missingAccount(name, request, call) }
@@ -64,10 +111,10 @@ extension APIService {
         ])
     }
 
-    private func serviceAccount(_ name: String, in namespace: String) async throws(APIFailure)
+    private func serviceAccount(_ name: String, in namespace: String, _ call: ResourceCall) async throws(APIFailure)
         -> JSON?
     {
-        let stored: VersionedObject? = try await store.object(
+        let stored: VersionedObject? = try await call.store.object(
             Self.accountKeys.key(namespace: namespace, name: name))
         return stored.flatMap { try? JSON(parsing: $0.bytes) }
     }

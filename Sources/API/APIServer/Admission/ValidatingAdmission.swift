@@ -4,19 +4,38 @@ internal import ServiceModel
 internal import StoreModel
 internal import ZoneDatabase
 
-/// The validating checks that are part of the server.
-extension APIService {
+/// The stage that may refuse a valid object. Quotas follow, in the transaction that stores it.
+struct ValidatingAdmission: Sendable {
+    let external: AdmissionHooks
+    let settledNetwork: SettledNetwork
+    let added: KindExtension
+
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
         "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
-        "Model", "ModelDeployment", "ServingRuntime",
     ]
 
     /// Pods that are examined when a namespace gets a stricter level.
     private static let existingPodsMax: Int = 3_000
 
-    func checkBuiltIn(_ request: AdmissionRequest, _ call: ResourceCall) async throws(APIFailure) {
+    /// LimitRange bounds, Pod Security, ValidatingAdmissionPolicies, then validating webhooks.
+    func validate(_ object: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool)
+        async throws(APIFailure)
+    {
+        let hooks: AdmissionState.Hooks = external.hooks(for: call)
+        let hasBuiltIn: Bool =
+            call.address.subresource != "status" && !call.resource.isCustom
+            && (call.kind.traits.podSpecPath != nil || Self.checkedKinds.contains(call.kind.kind)
+                || added.has(call.kind))
+        guard hasBuiltIn || !hooks.isEmpty else { return }
+        let request: AdmissionRequest = try await external.request(
+            old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
+        if hasBuiltIn, !call.isOfScale { try await checkBuiltIn(request, call) }
+        try await external.check(request, hooks, call)
+    }
+
+    private func checkBuiltIn(_ request: AdmissionRequest, _ call: ResourceCall) async throws(APIFailure) {
         guard let object = request.object else { return }
         var errors: [FieldError] = []
         switch call.kind.kind {
@@ -27,19 +46,19 @@ extension APIService {
             guard request.oldObject.map({ PodSecurity.isSignificant(object, old: $0) }) ?? true
             else { return }
             if let complaint = PodSecurity("enforce", namespace: request.namespaceObject).complaint(
-                about: object)
+                about: object, added)
             {
                 throw request.forbidden("violates \(complaint)")
             }
             warn(about: object, request, call)
-        case "Model", "ModelDeployment", "ServingRuntime":
+        case _ where added.has(call.kind):
             func complaint(_ mode: String) -> String? {
                 PodSecurity(mode, namespace: request.namespaceObject)
-                    .complaint(aboutServing: object, old: request.oldObject)
+                    .complaint(about: object, old: request.oldObject, of: added)
             }
             if let text = complaint("enforce") { throw request.forbidden("violates \(text)") }
             if let text = complaint("warn") { call.warnings.add(["would violate \(text)"]) }
-            if let text = complaint("audit") { audit("would violate \(text)", request, call) }
+            if let text = complaint("audit") { external.audit("would violate \(text)", request, call) }
         case "PersistentVolumeClaim":
             if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
                 try checkLimits(request) { $0.problems(ofClaim: object) }
@@ -51,7 +70,7 @@ extension APIService {
                 try await warnOfExistingPods(request, call)
             }
         case "PriorityClass":
-            try PodPriority.check(class: request, among: admission.objects(.priorityClasses))
+            try PodPriority.check(class: request, among: external.admission.objects(.priorityClasses))
         case "ValidatingAdmissionPolicy": errors = ValidatingPolicy(object).problems
         case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
             errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
@@ -83,7 +102,7 @@ extension APIService {
         throws(APIFailure)
     {
         let problems: [String] = check(
-            LimitRanges(admission.objects(.limitRanges, in: request.namespace)))
+            LimitRanges(external.admission.objects(.limitRanges, in: request.namespace)))
         guard !problems.isEmpty else { return }
         throw request.forbidden(
             problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
@@ -91,14 +110,14 @@ extension APIService {
 
     private func warn(about pod: JSON, _ request: AdmissionRequest, _ call: ResourceCall) {
         if let complaint = PodSecurity("warn", namespace: request.namespaceObject).complaint(
-            about: pod)
+            about: pod, added)
         {
             call.warnings.add(["would violate \(complaint)"])
         }
         if let complaint = PodSecurity("audit", namespace: request.namespaceObject).complaint(
-            about: pod)
+            about: pod, added)
         {
-            audit("would violate \(complaint)", request, call)
+            external.audit("would violate \(complaint)", request, call)
         }
     }
 
@@ -111,14 +130,14 @@ extension APIService {
         else { return }
         var pods: [String: [String]] = [:]
         var seen: Int = 0
-        try await forEachObject(
+        try await call.store.forEachObject(
             RegistryKeys(group: "", resource: "pods", isNamespaced: true), in: request.name
         ) {
             seen += 1
             guard seen <= Self.existingPodsMax, let pod = try? JSON(parsing: $0.value) else {
                 return
             }
-            let controls: String = level.violations(of: pod).map(\.control).joined(separator: ", ")
+            let controls: String = level.violations(of: pod, added).map(\.control).joined(separator: ", ")
             if !controls.isEmpty {
                 pods[controls, default: []].append(pod["metadata"]["name"].stringValue ?? "")
             }

@@ -1,12 +1,13 @@
 internal import Certificates
 internal import HTTPClient
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 internal import Synchronization
 
 /// The background work of aggregation. None of it happens while there is no APIService.
-extension APIService {
+extension AggregatedAPIs {
     private static let proxyUser: String = "front-proxy-client"
     private static let authorityKey: Bytes = Bytes("/keelson/front-proxy-ca".utf8)
     private static let daySeconds: Int64 = 86_400
@@ -15,7 +16,7 @@ extension APIService {
     /// - Parameter clientCA: the CA of the API's client certificates, in PEM.
     func maintainAPIServices(clientCA: String) async {
         let wakeups: Wakeups = admission.aggregationWork
-        await serve(wakeups, period: .seconds(10), tick: { wakeups.send() }) {
+        await surroundings.serve(wakeups, period: .seconds(10), log: log, tick: { wakeups.send() }) {
             () async throws(APIFailure) in
             let services: [JSON] = admission.objects(.apiServices)
             if services.contains(where: Self.isRemote) { try await publishAuthentication(clientCA) }
@@ -161,16 +162,12 @@ extension APIService {
         guard let resource = registry.contents.stored(type) else { return }
         let key: Bytes = resource.keys.key(namespace: "kube-system", name: name)
         let stored: VersionedObject? = try await store.object(key)
-        if let stored, let present = try? parse(stored, resource), isCurrent(present) { return }
+        if let stored, let present = try? resource.parse(stored), isCurrent(present) { return }
         var object: JSON = fields
         object["apiVersion"] = .string(resource.kind.apiVersion)
         object["kind"] = .string(resource.kind.kind)
         object["metadata"] = ["name": .string(name)]
-        let birth: ObjectMetadata.Birth = ObjectMetadata.Birth(
-            namespace: "kube-system",
-            uid: GeneratedName.uid(surroundings.random(), surroundings.random()),
-            nowSeconds: surroundings.now())
-        try ObjectMetadata.prepareForCreate(&object, resource.kind, birth)
+        try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: "kube-system"))
         _ = try await store.write(
             VersionedObject(object), to: key, expecting: stored?.revision ?? .zero)
     }

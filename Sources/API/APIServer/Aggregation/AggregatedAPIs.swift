@@ -1,10 +1,19 @@
 internal import HTTPClient
+internal import Logging
 internal import Primitives
 internal import ResourceModel
 
 /// Requests for aggregated APIs. They are authenticated and authorized here; the other server
 /// learns the user from headers, which it trusts because of our client certificate.
-extension APIService {
+struct AggregatedAPIs: Sendable {
+    let admission: AdmissionState
+    let webhooks: WebhookClient
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let surroundings: Surroundings
+    let log: Logger
+    let aggregator: Aggregator = Aggregator()
+
     private static let proxiedHeaders: Set<String> = ["accept", "content-type", "user-agent"]
     private static let proxyTimeout: Duration = .seconds(60)
 
@@ -64,7 +73,7 @@ extension APIService {
             .compactMap { name in
                 answer.header(name).map { (name, $0) }
             }
-        try await stream(exchange, status: answer.status, headers: headers) { give in
+        try await exchange.stream(status: answer.status, headers: headers) { give in
             try await give([])
             while let piece = try await answer.next() { try await give(piece) }
         }

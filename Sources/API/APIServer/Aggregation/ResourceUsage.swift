@@ -23,14 +23,20 @@ enum ResourceMetrics {
 
 /// Each node reports its usage to `nodes/usage`. The last report is kept in the store, so that any
 /// server can answer for any node without a route to it (docs/formats/registry.md).
-extension APIService {
+struct ResourceUsage: Sendable {
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let reader: ObjectReader
+    let decoder: RequestDecoder
+    let surroundings: Surroundings
+
     /// An older report is that of a node that is down.
     private static let reportSecondsMax: Int64 = 90
 
     private static func usageKey(_ node: String) -> Bytes { Bytes("/keelson/usage/\(node)".utf8) }
 
     func recordUsage(_ call: ResourceCall) async throws(APIFailure) -> Answer {
-        var report: JSON = try body(of: call.request).json
+        var report: JSON = try decoder.body(of: call.request).json
         guard report["usage"].objectValue != nil, report["window"].stringValue != nil,
             report["pods"].objectValue != nil
         else { throw .badRequest("a usage report needs window, usage and pods") }
@@ -48,7 +54,7 @@ extension APIService {
     }
 
     /// A Node was deleted. A report that cannot be removed is never read again.
-    func forgetUsage(of node: String) async {
+    static func forget(_ node: String, in store: ObjectStore) async {
         guard let stored = try? await store.object(Self.usageKey(node)) else { return }
         _ = try? await store.delete(Self.usageKey(node), expecting: stored.revision)
     }
@@ -63,7 +69,7 @@ extension APIService {
         else { throw .pageNotFound }
         let name: GroupName = GroupName(address.resource, group: ResourceMetrics.group)
         let call: ResourceCall = ResourceCall(
-            address: address, resource: resource, request: request, user: user)
+            address: address, resource: resource, request: request, user: user, store: store)
         var reports: [String: JSON] = [:]
         if verb == "get" {
             guard let stored = try await store.object(call.key),
@@ -73,7 +79,7 @@ extension APIService {
         }
         guard verb == "list" else { throw .methodNotAllowed(name, verb) }
         let options: ListOptions = try ListOptions(request.query)
-        let page: ListPage = try await page(call, options, try filter(call, options))
+        let page: ListPage = try await reader.page(call, options, try reader.filter(call, options))
         var items: [JSON] = []
         for stored in page.objects {
             if let item = try await metrics(of: stored, call, &reports) { items.append(item) }

@@ -4,7 +4,7 @@ internal import ServiceModel
 internal import Synchronization
 
 /// Keeps the certificate, and what other machines are told, in step with the machine's addresses.
-extension APIService {
+extension ClusterService {
     /// An agent checks in every ten seconds; one that does not has moved to another server.
     private static let checkInNanosecondsMax: Int64 = 30_000_000_000
 
@@ -67,20 +67,20 @@ extension APIService {
         guard cluster.settings.hasOtherServers else { return }
         try await publishServer(cluster)
         // With an external store, the address is the record's name.
-        if cluster.hooks.administration == nil { try await records(.servers).delete(old) }
+        if cluster.hooks.administration == nil { try await store.records(.servers).delete(old) }
     }
 
     /// The agents of a single server have no other to ask where it went. So its record keeps the URL
     /// that they know, also through a restart, until each has checked in at the new one.
     private func areAgentsTold(_ cluster: ClusterState) async throws(APIFailure) -> Bool {
         guard !cluster.settings.hasOtherServers else { return true }
-        let agents: [String] = try await records(.agents).all(isLocal: true).map(\.name)
+        let agents: [String] = try await store.records(.agents).all(isLocal: true).map(\.name)
         guard !agents.isEmpty, let member = try await cluster.hooks.administration?.status().hexID
         else {
             cluster.changing.withLock { $0.strandedAgents = [] }
             return false
         }
-        let known: String? = try await records(.servers).get(member)["url"].stringValue
+        let known: String? = try await store.records(.servers).get(member)["url"].stringValue
         let hasMoved: Bool = known != nil && known != cluster.url
         let stranded: [String] = cluster.changing.withLock { state in
             state.strandedAgents = hasMoved ? agents.filter { state.checkIns[$0] == nil } : []

@@ -8,7 +8,7 @@ internal import ServiceModel
 
 /// Admits servers and agents. Everything is checked before anything changes, and a machine that
 /// did not get the response may repeat its request.
-extension APIService {
+extension ClusterService {
     func join(_ request: HTTPRequest, _ cluster: ClusterState) async throws(APIFailure) -> JSON {
         guard let role = JoinRole(rawValue: request.query["role"] ?? "") else {
             throw .badRequest("role must be server or agent")
@@ -46,7 +46,7 @@ extension APIService {
         guard let node = user.node, let registration = user.registration else {
             throw .unauthorized
         }
-        let given: JSON = try body(of: request).json
+        let given: JSON = try decoder.body(of: request).json
         noteCheckIn(of: node, given, cluster)
         let way: [String] = ["address", "authority", "token"].compactMap { given[$0].stringValue }
         // The token becomes a header of the requests that servers relay.
@@ -65,7 +65,7 @@ extension APIService {
             APIFailure(401, .unauthorized, "\(why); create one with: keelson token create")
         }
         guard let token = try? JoinToken(text),
-            let record = try await records(.tokens).get(token.id),
+            let record = try await store.records(.tokens).get(token.id),
             record["secretHash"].stringValue == JoinToken.hash(token.secret)
         else { throw refusal("the join token is not valid") }
         let end: Int64 = record["expires"].integerValue ?? 0
@@ -88,7 +88,7 @@ extension APIService {
         if name == facts.nodeName { return true }
         let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
         if try await store.object(keys.key(namespace: nil, name: name)) != nil { return true }
-        return try await records(.nodes).get(name) != nil
+        return try await store.records(.nodes).get(name) != nil
     }
 
     private func admitAgent(
@@ -98,8 +98,8 @@ extension APIService {
         else { throw .badRequest("an agent must send \(JoinToken.nodeSecretHeader)") }
         let registration: String = String(JoinToken.hash(secret).prefix(32))
         let record: JSON = ["registration": .string(registration)]
-        if try await records(.agents).get(name) != record {
-            guard try await !isNode(name), try await records(.agents).create(name, record) else {
+        if try await store.records(.agents).get(name) != record {
+            guard try await !isNode(name), try await store.records(.agents).create(name, record) else {
                 throw nameIsTaken(name)
             }
         }
@@ -166,7 +166,7 @@ extension APIService {
                 "member \(same.hexID) already has the address \(urls.joined(separator: ",")): "
                     + "remove it first with: keelson node remove \(same.name)")
         }
-        let isAgent: Bool = try await records(.agents).get(name) != nil
+        let isAgent: Bool = try await store.records(.agents).get(name) != nil
         guard try await !isNode(name), !isAgent, !members.contains(where: { $0.name == name })
         else { throw nameIsTaken(name) }
         try await administration.acceptPeers(at: cluster.way.target.host)

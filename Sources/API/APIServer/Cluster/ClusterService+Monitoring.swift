@@ -32,7 +32,7 @@ struct ClusterProblem: Sendable {
 }
 
 /// Renews certificates, and reports problems in `keelson status`, as Events and as metrics.
-extension APIService {
+extension ClusterService {
     private static let checkInterval: Duration = .seconds(10)
     private static let entriesBehindMax: UInt64 = 5_000
     private static let expiryWarningSeconds: Int64 = 90 * 86_400

@@ -1,12 +1,21 @@
 internal import Authorization
 internal import Certificates
 internal import Joining
+internal import Logging
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
 
 /// The routes under `/keelson/v1` (docs/formats/registry.md): tokens, joining, removal and status.
-extension APIService {
+struct ClusterService: Sendable {
+    let facts: ServerFacts
+    let store: ObjectStore
+    let authorizer: Authorizer
+    let decoder: RequestDecoder
+    let settledNetwork: SettledNetwork
+    let surroundings: Surroundings
+    let log: Logger
+
     /// Nil if the request is for another route.
     func clusterAnswer(
         to request: HTTPRequest, from user: UserInfo
@@ -26,7 +35,7 @@ extension APIService {
         case "POST node" where user.registration != nil:
             return Answer(body: try await checkIn(request, user, cluster).encoded)
         default:
-            try await authorize(
+            try await authorizer.require(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
         }
         let result: JSON
@@ -34,17 +43,17 @@ extension APIService {
         case "GET status": result = try await report(cluster)
         case "GET servers": result = ["items": .array(try await servers(cluster))]
         case "GET tokens": result = ["items": .array(try await liveTokens())]
-        case "POST tokens": result = try await createToken(try body(of: request).json, cluster)
+        case "POST tokens": result = try await createToken(try decoder.body(of: request).json, cluster)
         case "DELETE tokens/":
-            guard try await records(.tokens).get(path[1]) != nil else {
+            guard try await store.records(.tokens).get(path[1]) != nil else {
                 throw .notFound(GroupName("token", group: ""), path[1])
             }
-            try await records(.tokens).delete(path[1])
+            try await store.records(.tokens).delete(path[1])
             result = .emptyObject
         case "POST promote/":
             try await promote(path[1], cluster)
             result = .emptyObject
-        case "POST member/": result = try await relay(try body(of: request).json, path[1], cluster)
+        case "POST member/": result = try await relay(try decoder.body(of: request).json, path[1], cluster)
         case "DELETE nodes/":
             result = try await removeMachine(
                 path[1], isDryRun: request.query["dryRun"] != nil, cluster)
@@ -55,7 +64,7 @@ extension APIService {
 
     /// The `url`, `node` and `member` of each server, this one first.
     func servers(_ cluster: ClusterState) async throws(APIFailure) -> [JSON] {
-        var others: [JSON] = try await records(.servers).all(isLocal: true).map(\.record)
+        var others: [JSON] = try await store.records(.servers).all(isLocal: true).map(\.record)
         var own: JSON = ["url": .string(cluster.url)]
         own["node"] = facts.nodeName.map(JSON.string)
         if let administration = cluster.hooks.administration {
@@ -77,7 +86,7 @@ extension APIService {
     /// Tells the other servers and the agents where this server is.
     func publishServer(_ cluster: ClusterState) async throws(APIFailure) {
         let own: JSON = try await servers(cluster)[0]
-        try await records(.servers).set(own["member"].stringValue ?? cluster.way.address, own)
+        try await store.records(.servers).set(own["member"].stringValue ?? cluster.way.address, own)
         if let node = facts.nodeName { try await cluster.way.publish(for: node, store) }
     }
 
@@ -93,14 +102,14 @@ extension APIService {
             throw .badRequest(Self.externalStoreAdvice)
         }
         // Expired tokens are kept for a while, so that their holders are told why they fail.
-        for (id, record) in try await records(.tokens).all()
+        for (id, record) in try await store.records(.tokens).all()
         where (record["expires"].integerValue ?? 0) < surroundings.now() - 7 * 86_400 {
-            try await records(.tokens).delete(id)
+            try await store.records(.tokens).delete(id)
         }
         let token: JoinToken = JoinToken(
             authority: await cluster.certificates.cluster.identity.certificate)
         let expires: Int64 = surroundings.now() + seconds
-        try await records(.tokens).set(
+        try await store.records(.tokens).set(
             token.id,
             [
                 "role": .string(role.rawValue), "expires": .integer(expires),
@@ -116,7 +125,7 @@ extension APIService {
 
     private func liveTokens() async throws(APIFailure) -> [JSON] {
         var tokens: [JSON] = []
-        for (id, record) in try await records(.tokens).all() {
+        for (id, record) in try await store.records(.tokens).all() {
             guard let end = record["expires"].integerValue, end > surroundings.now() else {
                 continue
             }
@@ -157,7 +166,7 @@ extension APIService {
         _ name: String, isDryRun: Bool, _ cluster: ClusterState
     ) async throws(APIFailure) -> JSON {
         var result: JSON = .emptyObject
-        if try await records(.agents).get(name) != nil { result["agent"] = true }
+        if try await store.records(.agents).get(name) != nil { result["agent"] = true }
         let server: JSON? = try await servers(cluster).first { $0["node"].stringValue == name }
         if result["agent"] == nil, let administration = cluster.hooks.administration {
             let members: [StoreMember] = try await administration.members()
@@ -173,13 +182,13 @@ extension APIService {
             }
         }
         guard !isDryRun else { return result }
-        for (id, record) in try await records(.servers).all()
+        for (id, record) in try await store.records(.servers).all()
         where record["node"].stringValue == name || id == result["member"].stringValue {
-            try await records(.servers).delete(id)
+            try await store.records(.servers).delete(id)
         }
         cluster.changing.withLock { $0.checkIns[name] = nil }
-        try await records(.agents).delete(name)
-        try await records(.nodes).delete(name)
+        try await store.records(.agents).delete(name)
+        try await store.records(.nodes).delete(name)
         return result
     }
 }

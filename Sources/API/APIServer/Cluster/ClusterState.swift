@@ -116,8 +116,8 @@ struct ClusterRecords: Sendable {
     }
 }
 
-extension APIService {
+extension ObjectStore {
     func records(_ kind: ClusterRecords.Kind) -> ClusterRecords {
-        ClusterRecords(store: store, kind: kind)
+        ClusterRecords(store: self, kind: kind)
     }
 }

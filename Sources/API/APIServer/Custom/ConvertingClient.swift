@@ -126,14 +126,10 @@ private struct ConvertingWatch: KeyValueWatch {
     func close() { base.close() }
 }
 
-extension APIService {
-    /// The service for requests to a resource.
-    func converting(_ resource: ServedResource) -> APIService {
+extension ObjectStore {
+    /// The store for requests to a resource.
+    func converting(_ resource: ServedResource, _ webhooks: WebhookClient) -> ObjectStore {
         guard resource.conversion != nil else { return self }
-        var service: APIService = self
-        let base: any KeyValueClient = (store.client as? ConvertingClient)?.base ?? store.client
-        service.store = ObjectStore(
-            client: ConvertingClient.client(base, for: resource.keys, webhooks))
-        return service
+        return ObjectStore(client: ConvertingClient.client(client, for: resource.keys, webhooks))
     }
 }

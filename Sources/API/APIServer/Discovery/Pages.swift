@@ -1,8 +1,18 @@
+internal import NIOCore
 internal import Primitives
 internal import ResourceModel
 
 /// Everything that is no resource: health, version, metrics, discovery, OpenAPI.
-extension APIService {
+struct Pages: Sendable {
+    let registry: ResourceRegistry
+    let facts: ServerFacts
+    let metrics: APIMetrics
+    let caches: NIOLoopBound<CacheDirectory>
+    let store: ObjectStore
+    let surroundings: Surroundings
+    let aggregation: AggregatedAPIs
+    let cluster: ClusterService
+
     /// Answers a page.
     func page(_ request: HTTPRequest) async throws(APIFailure) -> Answer {
         guard ["GET", "HEAD"].contains(request.method) else {
@@ -12,10 +22,10 @@ extension APIService {
         switch path.first {
         case "version" where path.count == 1: return Answer(body: facts.version.encoded)
         case "metrics" where path.count == 1:
-            let watches = try await onLoop { $0.sessionCount }
+            let watches = try await caches.onLoop { $0.sessionCount }
             return Answer(
                 contentType: "text/plain; version=0.0.4; charset=utf-8",
-                body: Bytes((metrics.text(watches: watches) + (await clusterMetrics())).utf8))
+                body: Bytes((metrics.text(watches: watches) + (await cluster.clusterMetrics())).utf8))
         case "healthz", "livez", "readyz":
             guard path.count <= 2 else { throw .pageNotFound }
             return try await health(request, page: path[0], only: path.dropFirst().first)
@@ -48,7 +58,7 @@ extension APIService {
         var lines = ""
         var isHealthy = true
         for name in wanted {
-            var problem = name == "store" ? await storeProblem() : nil
+            var problem = name == "store" ? await store.problem() : nil
             if name == "store", page == "readyz" {
                 problem = surroundings.storeSpaceProblem() ?? problem
             }
@@ -59,23 +69,13 @@ extension APIService {
         return .text(request.query["verbose"] == nil ? "ok" : lines + "\(page) check passed\n")
     }
 
-    func storeProblem() async -> String? {
-        let keys = RegistryKeys(group: "", resource: "namespaces", isNamespaced: false)
-        do throws(APIFailure) {
-            _ = try await store.revision(of: keys)
-            return nil
-        } catch {
-            return error.message
-        }
-    }
-
     private func discovery(_ request: HTTPRequest, isCore: Bool) throws(APIFailure) -> Answer {
         let documents = DiscoveryDocuments(contents: registry.contents)
         let rest = Array(request.segments.dropFirst())
         if rest.isEmpty {
             if Negotiation(request.header("accept")).wantsAggregatedDiscovery {
                 var document = documents.aggregated(isCore: isCore)
-                if !isCore { aggregator.extend(&document, with: remoteAPIServices) }
+                if !isCore { aggregation.aggregator.extend(&document, with: aggregation.remoteAPIServices) }
                 return Answer(
                     contentType: DiscoveryDocuments.aggregatedType,
                     headers: [("vary", "Accept")],
@@ -105,7 +105,7 @@ extension APIService {
 
     private func groupList(_ documents: DiscoveryDocuments) -> JSON {
         var list = documents.groupList
-        aggregator.extend(&list, with: remoteAPIServices)
+        aggregation.aggregator.extend(&list, with: aggregation.remoteAPIServices)
         return list
     }
 

@@ -1,11 +1,22 @@
 internal import Primitives
 internal import ResourceModel
+internal import StoreModel
 
-extension APIService {
+/// Delete and deletecollection.
+struct ObjectDeleter: Sendable {
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let decoder: RequestDecoder
+    let encoder: ResponseEncoder
+    let reader: ObjectReader
+    let external: AdmissionHooks
+    let observer: WriteObserver
+    let surroundings: Surroundings
+
     /// Deletes the object in the address, or marks it as to be deleted.
     func delete(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         let options = try deleteOptions(call)
-        let view = try view(call)
+        let view = try encoder.view(call)
         switch try await remove(call.resource, call.key, call.name, options, for: call) {
         case .gone(let object):
             let name = call.kind.groupVersionResource.groupResource
@@ -21,9 +32,9 @@ extension APIService {
     func deleteCollection(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         let options = try deleteOptions(call)
         let listOptions = try ListOptions(call.request.query)
-        let view = try view(call)
-        let filter = try filter(call, listOptions)
-        let page = try await page(call, listOptions, filter)
+        let view = try encoder.view(call)
+        let filter = try reader.filter(call, listOptions)
+        let page = try await reader.page(call, listOptions, filter)
         for object in page.objects {
             let parsed = view.parsed(object)
             let name = parsed["metadata"]["name"].stringValue ?? ""
@@ -40,7 +51,7 @@ extension APIService {
 
     private func deleteOptions(_ call: ResourceCall) throws(APIFailure) -> DeleteOptions {
         guard !call.request.body.isEmpty else { return try DeleteOptions(nil, call.request.query) }
-        let body = try body(of: call.request).json
+        let body = try decoder.body(of: call.request).json
         let kind = body["kind"].stringValue ?? "DeleteOptions"
         guard kind == "DeleteOptions" else {
             throw .badRequest("the body of a deletion must be DeleteOptions, not \(kind)")
@@ -63,23 +74,24 @@ extension APIService {
         for call: ResourceCall? = nil
     ) async throws(APIFailure) -> Removal {
         let kind = resource.kind
+        let store = call?.store ?? store
         try checkMayGo(resource, name)
         var known = try await store.object(key)
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<ObjectStore.attemptsMax {
             guard let object = known else { throw .notFound(kind, name) }
             // Whole: who holds it may need what only another version shows. What is no object has
             // no more than its name and version, and nothing in it can say that it has to wait.
             let isReadable = object.checked.isReadable
             let present =
-                try isReadable ? parsed(object, kind) : Self.remains(of: object, resource, name)
+                try isReadable ? kind.parsed(object) : Self.remains(of: object, resource, name)
             if !isReadable { try await checkLeavesNothing(resource, name) }
             try check(options, present, kind, name)
             if let call {
-                try await admit(.delete, call, nil, old: present, isDryRun: options.isDryRun)
+                try await external.admit(.delete, call, nil, old: present, isDryRun: options.isDryRun)
             }
             let deletion = Deletion(
                 of: present, kind: kind, options: options, nowSeconds: surroundings.now())
-            let mayWait = isReadable || Self.isNamespace(resource)
+            let mayWait = isReadable || resource.isNamespace
             let decision = mayWait ? deletion.decision : .remove
             let outcome: ObjectStore.Outcome
             switch decision {
@@ -88,7 +100,7 @@ extension APIService {
                 if options.isDryRun { return .gone(object) }
                 outcome = try await store.delete(key, expecting: object.revision)
                 if case .done(let revision) = outcome {
-                    await resourceChanged(resource, present, at: revision, isGone: true)
+                    await observer.resourceChanged(resource, present, at: revision, isGone: true)
                     return .gone(object.at(revision))
                 }
             case .mark(var marked):
@@ -100,7 +112,7 @@ extension APIService {
                 if options.isDryRun { return .marked(next) }
                 outcome = try await store.write(next, to: key, expecting: object.revision)
                 if case .done(let revision) = outcome {
-                    await resourceChanged(resource, marked, at: revision, isGone: false)
+                    await observer.resourceChanged(resource, marked, at: revision, isGone: false)
                     return .marked(next.at(revision))
                 }
             }
@@ -115,7 +127,7 @@ extension APIService {
         var remains: JSON = [
             "metadata": ["name": .string(name), "resourceVersion": .string("\(object.revision)")]
         ]
-        if isNamespace(resource) {
+        if resource.isNamespace {
             // It waits until it is empty, as all do: nobody else would delete what is in it.
             remains["apiVersion"] = "v1"
             remains["kind"] = "Namespace"
@@ -123,9 +135,6 @@ extension APIService {
         }
         return remains
     }
-
-    /// Attempts at a write that others come in between of.
-    static let attemptsMax = 32
 
     func check(
         _ options: DeleteOptions, _ object: JSON, _ kind: KindDefinition, _ name: String
@@ -141,26 +150,32 @@ extension APIService {
         }
     }
 
-    /// An object parsed, in the version in which it is served and with all its defaults.
-    func parse(
-        _ object: VersionedObject, _ resource: ServedResource
-    ) throws(APIFailure) -> JSON {
-        var json = try parsed(object, resource.kind)
-        resource.laterDefaults?.set(in: &json)
-        return json
+    /// Namespaces that the server makes for itself stay.
+    func checkMayGo(_ resource: ServedResource, _ name: String) throws(APIFailure) {
+        guard resource.isNamespace, Bootstrap.initialNamespaces.contains(name) else { return }
+        throw .forbidden(
+            resource.kind.groupVersionResource.groupResource, name,
+            "this namespace may not be deleted")
     }
 
-    /// An object parsed, in the version in which it is served, with no more than the store has.
-    /// What is none is refused: what is made of it would be none either.
-    func parsed(
-        _ object: VersionedObject, _ kind: KindDefinition
-    ) throws(APIFailure) -> JSON {
-        do throws(JSONError) {
-            let json = try object.parsed(apiVersion: kind.apiVersion)
-            if VersionedObject.isObject(json) { return json }
-        } catch {
-            throw .internalError("the stored value is not valid JSON: \(error)")
-        }
-        throw .internalError("the stored value is not a JSON object")
+    /// A definition that cannot be read does not say what has to be deleted before it: its objects
+    /// would stay where nobody sees them, and be back with the next definition of the name.
+    func checkLeavesNothing(
+        _ resource: ServedResource, _ name: String
+    ) async throws(APIFailure) {
+        let parts = name.split(separator: ".", maxSplits: 1).map(String.init)
+        guard resource.isDefinition, parts.count == 2,
+            !registry.isBuiltIn(GroupName(parts[0], group: parts[1]))
+        else { return }
+        let keys = RegistryKeys(group: parts[1], resource: parts[0], isNamespaced: false)
+        let found = try await store.range(
+            RangeRequest(keys.range(namespace: nil), isCountOnly: true))
+        guard found.answer.count > 0 else { return }
+        let prefix = String(decoding: keys.prefix(namespace: nil), as: UTF8.self)
+        throw .conflict(
+            resource.kind.groupVersionResource.groupResource, name,
+            "the CRD is missing, but \(found.answer.count) of its custom resources would "
+                + "remain; restore the CRD from a backup, or delete all keys under \(prefix) "
+                + "in the store first")
     }
 }

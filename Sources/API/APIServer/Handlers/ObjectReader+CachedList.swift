@@ -4,7 +4,7 @@ internal import StoreModel
 
 /// Lists from the watch cache. A consistent list asks the store for its revision alone, and waits
 /// until the cache has reached it.
-extension APIService {
+extension ObjectReader {
     /// A list of more objects than this starts a cache of its resource, if there is none.
     static let uncachedListMax: Int64 = 1_000
 
@@ -16,11 +16,11 @@ extension APIService {
         // A conversion webhook that fails must fail the list, not stall it behind the cache.
         guard keys.conversion == nil else { return nil }
         let revision: Revision
-        if try await onLoop({ $0.known(keys) != nil }) {
-            revision = try await store.revision(of: keys)
+        if try await caches.onLoop({ $0.known(keys) != nil }) {
+            revision = try await call.store.revision(of: keys)
         } else {
             guard options.limit == 0 || filter.selector != nil else { return nil }
-            let counted: Revised<RangeResponse> = try await store.range(
+            let counted: Revised<RangeResponse> = try await call.store.range(
                 RangeRequest(keys.range(namespace: filter.namespace), isCountOnly: true))
             guard counted.answer.count > Self.uncachedListMax else { return nil }
             revision = counted.revision
@@ -37,7 +37,7 @@ extension APIService {
         let keys: RegistryKeys = call.resource.keys
         guard token.revision > .zero, WatchFilter(namespace: filter.namespace).covers(token.after)
         else { return nil }
-        let entries: SortedEntries.Cursor? = try await onLoop { caches in
+        let entries: SortedEntries.Cursor? = try await caches.onLoop { caches in
             guard let cache = caches.known(keys), cache.revision >= token.revision,
                 cache.events(after: token.revision)?.isEmpty == true
             else { return nil }
@@ -53,7 +53,7 @@ extension APIService {
         let keys: RegistryKeys = call.resource.keys
         try await freshCache(
             call, atLeast: max(Revision(1), revision), millisecondsMax: millisecondsMax)
-        let state: (SortedEntries.Cursor, Revision)? = try await onLoop { caches in
+        let state: (SortedEntries.Cursor, Revision)? = try await caches.onLoop { caches in
             caches.known(keys).map { ($0.entries(for: filter), $0.revision) }
         }
         // It may have ended since: that must not look as if there were no objects.

@@ -3,14 +3,14 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-extension APIService {
+extension ObjectReader {
     /// Keys read at once from the store while looking for objects that selectors choose.
     private static let selectionPage: Int64 = 1_000
 
     /// A page of the objects of a resource.
     func list(_ call: ResourceCall, _ exchange: Exchange) async throws(APIFailure) -> Outcome {
         let options = try ListOptions(call.request.query)
-        let view = try view(call)
+        let view = try encoder.view(call)
         let page = try await page(call, options, try filter(call, options))
         guard page.byteCount > Exchange.streamedBytesMin, call.request.method != "HEAD" else {
             return .answer(Answer(body: view.bytes(of: page)))
@@ -45,7 +45,7 @@ extension APIService {
             options.match == .exact || (options.match == nil && version > 0 && options.limit > 0)
         if isExact { return try await storedPage(call, options, filter, Revision(version)) }
         if version > 0 {
-            let current = try await store.revision(of: call.resource.keys)
+            let current = try await call.store.revision(of: call.resource.keys)
             guard version <= current.rawValue else {
                 throw .tooLargeResourceVersion(version, current: current.rawValue)
             }
@@ -94,9 +94,9 @@ extension APIService {
             throw .badRequest("continue key is not valid: it is of another namespace")
         }
         let isFiltered = filter.selector != nil || filter.name != nil
-        let view = try view(call)
+        let view = try encoder.view(call)
         let isParsed = filter.selector == nil && view.parsesObjects
-        let readable = try await onLoop { caches in caches.known(keys)?.readableRevisions }
+        let readable = try await caches.onLoop { caches in caches.known(keys)?.readableRevisions }
         while true {
             let wanted = isFiltered || limit == 0
                 ? Self.selectionPage : limit - Int64(page.objects.count)
@@ -104,7 +104,7 @@ extension APIService {
                 RangeRequest(
                     keys.range(namespace: filter.namespace, from: start),
                     limit: min(wanted, Self.selectionPage), revision: page.revision),
-                options, isContinued: place != nil)
+                options, isContinued: place != nil, call)
             if page.revision == .zero { page.revision = answer.revision }
             var last: KeyValue?
             for keyValue in answer.answer.keyValues {
@@ -153,10 +153,10 @@ extension APIService {
 
     /// Reads a range; of a list whose history is gone it says how to go on.
     private func range(
-        _ request: RangeRequest, _ options: ListOptions, isContinued: Bool
+        _ request: RangeRequest, _ options: ListOptions, isContinued: Bool, _ call: ResourceCall
     ) async throws(APIFailure) -> Revised<RangeResponse> {
         do throws(KeyValueFailure) {
-            return try await store.client.range(request, isSerializable: false)
+            return try await call.store.client.range(request, isSerializable: false)
         } catch .store(.futureRevision(let current)) {
             throw .tooLargeResourceVersion(
                 request.revision.rawValue, current: current.rawValue)

@@ -1,6 +1,6 @@
 internal import ResourceModel
 
-extension APIService {
+extension ObjectReader {
     /// What label and field selectors choose of a resource.
     func selection(_ call: ResourceCall, _ options: ListOptions) throws(APIFailure) -> WatchFilter {
         let labels = try Self.labelSelector(options.labelSelector)

@@ -3,7 +3,7 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-extension APIService {
+extension ObjectReader {
     /// Changes that a watch may have to catch up with from the store's history, and the bytes in
     /// them.
     private static let historyMax = 20_000
@@ -21,16 +21,16 @@ extension APIService {
             surroundings.random() % UInt64(Self.watchSecondsMin)) + Self.watchSecondsMin
         let filter = try filter(call, options)
         let wish = WatchSession.Wish(
-            filter: filter, view: try view(call), allowsBookmarks: options.allowsBookmarks,
+            filter: filter, view: try encoder.view(call), allowsBookmarks: options.allowsBookmarks,
             bookmarkMilliseconds: surroundings.bookmarkMilliseconds,
             marksEndOfInitial: options.sendsInitialEvents == true,
             timeoutSeconds: options.timeoutSeconds.flatMap { $0 == 0 ? nil : $0 } ?? seconds)
         var wanted = Revision(max(1, options.resourceVersion ?? 0))
-        if options.resourceVersion == nil { wanted = try await store.revision(of: keys) }
+        if options.resourceVersion == nil { wanted = try await call.store.revision(of: keys) }
         let isFromVersion = (options.resourceVersion ?? 0) > 0
         let startsWithState = options.sendsInitialEvents ?? !isFromVersion
         if startsWithState, let version = options.resourceVersion, version > 0 {
-            let current = try await store.revision(of: keys)
+            let current = try await call.store.revision(of: keys)
             guard version <= current.rawValue else {
                 throw .tooLargeResourceVersion(version, current: current.rawValue)
             }
@@ -38,7 +38,7 @@ extension APIService {
         let startsNow = startsWithState || !isFromVersion
         try await freshCache(call, atLeast: startsNow ? wanted : Revision(1))
         if startsNow {
-            let isOpen = try await onLoop { caches in
+            let isOpen = try await caches.onLoop { caches in
                 begin(exchange, caches, call.resource, wish) { cache in
                     WatchSession.Start(
                         initial: startsWithState
@@ -49,21 +49,22 @@ extension APIService {
             guard isOpen else { throw .busy }
             return
         }
-        try await follow(exchange, call.resource, wish, after: wanted)
+        try await follow(exchange, call, wish, after: wanted)
     }
 
     /// Begins a watch behind a revision, with the store's history where the cache's window begins
     /// later.
     private func follow(
-        _ exchange: Exchange, _ resource: ServedResource, _ wish: WatchSession.Wish,
+        _ exchange: Exchange, _ call: ResourceCall, _ wish: WatchSession.Wish,
         after revision: Revision
     ) async throws(APIFailure) {
+        let resource = call.resource
         let keys = resource.keys
         var history: [Change] = []
         var known = revision
         for _ in 0..<8 {
             let (changes, from) = (history, known)
-            let state = try await onLoop { caches -> (isOpen: Bool, windowStart: Revision)? in
+            let state = try await caches.onLoop { caches -> (isOpen: Bool, windowStart: Revision)? in
                 guard let cache = caches.known(keys) else { return nil }
                 guard let number = cache.number(after: from) else {
                     return (false, cache.windowStart)
@@ -81,7 +82,7 @@ extension APIService {
                 return
             }
             known = try await readHistory(
-                keys, after: known, until: state.windowStart, into: &history)
+                call, after: known, until: state.windowStart, into: &history)
         }
         throw .expired("too old resource version: \(revision) (\(known))")
     }
@@ -120,12 +121,13 @@ extension APIService {
 
     /// Reads the changes between two revisions; answers up to where it has read.
     private func readHistory(
-        _ keys: RegistryKeys, after start: Revision, until end: Revision,
+        _ call: ResourceCall, after start: Revision, until end: Revision,
         into history: inout [Change]
     ) async throws(APIFailure) -> Revision {
+        let keys = call.resource.keys
         var request = WatchRequest(keys.range(namespace: nil), startRevision: start.next)
         request.wantsPrevious = true
-        let watch = store.client.watch(request)
+        let watch = call.store.client.watch(request)
         defer { watch.close() }
         watch.requestProgress()
         var bytes = history.reduce(0) { $0 + $1.bytes }

@@ -2,7 +2,7 @@ internal import Patching
 internal import ResourceModel
 
 /// Who manages which fields, and server-side apply.
-extension APIService {
+extension ObjectWriter {
     /// Makes an object be as a configuration says, as far as it says something.
     func apply(
         _ call: ResourceCall, _ part: ObjectAdmission.Part
@@ -12,8 +12,8 @@ extension APIService {
             throw .invalidOptions(
                 "PatchOptions", [.required("fieldManager", "is required for apply patch")])
         }
-        let view = try view(call)
-        let given = try object(of: call, options)
+        let view = try encoder.view(call)
+        let given = try decoder.object(of: call, options)
         let name = given.object["metadata"]["name"].stringValue ?? ""
         guard name == call.name else {
             throw .badRequest(

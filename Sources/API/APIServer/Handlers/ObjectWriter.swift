@@ -3,13 +3,26 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-extension APIService {
+/// Create, update, patch and apply. `createObject` and `modify` lead an object through the stages:
+/// mutate, default and check the schema, authorize its content, allocate, validate, store.
+struct ObjectWriter: Sendable {
+    let decoder: RequestDecoder
+    let mutation: MutatingAdmission
+    let access: RequestAuthorizer
+    let allocator: ServiceAllocator
+    let validation: ValidatingAdmission
+    let committer: ObjectCommitter
+    let observer: WriteObserver
+    let encoder: ResponseEncoder
+    let registry: ResourceRegistry
+    let surroundings: Surroundings
+
     /// Creates an object.
     func create(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         guard call.address.name == nil else { throw .methodNotAllowed(call.kind, "create") }
         let options = try WriteOptions(call.request, type: "CreateOptions")
-        let view = try view(call)
-        let body = try object(of: call, options)
+        let view = try encoder.view(call)
+        let body = try decoder.object(of: call, options)
         let object = try await createObject(call, body.object, options) {
             (created: JSON) throws(APIFailure) in
             recorded(call, created, old: nil, options, .main)
@@ -32,7 +45,7 @@ extension APIService {
     /// The body of a PUT and its options.
     private func updateBody(_ call: ResourceCall) throws(APIFailure) -> UpdateBody {
         let options = try WriteOptions(call.request, type: "UpdateOptions")
-        let body = try object(of: call, options)
+        let body = try decoder.object(of: call, options)
         guard let name = body.object["metadata"]["name"].stringValue else {
             throw .badRequest(
                 "name must be provided; the name of the object does not match the name on the URL "
@@ -76,7 +89,7 @@ extension APIService {
         _ headers: [(name: String, value: String)] = [],
         _ change: (JSON?) throws(APIFailure) -> JSON
     ) async throws(APIFailure) -> Answer {
-        let view = try view(call)
+        let view = try encoder.view(call)
         let (object, isNew) = try await modify(call, options, part, isApply: false, change)
         return Answer(
             status: isNew ? 201 : 200, headers: headers,
@@ -91,44 +104,41 @@ extension APIService {
         let namespace = call.address.namespace
         let kind = call.kind
         guard !call.resource.isEnding else { throw .definitionEnds(kind) }
-        let given = try await mutated(sent, old: nil, call, isDryRun: options.isDryRun)
+        let given = try await mutation.mutated(sent, old: nil, call, isDryRun: options.isDryRun)
         let prefix = given["metadata"]["generateName"].stringValue ?? ""
         let isGenerated =
             (given["metadata"]["name"].stringValue ?? "").isEmpty && !prefix.isEmpty
         var takenNames = 0
-        for _ in 0..<Self.writesMax(call.resource) {
+        for _ in 0..<ServiceAllocator.writesMax(call.resource) {
             var object = given
             if isGenerated {
                 object["metadata", default: .emptyObject]["name"] = .string(
                     GeneratedName.name(prefix, random: surroundings.random()))
             }
-            let birth = ObjectMetadata.Birth(
-                namespace: namespace,
-                uid: GeneratedName.uid(surroundings.random(), surroundings.random()),
-                nowSeconds: surroundings.now())
-            try ObjectMetadata.prepareForCreate(&object, kind, birth)
+            try ObjectMetadata.prepareForCreate(&object, kind, surroundings.birth(in: namespace))
             object = try ObjectAdmission.admitted(
                 object, old: nil, call.resource, .main, warnings: call.warnings)
-            var conditions = try await checkNamespace(
+            var conditions = try await committer.checkNamespace(
                 call, of: object["metadata"]["name"].stringValue ?? "")
-            conditions += try await checkDefinition(of: call.resource)
-            object = try await completed(object, old: nil, call)
-            object = try recording(object, given: sent, call, record)
-            let ticket: WriteQueues.Ticket? = await queueForAllocation(object, old: nil, call, .main)
-            defer { writeQueues.release(ticket) }
-            conditions += try await giveAddress(to: &object, old: nil, call, .main)
-            try await validate(object, old: nil, call, isDryRun: options.isDryRun)
+            conditions += try await committer.checkDefinition(of: call.resource)
+            object = try completed(object, old: nil, call.resource)
+            object = try await access.authorized(object, old: nil, call)
+            object = try mutation.recording(object, given: sent, call, record)
+            let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: nil, call, .main)
+            defer { allocator.writeQueues.release(ticket) }
+            conditions += try await allocator.giveAddress(to: &object, old: nil, call, .main)
+            try await validation.validate(object, old: nil, call, isDryRun: options.isDryRun)
             let name = object["metadata"]["name"].stringValue ?? ""
             let key = call.resource.keys.key(namespace: namespace, name: name)
             let stored = VersionedObject(stored(object, call.resource))
-            let outcome = try await commit(
+            let outcome = try await committer.commit(
                 stored, object, old: nil, to: key, call, given: conditions,
                 isDryRun: options.isDryRun)
             if options.isDryRun {
-                if try await store.object(key) == nil { return stored }
+                if try await call.store.object(key) == nil { return stored }
             } else if let outcome {
                 if case .done(let revision) = outcome {
-                    await resourceChanged(call.resource, object, at: revision, isGone: false)
+                    await observer.resourceChanged(call.resource, object, at: revision, isGone: false)
                     return stored.at(revision)
                 }
                 // The name is free: it is the namespace or the definition that has changed, and may
@@ -155,14 +165,14 @@ extension APIService {
         _ change: (JSON?) throws(APIFailure) -> JSON
     ) async throws(APIFailure) -> (VersionedObject, isNew: Bool) {
         let kind = call.kind
-        var known = try await store.object(call.key)
-        for _ in 0..<Self.writesMax(call.resource) {
+        var known = try await call.store.object(call.key)
+        for _ in 0..<ServiceAllocator.writesMax(call.resource) {
             guard let present = known else {
                 guard isApply || kind.strategy.allowsCreateOnUpdate, part == .main else {
                     throw .notFound(kind, call.name)
                 }
                 let object = try change(nil)
-                try await authorizeCreation(call)
+                try await access.authorizeCreation(call)
                 do throws(APIFailure) {
                     let new = try await createObject(call, object, options) {
                         (created: JSON) throws(APIFailure) in
@@ -173,11 +183,11 @@ extension APIService {
                     return (new, true)
                 } catch where error.reason == .alreadyExists {
                     // Somebody else was faster: now there is something to change.
-                    known = try await store.object(call.key)
+                    known = try await call.store.object(call.key)
                     continue
                 }
             }
-            let bare = try parsed(present, kind)
+            let bare = try kind.parsed(present)
             var old = bare
             if call.resource.isCustom {
                 // A schema may have lost fields since. Who changes others has not set them.
@@ -187,28 +197,29 @@ extension APIService {
             // An earlier release may have stored it with other zeros and defaults: that is no change.
             if kind.traits.strategyCoversSchema { kind.strategy.setDefaults(&old) }
             var object = try change(old)
-            object = try await mutated(object, old: old, call, isDryRun: options.isDryRun)
+            object = try await mutation.mutated(object, old: old, call, isDryRun: options.isDryRun)
             object = try prepared(object, old: old, call, part)
-            object = try await completed(object, old: old, call)
+            object = try completed(object, old: old, call.resource)
+            object = try await access.authorized(object, old: old, call)
             if !isApply { object = recorded(call, object, old: old, options, part) }
-            let ticket: WriteQueues.Ticket? = await queueForAllocation(object, old: old, call, part)
-            defer { writeQueues.release(ticket) }
-            let others = try await giveAddress(to: &object, old: old, call, part)
-            try await validate(object, old: old, call, isDryRun: options.isDryRun)
+            let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: old, call, part)
+            defer { allocator.writeQueues.release(ticket) }
+            let others = try await allocator.giveAddress(to: &object, old: old, call, part)
+            try await validation.validate(object, old: old, call, isDryRun: options.isDryRun)
             guard Self.differs(object, from: bare) else { return (present, false) }
             let next = VersionedObject(stored(object, call.resource), revision: present.revision)
             let outcome: ObjectStore.Outcome?
             if Deletion.isDue(object), !options.isDryRun {
-                outcome = try await store.delete(call.key, expecting: present.revision)
+                outcome = try await call.store.delete(call.key, expecting: present.revision)
             } else {
-                outcome = try await commit(
+                outcome = try await committer.commit(
                     next, object, old: old, to: call.key, call, given: others,
                     isDryRun: options.isDryRun)
             }
             guard let outcome else { return (next, false) }
             switch outcome {
             case .done(let revision):
-                await resourceChanged(
+                await observer.resourceChanged(
                     call.resource, object, at: revision, isGone: Deletion.isDue(object))
                 return (next.at(revision), false)
             case .changed(let now): known = now
@@ -255,5 +266,23 @@ extension APIService {
         var object = object
         object["apiVersion"] = .string(resource.storedAPIVersion)
         return object
+    }
+
+    /// Completes what only this server can know of an object, and checks it.
+    private func completed(
+        _ object: JSON, old: JSON?, _ resource: ServedResource
+    ) throws(APIFailure) -> JSON {
+        guard resource.isDefinition else { return object }
+        let name = object["metadata"]["name"].stringValue ?? ""
+        let read = CustomDefinition(object, metadata: registry.metadataSchema)
+        var errors = DefinitionChecks.errors(of: object, old: old)
+        if errors.isEmpty { errors = read.errors }
+        if registry.isBuiltIn(read.name) {
+            errors.append(
+                .invalid(
+                    "spec.names.plural", .string(read.name.name), "is served by the server itself"))
+        }
+        guard errors.isEmpty else { throw .invalid(resource.kind, name, errors) }
+        return DefinitionStatus.accepted(object, nowSeconds: surroundings.now())
     }
 }

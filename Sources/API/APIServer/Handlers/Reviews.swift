@@ -3,21 +3,25 @@ internal import Primitives
 internal import ResourceModel
 
 /// Questions that are asked by creating an object which is answered and forgotten.
-extension APIService {
+struct Reviews: Sendable {
+    let decoder: RequestDecoder
+    let authorizer: Authorizer
+    let authenticator: Authenticator
+
     /// The groups whose resources are such questions.
-    static let reviewGroups: Set = ["authentication.k8s.io", "authorization.k8s.io"]
+    static let groups: Set = ["authentication.k8s.io", "authorization.k8s.io"]
 
     /// Answers a question.
     func review(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         let options = try WriteOptions(call.request, type: "CreateOptions")
-        var object = try object(of: call, options).object
+        var object = try decoder.object(of: call, options).object
         switch call.kind.kind {
         case "SelfSubjectReview": object["status"] = ["userInfo": Self.describe(call.user)]
         case "SelfSubjectAccessReview":
             object["status"] = try await decide(object["spec"], call.user)
         case "SubjectAccessReview", "LocalSubjectAccessReview":
             object["status"] = try await decide(object["spec"], try Self.subject(object, call))
-        case "TokenReview": object["status"] = try await reviewToken(object["spec"])
+        case "TokenReview": object["status"] = try await authenticator.reviewToken(object["spec"])
         case "SelfSubjectRulesReview":
             object["status"] = try await rules(
                 of: call.user, in: object["spec"]["namespace"].stringValue ?? "")

@@ -2,10 +2,10 @@ internal import Primitives
 internal import ResourceModel
 
 /// `pods/binding` and `bindings`, by which a scheduler assigns a pod to a node.
-extension APIService {
+extension Subresources {
     func bind(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         let options: WriteOptions = try WriteOptions(call.request, type: "CreateOptions")
-        let binding: JSON = try body(of: call.request).json
+        let binding: JSON = try decoder.body(of: call.request).json
         let name: String = binding["metadata"]["name"].stringValue ?? ""
         guard call.address.name ?? name == name else {
             throw .badRequest("name in URL does not match name in Binding object")
@@ -15,9 +15,9 @@ extension APIService {
             call.address.namespace != nil
         else { throw .pageNotFound }
         let key: Bytes = pods.keys.key(namespace: call.address.namespace, name: name)
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<ObjectStore.attemptsMax {
             guard let stored = try await store.object(key) else { throw .notFound(pods.kind, name) }
-            var pod: JSON = try parsed(stored, pods.kind)
+            var pod: JSON = try pods.kind.parsed(stored)
             if let obstacle = Self.obstacle(to: binding, pod, name) {
                 throw .conflict(GroupName("pods/binding", group: ""), name, obstacle)
             }

@@ -4,26 +4,26 @@ internal import StoreModel
 
 /// `pods/eviction`: a deletion that a PodDisruptionBudget may refuse. The budget's status is charged
 /// by a conditional write before the pod is deleted, so concurrent evictions cannot overdraw it.
-extension APIService {
+extension Subresources {
     private typealias Budget = (key: Bytes, revision: Revision, json: JSON)
 
     /// Evictions that the disruption controller has yet to confirm, for each budget.
     private static let disruptedPodsMax: Int = 2_000
 
     func evict(_ call: ResourceCall) async throws(APIFailure) -> Answer {
-        let eviction: JSON = try body(of: call.request).json
+        let eviction: JSON = try decoder.body(of: call.request).json
         guard eviction["metadata"]["name"] == .string(call.name) else {
             throw .badRequest("name in URL does not match name in Eviction object")
         }
         var options: DeleteOptions = try DeleteOptions(
             eviction["deleteOptions"], call.request.query)
         var isCharged: Bool = false
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<ObjectStore.attemptsMax {
             guard let stored = try await store.object(call.key) else {
                 throw .notFound(call.kind, call.name)
             }
-            var pod: JSON = try parsed(stored, call.kind)
-            try check(options, pod, call.kind, call.name)
+            var pod: JSON = try call.kind.parsed(stored)
+            try deleter.check(options, pod, call.kind, call.name)
             options.uid = pod["metadata"]["uid"].stringValue
             if !isCharged, let budget = try await budget(protecting: pod) {
                 let charged: JSON = try charged(budget.json, for: call.name)
@@ -45,7 +45,7 @@ extension APIService {
                 guard case .done = outcome else { continue }
             }
             options.resourceVersion = nil
-            _ = try await remove(call.resource, call.key, call.name, options)
+            _ = try await deleter.remove(call.resource, call.key, call.name, options)
             return Self.created
         }
         throw .tooManyRequests(
@@ -59,7 +59,7 @@ extension APIService {
             pod["metadata"]["deletionTimestamp"].stringValue == nil
         else { return nil }
         var found: [Budget] = []
-        try await forEachObject(
+        try await store.forEachObject(
             RegistryKeys(group: "policy", resource: "poddisruptionbudgets", isNamespaced: true),
             in: pod["metadata"]["namespace"].stringValue
         ) { keyValue in

@@ -3,7 +3,18 @@ internal import ResourceModel
 
 /// The parts of objects that have addresses of their own: status, scale, and what holds a
 /// namespace.
-extension APIService {
+struct Subresources: Sendable {
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let decoder: RequestDecoder
+    let access: RequestAuthorizer
+    let reader: ObjectReader
+    let writer: ObjectWriter
+    let deleter: ObjectDeleter
+    let tokens: TokenIssuer
+    let usage: ResourceUsage
+    let surroundings: Surroundings
+
     /// Answers a request for a part of an object.
     func answer(
         subresource: String, _ call: ResourceCall, _ verb: String
@@ -19,22 +30,22 @@ extension APIService {
             return try await answer(.resize, call, verb)
         case "ephemeralcontainers" where call.kind.traits.podSpecPath == "spec":
             return try await answer(.ephemeralContainers, call, verb)
-        case "finalize" where Self.isNamespace(call.resource):
+        case "finalize" where call.resource.isNamespace:
             guard verb == "update" else { throw .methodNotAllowed(call.kind, verb) }
-            return try await update(call, .finalizers)
+            return try await writer.update(call, .finalizers)
         case "scale":
             guard let paths = call.kind.scale else { throw .pageNotFound }
             return try await scale(call, verb, paths)
         case "token" where call.kind.group.isEmpty && call.kind.kind == "ServiceAccount":
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
-            return try await issueToken(call)
+            return try await tokens.issueToken(call)
         case "binding" where call.isOfPods, "eviction" where call.isOfPods:
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
             if subresource == "binding" { return try await bind(call) }
             return try await evict(call)
         case "usage" where call.kind.group.isEmpty && call.kind.kind == "Node":
             guard verb == "update" else { throw .methodNotAllowed(call.kind, verb) }
-            return try await recordUsage(call)
+            return try await usage.recordUsage(call)
         default: throw .pageNotFound
         }
     }
@@ -43,12 +54,12 @@ extension APIService {
         _ part: ObjectAdmission.Part, _ call: ResourceCall, _ verb: String
     ) async throws(APIFailure) -> Answer {
         if call.resource.isSigningRequests, verb != "get" {
-            try await authorizeSigner(part == .approval ? "approve" : "sign", call)
+            try await access.authorizeSigner(part == .approval ? "approve" : "sign", call)
         }
         switch verb {
-        case "get": return try await get(call)
-        case "update": return try await update(call, part)
-        case "patch": return try await patch(call, part)
+        case "get": return try await reader.get(call)
+        case "update": return try await writer.update(call, part)
+        case "patch": return try await writer.patch(call, part)
         default: throw .methodNotAllowed(call.kind, verb)
         }
     }
@@ -58,17 +69,17 @@ extension APIService {
     ) async throws(APIFailure) -> Answer {
         switch verb {
         case "get":
-            guard let object = try await store.object(call.key) else {
+            guard let object = try await call.store.object(call.key) else {
                 throw .notFound(call.kind, call.name)
             }
-            return scaleAnswer(try parse(object, call.resource), paths)
+            return scaleAnswer(try call.resource.parse(object), paths)
         case "update":
             let options = try WriteOptions(call.request, type: "UpdateOptions")
-            let body = try body(of: call.request).json
+            let body = try decoder.body(of: call.request).json
             return try await rescaled(call, options, paths) { (_: JSON) throws(APIFailure) in body }
         case "patch":
             let options = try WriteOptions(call.request, type: "PatchOptions")
-            let patch = try patcher(call, allowsStrategic: true)
+            let patch = try decoder.patcher(call, allowsStrategic: true)
             return try await rescaled(call, options, paths) { (present: JSON) throws(APIFailure) in
                 try patch(present)
             }
@@ -81,7 +92,7 @@ extension APIService {
         _ call: ResourceCall, _ options: WriteOptions, _ paths: ScalePaths,
         _ change: (JSON) throws(APIFailure) -> JSON
     ) async throws(APIFailure) -> Answer {
-        let (object, _) = try await modify(call, options, .main, isApply: false) {
+        let (object, _) = try await writer.modify(call, options, .main, isApply: false) {
             (present: JSON?) throws(APIFailure) in
             guard var object = present else { throw .notFound(call.kind, call.name) }
             let wanted = try change(Self.scale(of: object, paths))
@@ -93,7 +104,7 @@ extension APIService {
             object.setValue(.integer(count), at: paths.specReplicas)
             return object
         }
-        return scaleAnswer(try parse(object, call.resource), paths)
+        return scaleAnswer(try call.resource.parse(object), paths)
     }
 
     private static func check(

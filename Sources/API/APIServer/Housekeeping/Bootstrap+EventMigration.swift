@@ -2,14 +2,14 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-extension APIService {
+extension Bootstrap {
     /// Moves events that an earlier release stored under events.k8s.io to the v1 Events. Each keeps
     /// its lease, and moves in one transaction; several servers may do this at once.
     func migrateEvents() async throws(APIFailure) {
         let old: RegistryKeys = RegistryKeys(
             group: "events.k8s.io", resource: "events", isNamespaced: true)
         var found: [KeyValue] = []
-        try await forEachObject(old) { found.append($0) }
+        try await store.forEachObject(old) { found.append($0) }
         for keyValue in found {
             // What is not an object stays where it is, for an operator to look at.
             guard let event = try? JSON(parsing: keyValue.value), VersionedObject.isObject(event)

@@ -1,7 +1,7 @@
 internal import Primitives
 internal import ResourceModel
 
-extension APIService {
+extension Bootstrap {
     /// Namespaces that are there from the beginning.
     static let initialNamespaces = ["default", "kube-node-lease", "kube-public", "kube-system"]
 
@@ -47,10 +47,7 @@ extension APIService {
         let key = resource.keys.key(namespace: nil, name: name)
         guard try await store.object(key) == nil else { return }
         var object = given
-        let birth = ObjectMetadata.Birth(
-            namespace: nil, uid: GeneratedName.uid(surroundings.random(), surroundings.random()),
-            nowSeconds: surroundings.now())
-        try ObjectMetadata.prepareForCreate(&object, resource.kind, birth)
+        try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: nil))
         object = try ObjectAdmission.admitted(object, old: nil, resource, .main)
         // Another server may be faster: then it is there, which is all that is wanted.
         _ = try await store.write(VersionedObject(object), to: key, expecting: .zero)

@@ -1,19 +1,18 @@
 internal import Logging
-internal import NameService
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
 
 /// Settles the cluster network at the start, and migrates a cluster from one network to another.
-extension APIService {
+extension Bootstrap {
     /// Must come before the first namespace is made, by which a new cluster is told from one in
     /// loopback mode.
     /// - Returns: false if the flags conflict with the store; `settledNetwork` says how.
     func prepareNetwork() async throws(APIFailure) -> Bool {
         let namespace: Bytes = RegistryKeys(group: "", resource: "namespaces", isNamespaced: false)
             .key(namespace: nil, name: "default")
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<ObjectStore.attemptsMax {
             let found: [VersionedObject?] = try await store.objects([NetworkRecord.key, namespace])
             let record: NetworkRecord? = found[0].flatMap { NetworkRecord($0.bytes) }
             let stored: ClusterNetwork? = record?.network ?? (found[1] == nil ? nil : .loopback)
@@ -65,7 +64,7 @@ extension APIService {
                 "\(metadata["namespace"].stringValue ?? "")/\(metadata["name"].stringValue ?? "")"
             let address: String =
                 name == "default/kubernetes"
-                ? "\(network.apiAddress)" : try Self.freeAddress(for: service, &pool)
+                ? "\(network.apiAddress)" : try ServiceAllocator.freeAddress(for: service, &pool)
             service["spec"]["clusterIP"] = .string(address)
             service["spec"]["clusterIPs"] = [.string(address)]
             try await rewrite(found, as: service)
@@ -102,16 +101,9 @@ extension APIService {
     private func objects(of resource: String) async throws(APIFailure) -> [(KeyValue, JSON)] {
         let keys: RegistryKeys = RegistryKeys(group: "", resource: resource, isNamespaced: false)
         var objects: [(KeyValue, JSON)] = []
-        var start: Bytes?
-        while true {
-            let page: RangeResponse = try await store.range(
-                RangeRequest(keys.range(namespace: nil, from: start), limit: CacheFeed.pageKeys)
-            ).answer
-            for found in page.keyValues {
-                if let json = try? JSON(parsing: found.value) { objects.append((found, json)) }
-            }
-            guard page.hasMore, let last = page.keyValues.last else { return objects }
-            start = last.key + [0]
+        try await store.forEachObject(keys) { found in
+            if let json = try? JSON(parsing: found.value) { objects.append((found, json)) }
         }
+        return objects
     }
 }

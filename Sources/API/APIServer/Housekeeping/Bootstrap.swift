@@ -1,12 +1,22 @@
 internal import Authorization
 internal import Kinds
+internal import Logging
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
 /// What is there from the beginning, but not needed to serve: the first roles and bindings, a key
 /// for tokens, and a storage class.
-extension APIService {
+struct Bootstrap: Sendable {
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let tokens: TokenIssuer
+    let facts: ServerFacts
+    let settledNetwork: SettledNetwork
+    let added: KindExtension
+    let surroundings: Surroundings
+    let log: Logger
+
     /// What passes before a store that took none of it is asked again.
     private static let defaultsPause = Duration.seconds(1)
 
@@ -17,7 +27,7 @@ extension APIService {
     func prepareDefaults(isRepeated: Bool = false) async -> Bool {
         do throws(APIFailure) {
             // First: where it is there it need only be read, and without it no account is let in.
-            try await prepareTokenKey()
+            try await tokens.prepareTokenKey()
             try await prepareRoles()
             try await prepareStorageClass()
             try await migrateEvents()
@@ -43,7 +53,7 @@ extension APIService {
     /// Makes the first roles and bindings where they are missing, and completes those that lack
     /// something.
     private func prepareRoles() async throws(APIFailure) {
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<ObjectStore.attemptsMax {
             let changes = try await roleChanges()
             if changes.isEmpty { return }
             let request = TransactionRequest(
@@ -63,7 +73,7 @@ extension APIService {
 
     /// What has to be written, and the revision that it replaces.
     private func roleChanges() async throws(APIFailure) -> [(put: PutRequest, revision: Revision)] {
-        let roles = DefaultRoles.clusterRoles(for: BuiltInKinds.all)
+        let roles = DefaultRoles.clusterRoles(for: BuiltInKinds.all + added.kinds)
         let all = [
             ("clusterroles", roles), ("clusterrolebindings", DefaultRoles.clusterRoleBindings),
         ]
@@ -96,16 +106,12 @@ extension APIService {
     ) throws(APIFailure) -> JSON? {
         guard let present else {
             var object = wanted
-            let birth = ObjectMetadata.Birth(
-                namespace: nil,
-                uid: GeneratedName.uid(surroundings.random(), surroundings.random()),
-                nowSeconds: surroundings.now())
-            try ObjectMetadata.prepareForCreate(&object, resource.kind, birth)
+            try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: nil))
             return try ObjectAdmission.admitted(object, old: nil, resource, .main)
         }
         // What cannot be read is up to who has written it.
         guard present.checked.isReadable else { return nil }
-        let old = try parse(present, resource)
+        let old = try resource.parse(present)
         let next = DefaultRoles.completed(old, like: wanted)
         return next == old ? nil : next
     }

@@ -48,14 +48,14 @@ struct Housekeeper: Sendable {
             guard let definition = readable(object, resource) else { continue }
             let name = definition["metadata"]["name"].stringValue ?? ""
             present.insert(name)
-            await service.serve(definition, at: object.revision)
+            await service.observer.serve(definition, at: object.revision)
             if definition["metadata"]["deletionTimestamp"] != nil {
                 isDone = try await clean(definition, name, object, resource) && isDone
             }
         }
         for name in service.registry.customDefinitions.subtracting(present) {
             // Of one that was made since, more is known than this list says.
-            await service.unserve(name, at: revision)
+            await service.observer.unserve(name, at: revision)
         }
         return isDone
     }
@@ -88,7 +88,7 @@ struct Housekeeper: Sendable {
         next["metadata", default: .emptyObject]["finalizers"] = rest.isEmpty ? nil : .array(rest)
         // Who hears that the definition is gone must find nothing served. What a request still has
         // to say of the state that was read here is no news after that.
-        if Deletion.isDue(next) { await service.unserve(name, at: revision.next) }
+        if Deletion.isDue(next) { await service.observer.unserve(name, at: revision.next) }
         return try await replace(next, revision, resource, name) != nil
     }
 
@@ -162,7 +162,7 @@ struct Housekeeper: Sendable {
             // Its key says enough, also of what cannot be read.
             let name = found.key.split(separator: UInt8(ascii: "/")).last ?? []
             do throws(APIFailure) {
-                let removal = try await service.remove(
+                let removal = try await service.deleter.remove(
                     resource, found.key, String(decoding: name, as: UTF8.self), DeleteOptions())
                 if case .marked(let object) = removal { waiting.append(object) }
             } catch where error.code == 404 {
@@ -193,7 +193,7 @@ struct Housekeeper: Sendable {
     /// must not keep the others from being looked at.
     private func readable(_ object: VersionedObject, _ resource: ServedResource) -> JSON? {
         do throws(APIFailure) {
-            return try service.parse(object, resource)
+            return try resource.parse(object)
         } catch {
             service.log.warning(
                 "skipped an object that cannot be decoded",
@@ -209,20 +209,9 @@ struct Housekeeper: Sendable {
         _ resource: ServedResource, namespace: String? = nil
     ) async throws(APIFailure) -> (found: [KeyValue], revision: Revision) {
         var found: [KeyValue] = []
-        var revision: Revision?
-        var start: Bytes?
-        while true {
-            let page = try await service.store.range(
-                RangeRequest(
-                    resource.keys.range(namespace: namespace, from: start),
-                    limit: CacheFeed.pageKeys))
-            found += page.answer.keyValues
-            let first = revision ?? page.revision
-            guard page.answer.hasMore, let last = page.answer.keyValues.last else {
-                return (found, first)
-            }
-            revision = first
-            start = last.key + [0]
+        let revision = try await service.store.forEachObject(resource.keys, in: namespace) {
+            found.append($0)
         }
+        return (found, revision)
     }
 }

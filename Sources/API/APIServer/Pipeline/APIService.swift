@@ -5,29 +5,77 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-/// Answers requests: everything that a handler needs, as one value. Its extensions hold a verb
-/// each.
-struct APIService: Sendable {
-    var store: ObjectStore
+/// The path of a request. `APIRouter` limits how many are in flight; then each passes the stages
+/// in `outcome(of:_:)`: authenticate, authorize, route to a handler. `ObjectWriter` has the further
+/// stages of a write.
+final class APIService: Sendable {
+    let store: ObjectStore
     let registry: ResourceRegistry
-    let authentication: Authentication
-    let authorizer: Authorizer
-    let accounts: AccountTokens
-    let loop: any EventLoop
     let caches: NIOLoopBound<CacheDirectory>
     let surroundings: Surroundings
     let facts: ServerFacts
     let metrics: APIMetrics
     let eventLeases: EventLeases
-    let podStreams: any PodStreams
-    let wakeHousekeeper: @Sendable () -> Void
     let webhooks: WebhookClient
+    let settledNetwork: SettledNetwork
     let log: Logger
-    let settledNetwork: SettledNetwork = SettledNetwork()
-    let admission: AdmissionState = AdmissionState()
-    let aggregator: Aggregator = Aggregator()
-    let nodePods: NodePods = NodePods()
-    let writeQueues: WriteQueues = WriteQueues()
+    let authenticator: Authenticator
+    let access: RequestAuthorizer
+    let external: AdmissionHooks
+    let committer: ObjectCommitter
+    let observer: WriteObserver
+    let reader: ObjectReader
+    let writer: ObjectWriter
+    let deleter: ObjectDeleter
+    let usage: ResourceUsage
+    let subresources: Subresources
+    let reviews: Reviews
+    let aggregation: AggregatedAPIs
+    let cluster: ClusterService
+    let pages: Pages
+    let connections: PodConnections
+    let bootstrap: Bootstrap
+    let feed: AdmissionFeed
+
+    /// Gives each stage its inputs.
+    init(
+        store: ObjectStore, authentication: Authentication, accounts: AccountTokens,
+        caches: NIOLoopBound<CacheDirectory>, surroundings: Surroundings, facts: ServerFacts,
+        podStreams: any PodStreams, added: KindExtension,
+        wakeHousekeeper: @escaping @Sendable () -> Void, log: Logger
+    ) {
+        (self.store, self.caches, self.surroundings) = (store, caches, surroundings)
+        (self.facts, self.log, webhooks) = (facts, log, caches.value.webhooks)
+        (registry, metrics, settledNetwork) = (.builtIn(adding: added.kinds), APIMetrics(), SettledNetwork())
+        eventLeases = EventLeases(
+            client: store.client, ttlSeconds: ObjectCommitter.eventSeconds, now: surroundings.now)
+        let loop: any EventLoop = caches.eventLoop
+        let authorizer: Authorizer = Authorizer(loop: loop, caches: caches)
+        let (admission, writeQueues): (AdmissionState, WriteQueues) = (AdmissionState(), WriteQueues())
+        let encoder: ResponseEncoder = ResponseEncoder(surroundings: surroundings)
+        let decoder: RequestDecoder = RequestDecoder(registry: registry)
+        authenticator = Authenticator(authentication: authentication, accounts: accounts, authorizer: authorizer, store: store, registry: registry, caches: caches, surroundings: surroundings)
+        access = RequestAuthorizer(authorizer: authorizer, store: store, caches: caches, decoder: decoder, added: added)
+        external = AdmissionHooks(admission: admission, store: store, registry: registry, decoder: decoder, authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
+        let mutation: MutatingAdmission = MutatingAdmission(external: external)
+        let validation: ValidatingAdmission = ValidatingAdmission(external: external, settledNetwork: settledNetwork, added: added)
+        committer = ObjectCommitter(admission: admission, registry: registry, store: store, writeQueues: writeQueues, loop: loop, eventLeases: eventLeases, surroundings: surroundings, log: log)
+        observer = WriteObserver(admission: admission, registry: registry, store: store, caches: caches, wakeHousekeeper: wakeHousekeeper)
+        reader = ObjectReader(registry: registry, caches: caches, encoder: encoder, surroundings: surroundings)
+        let allocator: ServiceAllocator = ServiceAllocator(store: store, reader: reader, caches: caches, settledNetwork: settledNetwork, writeQueues: writeQueues)
+        writer = ObjectWriter(decoder: decoder, mutation: mutation, access: access, allocator: allocator, validation: validation, committer: committer, observer: observer, encoder: encoder, registry: registry, surroundings: surroundings)
+        deleter = ObjectDeleter(store: store, registry: registry, decoder: decoder, encoder: encoder, reader: reader, external: external, observer: observer, surroundings: surroundings)
+        let tokens: TokenIssuer = TokenIssuer(accounts: accounts, store: store, registry: registry, decoder: decoder, surroundings: surroundings)
+        usage = ResourceUsage(store: store, registry: registry, reader: reader, decoder: decoder, surroundings: surroundings)
+        subresources = Subresources(store: store, registry: registry, decoder: decoder, access: access, reader: reader, writer: writer, deleter: deleter, tokens: tokens, usage: usage, surroundings: surroundings)
+        reviews = Reviews(decoder: decoder, authorizer: authorizer, authenticator: authenticator)
+        aggregation = AggregatedAPIs(admission: admission, webhooks: webhooks, store: store, registry: registry, surroundings: surroundings, log: log)
+        cluster = ClusterService(facts: facts, store: store, authorizer: authorizer, decoder: decoder, settledNetwork: settledNetwork, surroundings: surroundings, log: log)
+        pages = Pages(registry: registry, facts: facts, metrics: metrics, caches: caches, store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster)
+        connections = PodConnections(store: store, facts: facts, loop: loop, podStreams: podStreams, settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log)
+        bootstrap = Bootstrap(store: store, registry: registry, tokens: tokens, facts: facts, settledNetwork: settledNetwork, added: added, surroundings: surroundings, log: log)
+        feed = AdmissionFeed(admission: admission, store: store, surroundings: surroundings)
+    }
 
     /// Answers a request, whatever becomes of it.
     func answer(_ exchange: Exchange) async {
@@ -70,28 +118,17 @@ struct APIService: Sendable {
         }
     }
 
-    /// What a handler has made of a request.
-    enum Outcome {
-        case answer(Answer)
-        /// Somebody writes to the stream from now on.
-        case stream
-    }
-
     private func outcome(
         of exchange: Exchange, _ entry: AuditEntry?
     ) async throws(APIFailure) -> Outcome {
         let request = exchange.request
-        let sender = try await client(of: request)
-        entry?.authenticated(as: sender)
-        try await checkRegistration(of: sender)
-        let user = try await actor(of: request, sender)
-        entry?.acts(as: user)
-        if let answer = try await clusterAnswer(to: request, from: user) { return .answer(answer) }
+        let user = try await authenticator.user(of: request, entry)
+        if let answer = try await cluster.clusterAnswer(to: request, from: user) { return .answer(answer) }
         guard case .resource(let address) = ResourcePath(request.segments) else {
-            try await authorize(
+            try await access.authorizer.require(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
-            if try await proxy(exchange, for: user) { return .stream }
-            return .answer(try await page(request))
+            if try await aggregation.proxy(exchange, for: user) { return .stream }
+            return .answer(try await pages.page(request))
         }
         // The query of a proxied request is the backend's.
         let isWatch = address.isOfProxy ? false : try request.query.flag("watch") ?? false
@@ -99,24 +136,25 @@ struct APIService: Sendable {
             throw .methodNotAllowed(
                 GroupName(address.resource, group: address.group), request.method)
         }
-        let attributes = Self.attributes(of: address, verb, request)
+        let attributes = RequestAuthorizer.attributes(of: address, verb, request)
         entry?.addresses(attributes)
-        try await authorize(attributes, user, request)
-        if try await proxy(exchange, for: user) { return .stream }
+        try await access.authorize(attributes, user, request)
+        if try await aggregation.proxy(exchange, for: user) { return .stream }
         if address.group == ResourceMetrics.group {
-            return .answer(try await resourceMetrics(address, verb, request, user))
+            return .answer(try await usage.resourceMetrics(address, verb, request, user))
         }
         let resource = registry.contents.resource(
             group: address.group, version: address.version, resource: address.resource)
         guard let resource, address.remainder.isEmpty || address.isOfProxy else { throw .pageNotFound }
         // Also `namespaces/NAME/namespaces`: rights in one namespace are none to all of them.
         guard resource.kind.isNamespaced || address.namespace == nil else { throw .pageNotFound }
-        let call = ResourceCall(address: address, resource: resource, request: request, user: user)
+        let call = ResourceCall(
+            address: address, resource: resource, request: request, user: user,
+            store: store.converting(resource, webhooks))
         if let deprecation = resource.deprecation { call.warnings.add([deprecation]) }
         var answer: Answer
         do throws(APIFailure) {
-            let service = converting(resource)
-            guard case .answer(let found) = try await service.outcome(of: call, verb, exchange)
+            guard case .answer(let found) = try await outcome(of: call, verb, exchange)
             else {
                 return .stream
             }
@@ -132,18 +170,18 @@ struct APIService: Sendable {
     private func outcome(
         of call: ResourceCall, _ verb: String, _ exchange: Exchange
     ) async throws(APIFailure) -> Outcome {
-        if call.address.isOfProxy { return try await proxySubresource(call, exchange) }
+        if call.address.isOfProxy { return try await connections.proxySubresource(call, exchange) }
         if call.resource.isComponentStatuses {
-            return .answer(try await componentStatuses(call, verb))
+            return .answer(try await reader.componentStatuses(call, verb))
         }
         if call.resource.isVirtual {
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
-            guard call.kind.kind == "Binding" else { return .answer(try await review(call)) }
-            try await admit(subresource: "", call, verb)
-            return .answer(try await bind(call))
+            guard call.kind.kind == "Binding" else { return .answer(try await reviews.review(call)) }
+            try await external.admit(subresource: "", call, verb)
+            return .answer(try await subresources.bind(call))
         }
         if let subresource = call.address.subresource {
-            try await admit(subresource: subresource, call, verb)
+            try await external.admit(subresource: subresource, call, verb)
             return try await outcome(of: subresource, call, verb, exchange)
         }
         guard call.address.name != nil || !["update", "patch"].contains(verb) else {
@@ -155,17 +193,17 @@ struct APIService: Sendable {
                 ? .methodNotAllowed(call.kind, verb) : .pageNotFound
         }
         switch verb {
-        case "get": return .answer(try await get(call))
-        case "list": return try await list(call, exchange)
+        case "get": return .answer(try await reader.get(call))
+        case "list": return try await reader.list(call, exchange)
         case "watch":
-            try await watch(call, exchange)
+            try await reader.watch(call, exchange)
             return .stream
-        case "create": return .answer(try await create(call))
-        case "update": return .answer(try await update(call))
-        case "patch": return .answer(try await patch(call))
-        case "delete": return .answer(try await delete(call))
+        case "create": return .answer(try await writer.create(call))
+        case "update": return .answer(try await writer.update(call))
+        case "patch": return .answer(try await writer.patch(call))
+        case "delete": return .answer(try await deleter.delete(call))
         case "deletecollection" where call.resource.verbs.contains(verb):
-            return .answer(try await deleteCollection(call))
+            return .answer(try await deleter.deleteCollection(call))
         default: throw .methodNotAllowed(call.kind, verb)
         }
     }
@@ -175,92 +213,12 @@ struct APIService: Sendable {
     ) async throws(APIFailure) -> Outcome {
         let isOfPod = call.kind.kind == "Pod" && call.kind.group.isEmpty
         switch subresource {
-        case "log" where isOfPod: try await log(call, verb, exchange)
-        case "exec" where isOfPod: try await exec(call, verb, exchange)
-        case "attach" where isOfPod: try await attach(call, verb, exchange)
-        case "portforward" where isOfPod: try await forwardPorts(call, verb, exchange)
-        default: return .answer(try await answer(subresource: subresource, call, verb))
+        case "log" where isOfPod: try await connections.log(call, verb, exchange)
+        case "exec" where isOfPod: try await connections.exec(call, verb, exchange)
+        case "attach" where isOfPod: try await connections.attach(call, verb, exchange)
+        case "portforward" where isOfPod: try await connections.forwardPorts(call, verb, exchange)
+        default: return .answer(try await subresources.answer(subresource: subresource, call, verb))
         }
         return .stream
-    }
-
-    /// Lets a request through or says that it is forbidden, as Kubernetes words it.
-    func authorize(
-        _ attributes: AccessAttributes, _ user: UserInfo
-    ) async throws(APIFailure) {
-        let decision = try await authorizer.decide(attributes, by: user)
-        guard !decision.isAllowed else { return }
-        var message = "User \(GoText.quoted(user.name)) cannot "
-        guard !attributes.resource.isEmpty else {
-            message += "\(attributes.verb) path \(GoText.quoted(attributes.path))"
-            throw .forbidden(GroupName("", group: ""), "", message)
-        }
-        var qualified = attributes.resource
-        if !attributes.subresource.isEmpty { qualified += "/\(attributes.subresource)" }
-        message += "\(attributes.verb) resource \(GoText.quoted(qualified)) in API group "
-        message += GoText.quoted(attributes.group)
-        message +=
-            attributes.namespace.isEmpty
-            ? " at the cluster scope" : " in the namespace \(GoText.quoted(attributes.namespace))"
-        if !decision.reason.isEmpty { message += ": \(decision.reason)" }
-        throw .forbidden(
-            GroupName(attributes.resource, group: attributes.group), attributes.name, message)
-    }
-}
-
-/// A request for a resource.
-struct ResourceCall: Sendable {
-    /// What is addressed.
-    let address: ResourceAddress
-    /// The resource there.
-    let resource: ServedResource
-    /// The request.
-    let request: HTTPRequest
-    /// Who makes it.
-    let user: UserInfo
-    let warnings: ResponseWarnings = ResponseWarnings()
-
-    /// Its kind.
-    var kind: KindDefinition { resource.kind }
-    /// The name in the address; empty for the collection.
-    var name: String { address.name ?? "" }
-    /// The key of the object in the address.
-    var key: Bytes { resource.keys.key(namespace: address.namespace, name: name) }
-}
-
-/// What the server takes from the world around it.
-package struct Surroundings: Sendable {
-    /// Seconds since 1970.
-    package var now: @Sendable () -> Int64
-    /// Nanoseconds of a clock that never goes back.
-    package var monotonic: @Sendable () -> Int64
-    /// Bits that nobody can guess.
-    package var random: @Sendable () -> UInt64
-    /// What passes between attempts is measured by it.
-    package var clock: any Clock<Duration>
-    /// Watchers that wish it are told so often how far things are known.
-    package var bookmarkMilliseconds: Int64 = 5_000
-    /// Why the store of this process lacks space, if it does; /readyz fails meanwhile.
-    package var storeSpaceProblem: @Sendable () -> String? = { nil }
-
-    /// Names them.
-    package init(
-        now: @escaping @Sendable () -> Int64, monotonic: @escaping @Sendable () -> Int64,
-        random: @escaping @Sendable () -> UInt64, clock: any Clock<Duration>
-    ) {
-        self.now = now
-        self.monotonic = monotonic
-        self.random = random
-        self.clock = clock
-    }
-}
-
-extension Answer {
-    /// A refusal as a Status.
-    init(_ failure: APIFailure) {
-        self.init(status: failure.code, body: failure.status.encoded + [UInt8(ascii: "\n")])
-        if let seconds = failure.details?.retryAfterSeconds, seconds > 0 {
-            headers.append(("retry-after", "\(seconds)"))
-        }
     }
 }

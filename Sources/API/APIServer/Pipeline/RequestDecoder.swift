@@ -1,8 +1,12 @@
 internal import Admission
 internal import Kinds
+internal import Patching
 internal import ResourceModel
 
-extension APIService {
+/// The stage that reads a body: an object as its kind has it, or a patch.
+struct RequestDecoder: Sendable {
+    let registry: ResourceRegistry
+
     /// An object from a body, and what its client should be warned of.
     struct GivenObject: Sendable {
         var object: JSON
@@ -65,5 +69,58 @@ extension APIService {
         let decoded = try resource.rules.decode(
             json, duplicates: duplicates, options.fieldValidation)
         return GivenObject(object: decoded.object, warnings: decoded.warnings)
+    }
+
+    private static let jsonPatchType = "application/json-patch+json"
+    private static let mergeType = "application/merge-patch+json"
+    private static let strategicType = "application/strategic-merge-patch+json"
+
+    /// What a patch makes of an object.
+    typealias Patcher = (JSON) throws(APIFailure) -> JSON
+
+    /// Reads the patch in a body.
+    func patcher(_ call: ResourceCall, allowsStrategic: Bool) throws(APIFailure) -> Patcher {
+        let type = call.request.contentType
+        let allowed =
+            [Self.jsonPatchType, Self.mergeType] + (allowsStrategic ? [Self.strategicType] : [])
+            + [RequestBody.applyType]
+        guard allowed.contains(type) else { throw .unsupportedMediaType(allowed) }
+        let json: JSON
+        do throws(JSONError) {
+            json = try JSON(parsing: call.request.body)
+        } catch {
+            throw .badRequest("invalid JSON: \(error)")
+        }
+        do throws(PatchFailure) {
+            if type == Self.jsonPatchType {
+                let patch = try JSONPatch(json)
+                return { (object: JSON) throws(APIFailure) in
+                    try Self.failing { () throws(PatchFailure) in try patch.applied(to: object) }
+                }
+            }
+        } catch {
+            throw error.apiFailure
+        }
+        if type == Self.mergeType {
+            return { (object: JSON) throws(APIFailure) in
+                try Self.failing { () throws(PatchFailure) in
+                    try MergePatch.applied(json, to: object)
+                }
+            }
+        }
+        let patch = StrategicMergePatch(call.kind.schema, table: registry.table)
+        return { (object: JSON) throws(APIFailure) in
+            try Self.failing { () throws(PatchFailure) in try patch.applied(json, to: object) }
+        }
+    }
+
+    private static func failing(
+        _ body: () throws(PatchFailure) -> JSON
+    ) throws(APIFailure) -> JSON {
+        do throws(PatchFailure) {
+            return try body()
+        } catch {
+            throw error.apiFailure
+        }
     }
 }

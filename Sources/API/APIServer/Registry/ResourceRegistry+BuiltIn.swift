@@ -4,14 +4,14 @@ internal import ResourceModel
 
 extension ResourceRegistry {
     /// Serves the kinds that are built in.
-    static func builtIn() -> ResourceRegistry {
+    static func builtIn(adding added: [KindDefinition] = []) -> ResourceRegistry {
         let table = SchemaTable(BuiltInKinds.schemas.mapValues { .object($0) })
-        var resources = (BuiltInKinds.all + [AutoscalerVersions.olderKind]).map {
+        var resources = (BuiltInKinds.all + added + [AutoscalerVersions.olderKind]).map {
             ServedResource($0, table: table)
         }
         // What is no review is asked of an object, as a TokenRequest of a service account.
         for kind in BuiltInKinds.virtual
-        where APIService.reviewGroups.contains(kind.group) && kind.kind.hasSuffix("Review") {
+        where Reviews.groups.contains(kind.group) && kind.kind.hasSuffix("Review") {
             var resource = ServedResource(
                 KindDefinition(
                     group: kind.group, version: kind.version, kind: kind.kind,

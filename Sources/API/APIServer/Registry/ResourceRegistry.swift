@@ -114,7 +114,7 @@ final class ResourceRegistry: Sendable {
 
     /// The resource of the definitions, if it is served.
     var definitions: ServedResource? {
-        builtIn.first { APIService.isDefinition($0) }
+        builtIn.first { $0.isDefinition }
     }
 
     /// Whether a resource is one of the server's own.

@@ -47,6 +47,19 @@ struct ServedResource: Sendable {
         versions = [kind.version]
     }
 
+    var isNamespace: Bool { kind.group.isEmpty && kind.resource == "namespaces" }
+    var isService: Bool { kind.group.isEmpty && kind.resource == "services" }
+    var isDefinition: Bool {
+        kind.group == "apiextensions.k8s.io" && kind.resource == "customresourcedefinitions"
+    }
+
+    /// An object parsed, in the version in which it is served and with all its defaults.
+    func parse(_ object: VersionedObject) throws(APIFailure) -> JSON {
+        var json = try kind.parsed(object)
+        laterDefaults?.set(in: &json)
+        return json
+    }
+
     /// What may be done with it, sorted.
     var verbs: [String] {
         if isVirtual { return isComponentStatuses ? ["get", "list"] : ["create"] }
@@ -54,13 +67,13 @@ struct ServedResource: Sendable {
             "create", "delete", "deletecollection", "get", "list", "patch", "update", "watch",
         ]
         // Whose address lacks the name must not lose them all (the same in Kubernetes).
-        return APIService.isNamespace(self) ? verbs.filter { $0 != "deletecollection" } : verbs
+        return isNamespace ? verbs.filter { $0 != "deletecollection" } : verbs
     }
 
     /// What of the metadata is written together with the status, as in Kubernetes: networks note
     /// there what they have given to a node or a pod.
     var metadataWithStatus: [String] {
-        if isCustom || APIService.isDefinition(self) { return [] }
+        if isCustom || isDefinition { return [] }
         return kind.kind == "Deployment" ? ["annotations"] : ["annotations", "labels"]
     }
 
@@ -75,5 +88,19 @@ struct ServedResource: Sendable {
     /// As stored objects of it begin.
     var storedAPIVersion: String {
         kind.group.isEmpty ? storageVersion : "\(kind.group)/\(storageVersion)"
+    }
+}
+
+extension KindDefinition {
+    /// An object parsed, in the version in which it is served, with no more than the store has.
+    /// What is none is refused: what is made of it would be none either.
+    func parsed(_ object: VersionedObject) throws(APIFailure) -> JSON {
+        do throws(JSONError) {
+            let json = try object.parsed(apiVersion: apiVersion)
+            if VersionedObject.isObject(json) { return json }
+        } catch {
+            throw .internalError("the stored value is not valid JSON: \(error)")
+        }
+        throw .internalError("the stored value is not a JSON object")
     }
 }

@@ -3,7 +3,7 @@ package import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import ServiceModel
 package import StoreModel
 internal import Synchronization
@@ -20,6 +20,7 @@ package struct APIServerNode: Sendable {
     private let surroundings: Surroundings
     private let podStreams: any PodStreams
     private let hooks: ClusterHooks
+    private let added: KindExtension
     private let keelsonVersion: String
     private let log: Logger
 
@@ -31,8 +32,9 @@ package struct APIServerNode: Sendable {
     package init(
         settings: APIServerSettings, store: any KeyValueClient, surroundings: Surroundings,
         podStreams: any PodStreams = NoPodStreams(), hooks: ClusterHooks = ClusterHooks(),
-        keelsonVersion: String, log: Logger
+        added: KindExtension = KindExtension(), keelsonVersion: String, log: Logger
     ) {
+        self.added = added
         self.settings = settings
         self.store = store
         self.surroundings = surroundings
@@ -124,7 +126,7 @@ package struct APIServerNode: Sendable {
         facts.cluster = cluster
         let parts = try await APIServerParts.make(
             loop: loop, store: store, authentication: authentication, facts: facts,
-            surroundings: surroundings, podStreams: podStreams, log: log)
+            surroundings: surroundings, podStreams: podStreams, added: added, log: log)
         let files = TLSFiles(
             certificate: identity.serverStem + ".crt", key: identity.serverStem + ".key",
             trustedAuthorities: await cluster.certificates.trustFile, acceptsClientCertificate: true)

@@ -20,18 +20,18 @@ struct APIServerParts: Sendable {
     static func make(
         loop: any EventLoop, store: any KeyValueClient, authentication: Authentication,
         facts: ServerFacts, surroundings: Surroundings,
-        podStreams: any PodStreams = NoPodStreams(), log: Logger
+        podStreams: any PodStreams = NoPodStreams(), added: KindExtension = KindExtension(), log: Logger
     ) async throws -> APIServerParts {
         try await loop.submit {
             APIServerParts(
-                onLoop: loop, store, authentication, facts, surroundings, podStreams, log)
+                onLoop: loop, store, authentication, facts, surroundings, podStreams, added, log)
         }.get()
     }
 
     private init(
         onLoop loop: any EventLoop, _ store: any KeyValueClient, _ authentication: Authentication,
         _ facts: ServerFacts, _ surroundings: Surroundings, _ podStreams: any PodStreams,
-        _ log: Logger
+        _ added: KindExtension, _ log: Logger
     ) {
         // At most one feed for each cache, and those are bounded.
         let (feeds, starts) = AsyncStream<CacheFeed>.makeStream(
@@ -52,15 +52,9 @@ struct APIServerParts: Sendable {
         self.wakes = wakes
         self.wake = wake
         service = APIService(
-            store: ObjectStore(client: store), registry: .builtIn(),
-            authentication: authentication,
-            authorizer: Authorizer(loop: loop, caches: NIOLoopBound(caches, eventLoop: loop)),
-            accounts: accounts, loop: loop, caches: NIOLoopBound(caches, eventLoop: loop),
-            surroundings: surroundings, facts: facts, metrics: APIMetrics(),
-            eventLeases: EventLeases(
-                client: store, ttlSeconds: APIService.eventSeconds, now: surroundings.now),
-            podStreams: podStreams, wakeHousekeeper: { wake.yield() }, webhooks: caches.webhooks,
-            log: log)
+            store: ObjectStore(client: store), authentication: authentication, accounts: accounts,
+            caches: NIOLoopBound(caches, eventLoop: loop), surroundings: surroundings, facts: facts,
+            podStreams: podStreams, added: added, wakeHousekeeper: { wake.yield() }, log: log)
     }
 
     /// Makes the first namespaces and roles, serves the definitions that are there, then answers
@@ -72,27 +66,27 @@ struct APIServerParts: Sendable {
     ) async {
         let housekeeper = Housekeeper(service: service, wakes: wakes)
         guard await prepare(housekeeper) else { return }
-        let isComplete = await service.prepareDefaults()
+        let isComplete = await service.bootstrap.prepareDefaults()
         await withDiscardingTaskGroup { group in
             group.addTask { await answerRequests() }
             group.addTask { await runFeeds() }
             group.addTask { await housekeeper.run() }
             for source in AdmissionState.Source.allCases {
-                group.addTask { await service.follow(source) }
+                group.addTask { await service.feed.follow(source) }
             }
-            group.addTask { await service.maintainQuotas() }
+            group.addTask { await service.committer.maintainQuotas() }
             group.addTask {
                 let authority = await service.facts.cluster?.certificates.clientAuthorities
-                await service.maintainAPIServices(clientCA: authority ?? clientCA)
+                await service.aggregation.maintainAPIServices(clientCA: authority ?? clientCA)
             }
-            if let way { group.addTask { await service.announce(way) } }
-            group.addTask { await service.maintainCluster() }
-            group.addTask { await service.followAddress() }
-            if !isComplete { group.addTask { await service.keepPreparingDefaults() } }
+            if let way { group.addTask { await service.connections.announce(way) } }
+            group.addTask { await service.cluster.maintainCluster() }
+            group.addTask { await service.cluster.followAddress() }
+            if !isComplete { group.addTask { await service.bootstrap.keepPreparingDefaults() } }
             let compaction = HistoryCompaction(
                 client: service.store.client, clock: service.surroundings.clock, log: service.log)
             group.addTask { await compaction.run() }
-            for keys in service.watchedByHousekeeper {
+            for keys in service.bootstrap.watchedByHousekeeper {
                 let watch = DefinitionWatch(
                     keys: keys, client: service.store.client,
                     surroundings: service.surroundings, wake: wake)
@@ -111,12 +105,12 @@ struct APIServerParts: Sendable {
         var isTold = false
         while !Task.isCancelled {
             do throws(APIFailure) {
-                guard try await service.prepareNetwork() else { return false }
+                guard try await service.bootstrap.prepareNetwork() else { return false }
                 await service.facts.cluster?.certificates.include(
                     address: service.settledNetwork.network.apiAddress.octets)
                 try await service.facts.cluster?.settle(service.store)
-                try await service.prepareNamespaces()
-                try await service.loadAdmissionState()
+                try await service.bootstrap.prepareNamespaces()
+                try await service.feed.loadAdmissionState()
                 _ = try await housekeeper.tendDefinitions()
                 return true
             } catch {
@@ -136,7 +130,7 @@ struct APIServerParts: Sendable {
     /// Answers those who have asked already: they would wait for as long as the server does.
     private func refuseWaiting(_ failure: APIFailure) async {
         // All are in the line, for nobody else takes from it yet. Without a loop there are none.
-        let count = try? await service.loop.submit { [router] in router.value.inFlight }.get()
+        let count = try? await service.caches.eventLoop.submit { [router] in router.value.inFlight }.get()
         var waiting = incoming.makeAsyncIterator()
         for _ in 0..<(count ?? 0) {
             await waiting.next()?.answer(Answer(failure))
@@ -165,6 +159,6 @@ struct APIServerParts: Sendable {
             }
         }
         // Nothing more comes into the caches: who waits for it would keep the server from ending.
-        service.loop.execute { [caches = service.caches] in caches.value.stop() }
+        service.caches.eventLoop.execute { [caches = service.caches] in caches.value.stop() }
     }
 }

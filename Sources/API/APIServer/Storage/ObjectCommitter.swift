@@ -1,17 +1,84 @@
 internal import AdmissionControl
+internal import Logging
+internal import NIOCore
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-/// ResourceQuotas. An object and the usage that it adds are stored in one transaction, and a
+/// The stage that stores, with ResourceQuotas. An object and the usage that it adds are stored in one transaction, and a
 /// recount is stored only if the quota has not changed since before it began. So usage is never
 /// too low, with any number of servers. It is too high from a deletion until the recount after it.
-extension APIService {
+struct ObjectCommitter: Sendable {
+    let admission: AdmissionState
+    let registry: ResourceRegistry
+    let store: ObjectStore
+    let writeQueues: WriteQueues
+    let loop: any EventLoop
+    let eventLeases: EventLeases
+    let surroundings: Surroundings
+    let log: Logger
+
     private typealias StoredQuota = (key: Bytes, revision: Revision, quota: ResourceQuota)
 
     /// Concurrent writers in a namespace take turns at its quotas: one wins each round.
     private static let quotaRoundsMax: Int = 500
     private static let recountPeriod: Duration = .seconds(300)
+
+    /// Seconds that an event is kept (Kubernetes' --event-ttl).
+    static let eventSeconds: Int64 = 3_600
+
+    /// An object may only be made in a namespace that is there and stays. Answers with what must
+    /// still hold when it is written: nobody would take it out of a namespace that was emptied
+    /// meanwhile.
+    func checkNamespace(
+        _ call: ResourceCall, of objectName: String
+    ) async throws(APIFailure) -> [Compare] {
+        guard call.kind.isNamespaced, let namespace = call.address.namespace else { return [] }
+        let name = GroupName("namespaces", group: "")
+        guard let resource = registry.contents.stored(name) else { return [] }
+        let key = resource.keys.key(namespace: nil, name: namespace)
+        guard let object = try await store.object(key) else {
+            throw .notFound(resource.kind, namespace)
+        }
+        let parsed = try resource.parse(object)
+        guard parsed["metadata"]["deletionTimestamp"] != nil else {
+            return [Compare(KeyRange(key: key), .equal, .mod(object.revision))]
+        }
+        var failure = APIFailure.forbidden(
+            call.kind.groupVersionResource.groupResource, objectName,
+            "unable to create new content in namespace \(namespace) because it is being "
+                + "terminated")
+        failure.details?.causes = [
+            APIFailure.Cause(
+                reason: "NamespaceTerminating",
+                message: "namespace \(namespace) is being terminated",
+                field: "metadata.namespace")
+        ]
+        throw failure
+    }
+
+    /// The same for the definition of a custom resource.
+    func checkDefinition(of resource: ServedResource) async throws(APIFailure) -> [Compare] {
+        guard resource.isCustom, let definitions = registry.definitions else { return [] }
+        let name = "\(resource.kind.resource).\(resource.kind.group)"
+        let key = definitions.keys.key(namespace: nil, name: name)
+        guard let object = try await store.object(key) else { throw .pageNotFound }
+        // Definitions can be long: only one that is not served yet as it is has to be parsed.
+        if registry.lastingRevision(of: name) != object.revision {
+            let parsed = try definitions.kind.parsed(object)
+            guard parsed["metadata"]["deletionTimestamp"] == nil else {
+                throw .definitionEnds(resource.kind)
+            }
+        }
+        return [Compare(KeyRange(key: key), .equal, .mod(object.revision))]
+    }
+
+    /// The lease under which an object is kept; zero for ever.
+    func lease(for resource: ServedResource) async throws(APIFailure) -> LeaseID {
+        // Whoever defines events of their own wants to keep them.
+        guard resource.kind.resource == "events", !resource.isCustom else { return .zero }
+        return try await eventLeases.lease()
+    }
 
     /// Stores an object if the quotas of its namespace have room for it.
     /// - Returns: nil for a dry run.
@@ -24,17 +91,17 @@ extension APIService {
             admission.hasQuotas(in: namespace)
         else {
             if isDryRun { return nil }
-            return try await store.write(
+            return try await call.store.write(
                 stored, to: key, expecting: stored.revision, lease: lease, given: conditions)
         }
-        let request: AdmissionRequest = bareRequest(
-            old == nil ? .create : .update, call, object, old: old)
+        let request: AdmissionRequest = call.bareRequest(
+            old == nil ? .create : .update, object, old: old)
         var ticket: WriteQueues.Ticket?
         defer { writeQueues.release(ticket) }
         for _ in 0..<Self.quotaRoundsMax {
             let (charged, frees) = try await charge(request)
             if isDryRun { return nil }
-            let outcome: ObjectStore.Outcome = try await store.write(
+            let outcome: ObjectStore.Outcome = try await call.store.write(
                 stored, to: key, expecting: stored.revision, lease: lease,
                 given: conditions
                     + charged.map { Compare(KeyRange(key: $0.key), .equal, .mod($0.revision)) },
@@ -80,7 +147,7 @@ extension APIService {
 
     private func quotas(in namespace: String) async throws(APIFailure) -> [StoredQuota] {
         var found: [StoredQuota] = []
-        try await forEachObject(AdmissionState.Source.quotas.keys, in: namespace) { keyValue in
+        try await store.forEachObject(AdmissionState.Source.quotas.keys, in: namespace) { keyValue in
             guard let json = try? JSON(parsing: keyValue.value) else { return }
             found.append((keyValue.key, keyValue.modRevision, ResourceQuota(json)))
         }
@@ -94,7 +161,7 @@ extension APIService {
         for resource in quota.resources {
             let keys: RegistryKeys = RegistryKeys(
                 group: resource.group, resource: resource.name, isNamespaced: true)
-            try await forEachObject(keys, in: namespace) {
+            try await store.forEachObject(keys, in: namespace) {
                 total = total + quota.usage(of: try? JSON(parsing: $0.value), resource)
             }
         }
@@ -111,7 +178,7 @@ extension APIService {
                 admission.recount(in: String(place.prefix { $0 != "/" }))
             }
         }
-        await serve(admission.quotaWork, period: Self.recountPeriod, tick: recountAll) {
+        await surroundings.serve(admission.quotaWork, period: Self.recountPeriod, log: log, tick: recountAll) {
             () async throws(APIFailure) in
             var pending: Set<String> = admission.takeStaleQuotas()
             defer { for namespace in pending { admission.recount(in: namespace) } }

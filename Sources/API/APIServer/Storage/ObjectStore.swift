@@ -13,7 +13,41 @@ struct ObjectStore: Sendable {
         case changed(VersionedObject?)
     }
 
+    /// Attempts at a write that others come in between of.
+    static let attemptsMax = 32
+
     let client: any KeyValueClient
+
+    /// Calls `body` for each object of a resource, all at one revision, which it returns.
+    @discardableResult
+    func forEachObject(
+        _ keys: RegistryKeys, in namespace: String? = nil, _ body: (KeyValue) -> Void
+    ) async throws(APIFailure) -> Revision {
+        var revision: Revision = .zero
+        var start: Bytes?
+        while true {
+            let page: Revised<RangeResponse> = try await range(
+                RangeRequest(
+                    keys.range(namespace: namespace, from: start), limit: CacheFeed.pageKeys,
+                    revision: revision))
+            if revision == .zero { revision = page.revision }
+            page.answer.keyValues.forEach(body)
+            guard page.answer.hasMore, let last = page.answer.keyValues.last else {
+                return revision
+            }
+            start = last.key + [0]
+        }
+    }
+
+    func problem() async -> String? {
+        let keys = RegistryKeys(group: "", resource: "namespaces", isNamespaced: false)
+        do throws(APIFailure) {
+            _ = try await revision(of: keys)
+            return nil
+        } catch {
+            return error.message
+        }
+    }
 
     /// The object under a key.
     func object(_ key: Bytes) async throws(APIFailure) -> VersionedObject? {

@@ -1,4 +1,4 @@
-internal import NameService
+internal import NIOCore
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -6,7 +6,13 @@ internal import StoreModel
 
 /// Virtual addresses of services. The services themselves tell which are taken: a deleted one
 /// leaves nothing to be given back, and one that was restored has its own.
-extension APIService {
+struct ServiceAllocator: Sendable {
+    let store: ObjectStore
+    let reader: ObjectReader
+    let caches: NIOLoopBound<CacheDirectory>
+    let settledNetwork: SettledNetwork
+    let writeQueues: WriteQueues
+
     /// Gives a service an address if it lacks one, or sees whether the one it asks for is free.
     /// The same for its node ports.
     /// - Parameter old: the stored service; nil for a new one.
@@ -50,13 +56,13 @@ extension APIService {
         _ service: JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) async -> WriteQueues.Ticket? {
         guard Self.needs(service, old: old, call, part) != (false, false) else { return nil }
-        return await writeQueues.acquire(.serviceAllocation, on: loop)
+        return await writeQueues.acquire(.serviceAllocation, on: caches.eventLoop)
     }
 
     private static func needs(
         _ service: JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) -> (address: Bool, ports: Bool) {
-        guard isService(call.resource), part == .main,
+        guard call.resource.isService, part == .main,
             service["metadata"]["deletionTimestamp"] == nil,
             service["spec"]["type"].stringValue != "ExternalName"
         else { return (false, false) }
@@ -69,11 +75,7 @@ extension APIService {
 
     /// Attempts at a write. Of services that are given addresses at once, one succeeds at a time.
     static func writesMax(_ resource: ServedResource) -> Int {
-        isService(resource) ? 1_000 : attemptsMax
-    }
-
-    private static func isService(_ resource: ServedResource) -> Bool {
-        resource.kind.group.isEmpty && resource.kind.resource == "services"
+        resource.isService ? 1_000 : ObjectStore.attemptsMax
     }
 
     /// The addresses that services have, all at one revision, and no older than the request.
@@ -83,8 +85,8 @@ extension APIService {
     ) async throws(APIFailure) -> (AddressPool, Set<Int64>, Revision) {
         let network: ClusterNetwork = settledNetwork.network
         let keys = call.resource.keys
-        try await freshCache(call, atLeast: store.revision(of: keys))
-        let found = try await onLoop { caches in
+        try await reader.freshCache(call, atLeast: store.revision(of: keys))
+        let found = try await caches.onLoop { caches in
             caches.cache(keys).map { services in
                 caches.addressesInUse.besides(own, accordingTo: services, in: network)
             }

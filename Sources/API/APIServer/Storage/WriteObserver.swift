@@ -1,124 +1,20 @@
+internal import AdmissionControl
 internal import Authorization
 internal import NIOCore
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-/// What is special about namespaces, events and CustomResourceDefinitions.
-extension APIService {
-    /// Seconds that an event is kept (Kubernetes' --event-ttl).
-    static let eventSeconds: Int64 = 3_600
+/// Puts a write in force on this server before it is acknowledged: admission, RBAC, and the
+/// resources of a CustomResourceDefinition.
+struct WriteObserver: Sendable {
+    let admission: AdmissionState
+    let registry: ResourceRegistry
+    let store: ObjectStore
+    let caches: NIOLoopBound<CacheDirectory>
+    let wakeHousekeeper: @Sendable () -> Void
 
-    /// An object may only be made in a namespace that is there and stays. Answers with what must
-    /// still hold when it is written: nobody would take it out of a namespace that was emptied
-    /// meanwhile.
-    func checkNamespace(
-        _ call: ResourceCall, of objectName: String
-    ) async throws(APIFailure) -> [Compare] {
-        guard call.kind.isNamespaced, let namespace = call.address.namespace else { return [] }
-        let name = GroupName("namespaces", group: "")
-        guard let resource = registry.contents.stored(name) else { return [] }
-        let key = resource.keys.key(namespace: nil, name: namespace)
-        guard let object = try await store.object(key) else {
-            throw .notFound(resource.kind, namespace)
-        }
-        let parsed = try parse(object, resource)
-        guard parsed["metadata"]["deletionTimestamp"] != nil else {
-            return [Compare(KeyRange(key: key), .equal, .mod(object.revision))]
-        }
-        var failure = APIFailure.forbidden(
-            call.kind.groupVersionResource.groupResource, objectName,
-            "unable to create new content in namespace \(namespace) because it is being "
-                + "terminated")
-        failure.details?.causes = [
-            APIFailure.Cause(
-                reason: "NamespaceTerminating",
-                message: "namespace \(namespace) is being terminated",
-                field: "metadata.namespace")
-        ]
-        throw failure
-    }
-
-    /// The same for the definition of a custom resource.
-    func checkDefinition(of resource: ServedResource) async throws(APIFailure) -> [Compare] {
-        guard resource.isCustom, let definitions = registry.definitions else { return [] }
-        let name = "\(resource.kind.resource).\(resource.kind.group)"
-        let key = definitions.keys.key(namespace: nil, name: name)
-        guard let object = try await store.object(key) else { throw .pageNotFound }
-        // Definitions can be long: only one that is not served yet as it is has to be parsed.
-        if registry.lastingRevision(of: name) != object.revision {
-            let parsed = try parsed(object, definitions.kind)
-            guard parsed["metadata"]["deletionTimestamp"] == nil else {
-                throw .definitionEnds(resource.kind)
-            }
-        }
-        return [Compare(KeyRange(key: key), .equal, .mod(object.revision))]
-    }
-
-    /// Namespaces that the server makes for itself stay.
-    func checkMayGo(_ resource: ServedResource, _ name: String) throws(APIFailure) {
-        guard Self.isNamespace(resource), Self.initialNamespaces.contains(name) else { return }
-        throw .forbidden(
-            resource.kind.groupVersionResource.groupResource, name,
-            "this namespace may not be deleted")
-    }
-
-    /// A definition that cannot be read does not say what has to be deleted before it: its objects
-    /// would stay where nobody sees them, and be back with the next definition of the name.
-    func checkLeavesNothing(
-        _ resource: ServedResource, _ name: String
-    ) async throws(APIFailure) {
-        let parts = name.split(separator: ".", maxSplits: 1).map(String.init)
-        guard Self.isDefinition(resource), parts.count == 2,
-            !registry.isBuiltIn(GroupName(parts[0], group: parts[1]))
-        else { return }
-        let keys = RegistryKeys(group: parts[1], resource: parts[0], isNamespaced: false)
-        let found = try await store.range(
-            RangeRequest(keys.range(namespace: nil), isCountOnly: true))
-        guard found.answer.count > 0 else { return }
-        let prefix = String(decoding: keys.prefix(namespace: nil), as: UTF8.self)
-        throw .conflict(
-            resource.kind.groupVersionResource.groupResource, name,
-            "the CRD is missing, but \(found.answer.count) of its custom resources would "
-                + "remain; restore the CRD from a backup, or delete all keys under \(prefix) "
-                + "in the store first")
-    }
-
-    /// The lease under which an object is kept; zero for ever.
-    func lease(for resource: ServedResource) async throws(APIFailure) -> LeaseID {
-        // Whoever defines events of their own wants to keep them.
-        guard resource.kind.resource == "events", !resource.isCustom else { return .zero }
-        return try await eventLeases.lease()
-    }
-
-    /// Whether a resource is that of the namespaces.
-    static func isNamespace(_ resource: ServedResource) -> Bool {
-        resource.kind.group.isEmpty && resource.kind.resource == "namespaces"
-    }
-
-    /// Whether a resource is that of the definitions.
-    static func isDefinition(_ resource: ServedResource) -> Bool {
-        resource.kind.group == "apiextensions.k8s.io"
-            && resource.kind.resource == "customresourcedefinitions"
-    }
-
-    /// Completes what only this server can know of an object, and checks it.
-    func completed(
-        _ object: JSON, old: JSON?, _ resource: ServedResource
-    ) throws(APIFailure) -> JSON {
-        guard Self.isDefinition(resource) else { return object }
-        let name = object["metadata"]["name"].stringValue ?? ""
-        let read = CustomDefinition(object, metadata: registry.metadataSchema)
-        var errors = DefinitionChecks.errors(of: object, old: old)
-        if errors.isEmpty { errors = read.errors }
-        if registry.isBuiltIn(read.name) {
-            errors.append(
-                .invalid(
-                    "spec.names.plural", .string(read.name.name), "is served by the server itself"))
-        }
-        guard errors.isEmpty else { throw .invalid(resource.kind, name, errors) }
-        return DefinitionStatus.accepted(object, nowSeconds: surroundings.now())
-    }
+    var loop: any EventLoop { caches.eventLoop }
 
     /// An object has been written or deleted.
     func resourceChanged(
@@ -126,21 +22,21 @@ extension APIService {
     ) async {
         admissionObserved(resource, object, at: revision, isGone: isGone)
         if isGone, resource.kind.group.isEmpty, resource.kind.kind == "Node" {
-            await forgetUsage(of: object["metadata"]["name"].stringValue ?? "")
+            await ResourceUsage.forget(object["metadata"]["name"].stringValue ?? "", in: store)
         }
-        if Self.isDefinition(resource) {
+        if resource.isDefinition {
             if isGone {
                 await unserve(object["metadata"]["name"].stringValue ?? "", at: revision)
             } else {
                 await serve(object, at: revision)
             }
         }
-        if Self.isNamespace(resource) || Self.isDefinition(resource) { wakeHousekeeper() }
+        if resource.isNamespace || resource.isDefinition { wakeHousekeeper() }
         if resource.kind.group == AccessPolicy.group,
             let source = AccessPolicy.Source(rawValue: resource.kind.resource)
         {
             // Where the server stops nobody asks any more.
-            try? await onLoop { caches in caches.rightsInForce.expect(source, at: revision) }
+            try? await caches.onLoop { caches in caches.rightsInForce.expect(source, at: revision) }
         }
     }
 
@@ -196,5 +92,23 @@ extension APIService {
             }
             return cache.wait(for: revision, on: loop, atMost: .seconds(5))
         }.get()
+    }
+
+    /// This server has written or deleted an object.
+    private func admissionObserved(
+        _ resource: ServedResource, _ object: JSON, at revision: Revision, isGone: Bool
+    ) {
+        let namespace: String? =
+            resource.kind.isNamespaced ? object["metadata"]["namespace"].stringValue : nil
+        if let source = AdmissionState.Source(resource.kind) {
+            let name: String = object["metadata"]["name"].stringValue ?? ""
+            admission.record(
+                source, place: namespace.map { "\($0)/\(name)" } ?? name, isGone ? nil : object,
+                at: revision)
+        }
+        let hasEnded: Bool = resource.kind.kind == "Pod" && ResourceQuota.hasEnded(object)
+        if isGone || hasEnded, let namespace, admission.hasQuotas(in: namespace) {
+            admission.recount(in: namespace)
+        }
     }
 }

@@ -1,4 +1,3 @@
-internal import NameService
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel

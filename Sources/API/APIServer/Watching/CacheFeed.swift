@@ -172,3 +172,16 @@ final class CacheDirectory {
     /// How many watches are open.
     var sessionCount: Int { caches.values.reduce(0) { $0 + $1.sessionCount } }
 }
+
+extension NIOLoopBound<CacheDirectory> {
+    /// Runs code on the event loop, where the caches are.
+    func onLoop<Result: Sendable>(
+        _ body: @escaping @Sendable (CacheDirectory) -> Result
+    ) async throws(APIFailure) -> Result {
+        do {
+            return try await eventLoop.submit { body(value) }.get()
+        } catch {
+            throw .stopping
+        }
+    }
+}

@@ -1,9 +1,9 @@
 internal import Primitives
-import ResourceModel
+package import ResourceModel
 
 extension Findings {
     /// All containers of a specification; `volumes` are the names that they may mount.
-    mutating func containers(
+    package mutating func containers(
         _ path: String, _ spec: JSON?, volumes: Set<String>, needsImage: Bool
     ) {
         let containers = spec["containers"].arrayValue ?? []
@@ -92,7 +92,7 @@ extension Findings {
     }
 
     /// Variables of an environment.
-    mutating func variables(_ path: String, _ variables: JSON?) {
+    package mutating func variables(_ path: String, _ variables: JSON?) {
         for (index, variable) in (variables.arrayValue ?? []).enumerated() {
             let place = "\(path)[\(index)]"
             if variable["name"].isUnset { required(place + ".name") }

@@ -1,4 +1,4 @@
-import ResourceModel
+package import ResourceModel
 
 extension JSON? {
     /// Whether a label selector selects what has these labels; an absent one selects nothing.
@@ -17,7 +17,7 @@ extension JSON? {
 
 extension Findings {
     /// Labels as such.
-    mutating func labels(_ path: String, _ labels: JSON?) {
+    package mutating func labels(_ path: String, _ labels: JSON?) {
         for member in labels.objectValue?.members ?? [] {
             for problem in NameRule.qualifiedName.problems(member.name) {
                 invalid(path, .string(member.name), problem)

@@ -1,9 +1,9 @@
-import ResourceModel
+package import ResourceModel
 
 extension Findings {
     /// What is needed and the most that may be used: amounts that are not negative, and no need
     /// beyond its limit.
-    mutating func resources(_ path: String, _ resources: JSON?) {
+    package mutating func resources(_ path: String, _ resources: JSON?) {
         for list in ["limits", "requests"] {
             for member in resources[list].objectValue?.members ?? [] {
                 let place = "\(path).\(list)[\(member.name)]"

@@ -1,9 +1,9 @@
 internal import Primitives
-import ResourceModel
+package import ResourceModel
 
 extension Findings {
     /// The volumes of a pod; the names that containers may mount.
-    mutating func volumes(_ path: String, _ volumes: JSON?) -> Set<String> {
+    package mutating func volumes(_ path: String, _ volumes: JSON?) -> Set<String> {
         let volumes = volumes.arrayValue ?? []
         for (index, volume) in volumes.enumerated() {
             let place = "\(path)[\(index)]"

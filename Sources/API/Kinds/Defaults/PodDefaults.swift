@@ -1,4 +1,4 @@
-import ResourceModel
+package import ResourceModel
 
 // What Kubernetes fills into pods beyond the defaults of single fields.
 
@@ -36,7 +36,7 @@ extension JSON {
     }
 
     /// Defaults of all containers of a specification.
-    mutating func setContainerDefaults() {
+    package mutating func setContainerDefaults() {
         for list in ["initContainers", "containers", "ephemeralContainers"] {
             self[list]?.withItems { containers in
                 for index in containers.indices { containers[index].setImagePullPolicy() }

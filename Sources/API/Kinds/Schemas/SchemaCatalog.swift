@@ -113,16 +113,16 @@ extension ObjectSchema {
 
     // The types that Keelson's own kinds embed.
     static var objectMeta: ObjectSchema { named("meta.v1.ObjectMeta") }
-    static var condition: ObjectSchema { named("meta.v1.Condition") }
+    package static var condition: ObjectSchema { named("meta.v1.Condition") }
     static var labelSelector: ObjectSchema { named("meta.v1.LabelSelector") }
     static var labelSelectorRequirement: ObjectSchema { named("meta.v1.LabelSelectorRequirement") }
     static var affinity: ObjectSchema { named("core.v1.Affinity") }
-    static var container: ObjectSchema { named("core.v1.Container") }
-    static var envVar: ObjectSchema { named("core.v1.EnvVar") }
+    package static var container: ObjectSchema { named("core.v1.Container") }
+    package static var envVar: ObjectSchema { named("core.v1.EnvVar") }
     static var localObjectReference: ObjectSchema { named("core.v1.LocalObjectReference") }
     static var probe: ObjectSchema { named("core.v1.Probe") }
-    static var resourceRequirements: ObjectSchema { named("core.v1.ResourceRequirements") }
-    static var toleration: ObjectSchema { named("core.v1.Toleration") }
-    static var volume: ObjectSchema { named("core.v1.Volume") }
+    package static var resourceRequirements: ObjectSchema { named("core.v1.ResourceRequirements") }
+    package static var toleration: ObjectSchema { named("core.v1.Toleration") }
+    package static var volume: ObjectSchema { named("core.v1.Volume") }
     static var volumeMount: ObjectSchema { named("core.v1.VolumeMount") }
 }

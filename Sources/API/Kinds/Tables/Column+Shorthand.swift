@@ -1,10 +1,10 @@
-import ResourceModel
+package import ResourceModel
 
 // Cells of tables, worded as `kubectl get` shows them.
 
 extension Column {
     /// How long ago the object was created.
-    static let age = Column("Age", "How long ago it was created.") { object, now in
+    package static let age = Column("Age", "How long ago it was created.") { object, now in
         .string(object.value(at: "metadata.creationTimestamp").age(at: now))
     }
 
@@ -14,7 +14,7 @@ extension Column {
     }
 
     /// The text at a path; `absent` where there is none.
-    static func text(
+    package static func text(
         _ name: String, at path: String, priority: Int = 0, absent: String = "", _ summary: String
     ) -> Column {
         Column(name, priority: priority, summary) { object, _ in
@@ -33,7 +33,7 @@ extension Column {
     }
 
     /// What a column makes of an object, whatever the time.
-    static func shown(
+    package static func shown(
         _ name: String, type: String = "string", priority: Int = 0, _ summary: String,
         _ cell: @escaping @Sendable (_ object: JSON) -> String
     ) -> Column {

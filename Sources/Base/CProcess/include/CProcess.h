@@ -19,7 +19,10 @@ struct keelson_process {
     const char *path;
     char *const *arguments;
     char *const *environment;
+    /* Empty keeps the caller's. */
     const char *working_directory;
+    /* Whether it stays in the caller's session, with its terminal. */
+    int keeps_session;
     /* Become descriptors 0, 1 and 2; every other one is closed. */
     int standard[3];
     /* Whether standard[0] becomes the controlling terminal. */
@@ -76,7 +79,7 @@ struct keelson_start {
     int index;
 };
 
-/* Starts a process in a session of its own. On failure nothing is left of it. */
+/* Starts a process. On failure nothing is left of it. */
 struct keelson_start keelson_start_process(const struct keelson_process *process);
 
 /* Lets the caller have so many files open, or as many as the system allows. For the start of a

@@ -3,6 +3,7 @@ internal import ClusterAccess
 internal import Containerd
 internal import Glibc
 internal import HostNetwork
+internal import HostSystem
 internal import MachineChecks
 internal import MachineInspection
 internal import ResourceModel

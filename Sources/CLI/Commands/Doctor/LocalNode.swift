@@ -1,4 +1,5 @@
 internal import HostNetwork
+internal import HostSystem
 internal import ResourceModel
 internal import Runtimes
 internal import ServiceRules

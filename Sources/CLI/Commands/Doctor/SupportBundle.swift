@@ -1,6 +1,7 @@
 internal import ClusterAccess
 internal import FoundationEssentials
 internal import HostNetwork
+internal import HostSystem
 internal import MachineChecks
 internal import Primitives
 internal import ResourceModel

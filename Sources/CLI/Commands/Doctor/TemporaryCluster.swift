@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import FoundationEssentials
 internal import HostNetwork
+internal import HostSystem
 internal import ResourceModel
 internal import Runtimes
 

@@ -1,4 +1,6 @@
 internal import ClusterAccess
+internal import ModelKinds
+internal import ModelPlanning
 internal import Planning
 internal import Printing
 internal import ResourceModel

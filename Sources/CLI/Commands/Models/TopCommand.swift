@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import GatewayModel
+internal import ModelPlanning
 internal import Planning
 internal import Printing
 internal import ResourceModel

@@ -1,4 +1,5 @@
 internal import MachineChecks
+internal import ModelKinds
 internal import ResourceModel
 
 /// What a cluster looks like, from its objects.

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import ModelPlanning
 internal import Planning
 internal import ResourceModel
 

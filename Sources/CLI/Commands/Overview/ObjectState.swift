@@ -1,4 +1,5 @@
 internal import Kinds
+internal import ModelKinds
 internal import ResourceModel
 
 /// How an object is, in a few words.

@@ -1,4 +1,5 @@
 internal import Kinds
+internal import ModelKinds
 internal import ResourceModel
 
 /// Which pods of a workload its controller replaces after a change.

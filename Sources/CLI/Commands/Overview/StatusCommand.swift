@@ -4,6 +4,7 @@ internal import EtcdClient
 internal import FoundationEssentials
 internal import HostNetwork
 internal import Kinds
+internal import ModelKinds
 internal import Printing
 internal import ResourceModel
 
@@ -103,7 +104,7 @@ struct StatusCommand: ClusterCommand {
         overview.nodes = try list("nodes")
         overview.pods = try list("pods")
         // Jobs come last, and also explain the CronJobs that own them.
-        for kind in BuiltInKinds.all where kind.traits.isWorkload && kind.kind != "Job" {
+        for kind in BuiltInKinds.served where kind.traits.isWorkload && kind.kind != "Job" {
             overview.workloads += try list(kind.resource).filter { !isOwned($0) }
         }
         overview.jobs = try list("jobs")

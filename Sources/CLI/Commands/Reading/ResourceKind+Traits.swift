@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import Kinds
+internal import ModelKinds
 internal import ResourceModel
 
 extension ResourceKind {

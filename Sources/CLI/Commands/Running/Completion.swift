@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import Kinds
+internal import ModelKinds
 internal import ResourceModel
 
 /// What a shell offers behind a verb. The cluster is asked, but not for long: who waits for a
@@ -12,9 +13,9 @@ enum Completion {
 
     /// What rolls out, and what has copies.
     static var rolledOut: [String] {
-        BuiltInKinds.all.filter { $0.traits.rolloutHistory != nil }.map(\.resource)
+        BuiltInKinds.served.filter { $0.traits.rolloutHistory != nil }.map(\.resource)
     }
-    static var scalable: [String] { BuiltInKinds.all.filter { $0.scale != nil }.map(\.resource) }
+    static var scalable: [String] { BuiltInKinds.served.filter { $0.scale != nil }.map(\.resource) }
 
     /// `TYPE NAME…` or `TYPE/NAME…`.
     /// - Parameters:

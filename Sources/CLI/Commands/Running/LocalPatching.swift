@@ -1,12 +1,13 @@
 internal import ClusterAccess
 internal import Kinds
+internal import ModelKinds
 internal import Patching
 internal import ResourceModel
 
 extension ResourceKind {
     /// How its objects are merged; nil for custom kinds, which take no strategic patches.
     var strategy: StrategicMergePatch? {
-        BuiltInKinds.all.first { $0.group == group && $0.version == version && $0.kind == kind }
+        BuiltInKinds.served.first { $0.group == group && $0.version == version && $0.kind == kind }
             .map { StrategicMergePatch($0.schema, table: BuiltInKinds.schemaTable) }
     }
 

@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import Kinds
+internal import ModelKinds
 internal import ResourceModel
 
 /// Whether objects are as they are to be.

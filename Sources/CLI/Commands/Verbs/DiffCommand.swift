@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import Console
 internal import FoundationEssentials
+internal import HostSystem
 internal import Manifests
 internal import ResourceModel
 
@@ -125,9 +126,11 @@ struct DiffCommand: ClusterCommand {
             .split(separator: " ").map(String.init)
         guard !words.isEmpty else { throw CommandFailure("KUBECTL_EXTERNAL_DIFF names no program") }
         do {
-            return try Foreground.run(words + folders)
+            var spawn = Spawn(path: Spawn.find(words[0]) ?? "", arguments: words + folders)
+            spawn.keepsSession = true
+            return Spawn.wait(for: try spawn.start())
         } catch {
-            throw CommandFailure("failed to run \"\(words[0])\": \(error)")
+            throw CommandFailure("failed to run \"\(words[0])\": \(HostCalls.words(error.code))")
         }
     }
 }

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import Kinds
+internal import ModelKinds
 internal import ResourceModel
 
 /// `keelson set`.

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import Backups
 internal import EtcdClient
+internal import ModelKinds
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -54,6 +55,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             }
         }
         var selection = RestoreSelection()
+        selection.addedKinds = ModelAPI.kinds
         selection.namespace = namespace
         selection.includesOwned = includeOwned
         selection.objects = try objects.map { text in

@@ -3,6 +3,7 @@ internal import BackupArchive
 internal import Backups
 internal import Console
 internal import Kinds
+internal import ModelKinds
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -176,7 +177,7 @@ private struct ChangeFilter {
 func builtInResource(_ text: String) -> String? {
     let name: String = String(text.prefix { $0 != "." })
     let group: Substring = text.dropFirst(name.count)
-    return BuiltInKinds.all.first {
+    return BuiltInKinds.served.first {
         ($0.resource == name || $0.singular == name || $0.shortNames.contains(name))
             && (group.isEmpty || group == "." + $0.group)
     }.map { $0.resource + group }

@@ -14,6 +14,9 @@ package struct EndpointSlicePlanner: Planner {
     /// Pods with this label are shared out by it: they are in slices of their own that have it, so
     /// that a proxy can give each group its share.
     package static let groupLabel = "keelson.dev/traffic-group"
+    /// On a Service: the weights of those groups, as in `{"web-x":80,"web-y":20}`.
+    package static let trafficAnnotation = "keelson.dev/traffic"
+
     static let serviceLabel = "kubernetes.io/service-name"
     static let managerLabel = "endpointslice.kubernetes.io/managed-by"
     static let managerName = "endpointslice-controller.k8s.io"

@@ -34,6 +34,6 @@ package enum IngressContract {
     }
 
     package static func isEntry(_ object: Resource) -> Bool {
-        object.key == service && object.annotation(GatewayContract.endpointAnnotation) == "ingress"
+        object.key == service && object.annotation(ReleasedNames.endpointAnnotation) == "ingress"
     }
 }

@@ -1,11 +1,11 @@
 import Primitives
-import ResourceModel
+package import ResourceModel
 
 /// Names of what planners make, as Kubernetes' look, but not drawn at random: the names of an
 /// owner's children are a fixed sequence, and a new child takes the first free one. Whoever plans
 /// twice from the same or from old knowledge asks for the same names, and the second creation
 /// fails instead of making one too many.
-enum ChildNames {
+package enum ChildNames {
     /// Without vowels and digits that look like them, so that no words come about.
     private static let letters = Array("bcdfghjklmnpqrstvwxz2456789".utf8)
     private static let suffixLength = 5
@@ -58,7 +58,7 @@ enum ChildNames {
 
     /// `OWNER-SUFFIX`, with the owner's name cut if the whole would be too long; never behind a
     /// dot, as no part of a name may begin with a dash.
-    static func name(of owner: some ObjectView, _ suffix: String) -> String {
+    package static func name(of owner: some ObjectView, _ suffix: String) -> String {
         var prefix = owner.name.prefix(lengthMax - suffix.utf8.count - 1)
         while prefix.last == "." { prefix.removeLast() }
         return "\(prefix)-\(suffix)"
@@ -77,7 +77,7 @@ enum ChildNames {
 
     /// The hash of a value as `pod-template-hash` has it: equal for equal values, in whatever
     /// order their members are.
-    static func hash(_ value: JSON, collisions: Int) -> String {
+    package static func hash(_ value: JSON, collisions: Int) -> String {
         var hasher = StableHasher(seed: UInt64(collisions))
         hasher.combine(value)
         let number = String(UInt32(truncatingIfNeeded: hasher.value))

@@ -1,4 +1,4 @@
-import ResourceModel
+package import ResourceModel
 
 /// Which objects belong to an owner, by the rules of Kubernetes: those it controls and selects.
 /// It adopts what it selects and nobody controls, and releases what it no longer selects.
@@ -73,7 +73,7 @@ extension ObjectCache {
 
     /// The objects of this cache that may have something to do now that a child of such objects
     /// has changed: its controller, or all that select what nobody controls.
-    func owners(of child: Resource, kind: GroupVersionKind) -> [ObjectReference] {
+    package func owners(of child: Resource, kind: GroupVersionKind) -> [ObjectReference] {
         if let controller = child.controller {
             let owner = ObjectReference(kind, child.namespace, controller.name)
             return controller.kind == kind && self[owner.key]?.uid == controller.uid ? [owner] : []

@@ -1,21 +1,21 @@
-import ResourceModel
+package import ResourceModel
 
 /// The conditions of a status, by the rules of Kubernetes: the transition time changes only with
 /// the status.
-struct Conditions {
-    private(set) var list: [JSON]
+package struct Conditions {
+    package private(set) var list: [JSON]
 
-    init(_ object: some ObjectView) {
+    package init(_ object: some ObjectView) {
         list = object.json["status"]["conditions"].arrayValue ?? []
     }
 
-    subscript(type: String) -> JSON? { list.first { $0["type"].stringValue == type } }
+    package subscript(type: String) -> JSON? { list.first { $0["type"].stringValue == type } }
 
-    func isTrue(_ type: String) -> Bool { self[type]["status"] == "True" }
+    package func isTrue(_ type: String) -> Bool { self[type]["status"] == "True" }
 
     /// Sets a condition. Nothing changes if status, reason and message are as they were, unless
     /// `refreshes` asks for a new update time.
-    mutating func set(
+    package mutating func set(
         _ type: String, _ status: String, _ reason: String, _ message: String, at now: WallTime,
         hasUpdateTime: Bool = false, refreshes: Bool = false
     ) {
@@ -35,7 +35,7 @@ struct Conditions {
         put(condition, type)
     }
 
-    mutating func remove(_ type: String) {
+    package mutating func remove(_ type: String) {
         list.removeAll { $0["type"].stringValue == type }
     }
 
@@ -47,5 +47,5 @@ struct Conditions {
         }
     }
 
-    var json: JSON { .array(list) }
+    package var json: JSON { .array(list) }
 }

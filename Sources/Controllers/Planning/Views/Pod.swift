@@ -43,7 +43,7 @@ package struct Pod: ObjectView {
     var readinessChange: WallTime? { WallTime(Conditions(self)["Ready"]["lastTransitionTime"]) }
 
     /// How often its containers were started again.
-    var restartCount: Int64 {
+    package var restartCount: Int64 {
         (json["status"]["containerStatuses"].arrayValue ?? []).reduce(0) {
             $0 + ($1["restartCount"].integerValue ?? 0)
         }

@@ -95,7 +95,7 @@ extension ObjectView {
     }
 
     /// A whole number at a path; nil if there is none.
-    func integer(_ path: String) -> Int? {
+    package func integer(_ path: String) -> Int? {
         json.value(at: path).integerValue.map { Int(clamping: $0) }
     }
 

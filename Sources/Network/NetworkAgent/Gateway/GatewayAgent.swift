@@ -2,11 +2,11 @@ package import APIClient
 internal import Environment
 internal import Gateway
 internal import GatewayModel
+internal import HostSystem
 package import Logging
 internal import Planning
 package import Reconciliation
 internal import ResourceModel
-internal import Runtimes
 internal import ServiceModel
 internal import Synchronization
 
@@ -17,6 +17,7 @@ package actor GatewayAgent {
     private static let certificateMilliseconds: Int64 = 5_000
 
     private let client: ObjectClient
+    private nonisolated let policy: any RoutePolicy
     private let node: String
     private let directory: String
     private let program: String
@@ -39,8 +40,8 @@ package actor GatewayAgent {
     private var problems: Set<IngressRules.Problem> = []
     private var toldProblems: Set<IngressRules.Problem> = []
     private let recorder: EventRecorder
-    private let changes: Signal = Signal()
-    private let reports: Signal = Signal()
+    private let changes: Wakeups = Wakeups()
+    private let reports: Wakeups = Wakeups()
 
     private static let watched: [GroupVersionKind] = [
         .service, .endpointSlice, IngressContract.ingress, IngressContract.ingressClass,
@@ -49,8 +50,9 @@ package actor GatewayAgent {
     /// - Parameter program: the executable that becomes the gateway.
     package init(
         _ transport: any APITransport, node: String, directory: String, program: String,
-        clockwork: Clockwork, log: Logger
+        policy: any RoutePolicy, clockwork: Clockwork, log: Logger
     ) {
+        self.policy = policy
         let client: ObjectClient = ObjectClient(transport, manager: "keelson-gateway")
         self.client = client
         (self.node, self.directory, self.program) = (node, directory, program)
@@ -88,14 +90,14 @@ package actor GatewayAgent {
         }
     }
 
-    /// Makes a model's Service lead to the gateway. On loopback the gateway listens on the
+    /// Makes a Service lead to the gateway. On loopback the gateway listens on the
     /// Service's own address, which the proxy leaves free when there are no endpoints.
     nonisolated func redirect(_ record: ServiceRecord, of service: Resource) -> ServiceRecord {
-        guard GatewayRoutes.isGateway(service) else { return record }
+        guard policy.isGateway(service) else { return record }
         var record: ServiceRecord = record
         (record.endpoints, record.shares) = ([], [:])
         for port in record.ports where !GatewayRoutes.isOnLoopback(service) {
-            let target: GatewayListener.Target = GatewayRoutes.target(of: service, port: port.name)
+            let target: GatewayListener.Target = policy.target(of: service, port: port.name)
             guard port.protocol == .tcp, let front = fronts.withLock({ $0[target] }),
                 let address = IPv4Address(front.address)
             else { continue }
@@ -106,7 +108,7 @@ package actor GatewayAgent {
     }
 
     /// Waits until the gateway has no requests at an address and sends it no more.
-    func drain(_ address: String, atMostMilliseconds: Int64) async {
+    package func drain(_ address: String, atMostMilliseconds: Int64) async {
         let deadline: MonotonicInstant = clockwork.monotonic().adding(
             milliseconds: atMostMilliseconds)
         while isInUse(address), clockwork.monotonic() < deadline, !Task.isCancelled {
@@ -141,7 +143,7 @@ package actor GatewayAgent {
         case .stale: return false
         }
         guard object.kind == .endpointSlice else {
-            return object.kind != .service || GatewayRoutes.isGateway(object)
+            return object.kind != .service || policy.isGateway(object)
                 || !configuration.listeners.isEmpty
         }
         let service: String = object.labels["kubernetes.io/service-name"].stringValue ?? ""
@@ -214,7 +216,7 @@ package actor GatewayAgent {
         guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
             return
         }
-        let served: [Resource] = all.all(where: GatewayRoutes.isGateway)
+        let served: [Resource] = all.all(where: policy.isGateway)
         // Until the pod network is up, a running gateway keeps the listeners that it has.
         guard
             bridge != nil
@@ -223,7 +225,7 @@ package actor GatewayAgent {
                 })
         else { return }
         var routes: GatewayRoutes = GatewayRoutes(
-            slices: slices, bridge: bridge, previous: configuration,
+            policy: policy, slices: slices, bridge: bridge, previous: configuration,
             taken: Set((status?.problems ?? [:]).keys))
         for service in served { routes.listen(for: service) }
         let ours: [Resource] = ingresses
@@ -274,7 +276,7 @@ package actor GatewayAgent {
         do {
             children.append(
                 try GatewayProcess.start(
-                    program: program, verb: GatewayMain.verb, directory: directory))
+                    program: program, verb: ReleasedNames.gatewayVerb, directory: directory))
         } catch {
             log.warning("failed to start the gateway", metadata: ["reason": "\(error)"])
         }
@@ -305,14 +307,12 @@ package actor GatewayAgent {
         published = published.filter { configuration.routes[$0.key] != nil }
         for (key, report) in status?.routes ?? [:] {
             let before: RouteReport = published[key]?.report ?? RouteReport()
-            let isUrgent: Bool =
-                (report.queued > 0 && before.queued == 0)
-                || report.trial?.verdict != before.trial?.verdict
+            let isUrgent: Bool = policy.isUrgent(report, after: before)
             let isDue: Bool = published[key].map { $0.next <= clockwork.monotonic() } ?? true
             guard report != before, isUrgent || isDue, let route = configuration.routes[key],
-                route.model != nil,
+                route.policy != .emptyObject,
                 let service = caches[.service]?[ObjectKey(route.namespace, route.name)],
-                let lease = GatewayContract.lease(
+                let lease = policy.lease(
                     report, of: service, on: node, at: clockwork.wall())
             else { continue }
             do throws(APIFailure) {
@@ -323,7 +323,7 @@ package actor GatewayAgent {
             } catch {
                 guard !Task.isCancelled else { return }
                 log.warning(
-                    "failed to report model traffic",
+                    "failed to report traffic",
                     metadata: ["service": "\(key)", "reason": "\(error.message)"])
             }
         }

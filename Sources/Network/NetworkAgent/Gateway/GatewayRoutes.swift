@@ -7,6 +7,7 @@ struct GatewayRoutes {
     /// Below the NodePort range and the kernel's ephemeral ports.
     private static let bridgePorts: Range<Int> = 20_000..<30_000
 
+    let policy: any RoutePolicy
     let slices: ObjectCache
     /// The node's address in the pod network; nil in loopback mode.
     let bridge: String?
@@ -17,23 +18,8 @@ struct GatewayRoutes {
 
     var configuration: GatewayConfiguration = GatewayConfiguration()
 
-    init(slices: ObjectCache, bridge: String?, previous: GatewayConfiguration, taken: Set<String>) {
-        (self.slices, self.bridge, self.previous, self.taken) = (slices, bridge, previous, taken)
-    }
-
-    static func isGateway(_ service: Resource) -> Bool {
-        let address: String = service.json["spec"]["clusterIP"].stringValue ?? ""
-        return address.first?.isNumber == true
-            && (service.annotation(GatewayContract.settingsAnnotation) != nil || isOpenAI(service)
-                || IngressContract.isEntry(service))
-    }
-
     static func isOnLoopback(_ service: Resource) -> Bool {
         service.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
-    }
-
-    private static func isOpenAI(_ service: Resource) -> Bool {
-        service.annotation(GatewayContract.endpointAnnotation) == "openai"
     }
 
     static func ports(of service: Resource) -> [JSON] {
@@ -73,20 +59,13 @@ struct GatewayRoutes {
             ?? Self.bridgePorts.first { !used.contains($0) }
     }
 
-    /// Where requests to a port of a Service go.
-    static func target(of service: Resource, port: String) -> GatewayListener.Target {
-        if IngressContract.isEntry(service) { return .ingress(usesTLS: port == "https") }
-        if isOpenAI(service) { return .openAI(namespace: service.namespace) }
-        return .route(key: service.key.description, port: port)
-    }
-
-    /// The same, and adds its route if that is missing.
+    /// Where requests to a port of a Service go. Adds its route if that is missing.
     mutating func target(of service: Resource, port: String) -> GatewayListener.Target {
-        let target: GatewayListener.Target = Self.target(of: service, port: port)
+        let target: GatewayListener.Target = policy.target(of: service, port: port)
         guard case .route(let key, _) = target, configuration.routes[key] == nil else {
             return target
         }
-        var route: Route = GatewayContract.route(of: service) ?? Route()
+        var route: Route = policy.route(of: service) ?? Route()
         (route.namespace, route.name) = (service.namespace, service.name)
         route.replicas = replicas(of: service)
         route.http2Ports = Self.ports(of: service).filter {

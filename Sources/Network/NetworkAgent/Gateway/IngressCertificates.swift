@@ -1,9 +1,8 @@
 internal import APIClient
 internal import Gateway
+internal import HostSystem
 internal import Planning
-internal import PodModel
 internal import ResourceModel
-internal import Runtimes
 
 /// Copies the TLS Secrets of Ingresses into files that the gateway reads. Each is asked for by
 /// name, since a node may not list Secrets.
@@ -39,8 +38,10 @@ struct IngressCertificates {
             return .unusable(
                 error.code == 404 ? "does not exist" : "cannot be read: \(error.message)")
         }
-        let entries: [String: [UInt8]] = VolumeSources.entries(ofSecret: secret.json)
-        guard let chain = entries["tls.crt"], let privateKey = entries["tls.key"] else {
+        func entry(_ name: String) -> [UInt8]? {
+            secret.json["data"][name].stringValue.flatMap { Base64.decode($0) }
+        }
+        guard let chain = entry("tls.crt"), let privateKey = entry("tls.key") else {
             return .unusable("has no tls.crt and tls.key")
         }
         // A new name for each version makes the gateway load it.

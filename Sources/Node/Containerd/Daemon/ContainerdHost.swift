@@ -1,4 +1,5 @@
 internal import Glibc
+package import HostSystem
 package import Logging
 package import Runtimes
 

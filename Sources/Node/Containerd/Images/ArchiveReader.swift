@@ -1,6 +1,7 @@
 internal import CZLIB
 internal import Glibc
-package import Runtimes
+package import HostSystem
+internal import Runtimes
 
 /// Reads a file that may be gzip-compressed, as `docker save | gzip` writes it.
 ///

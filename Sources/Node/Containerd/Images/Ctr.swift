@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import Runtimes
 
 /// containerd's own client, for what CRI has no call for. Every call blocks.

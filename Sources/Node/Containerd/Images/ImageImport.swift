@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import PodModel
 package import Runtimes
 
@@ -22,7 +23,7 @@ package struct ImageImport: Sendable {
     ///   - name: a full name for the archive's image, beside those that it has.
     ///   - next: gives the next piece of the archive; nil at its end.
     package func load(
-        name: String? = nil, next: () throws(HostFailure) -> [UInt8]?
+        name: String? = nil, next: () throws(HostProgram.InputFailure) -> [UInt8]?
     ) throws(RuntimeFailure) -> Loaded {
         let before: [String: String] = try ctr.images()
         var options: [String] = name.map { ["--index-name", $0] } ?? []
@@ -60,7 +61,7 @@ package struct ImageImport: Sendable {
     }
 
     private func images(
-        _ arguments: [String], input: () throws(HostFailure) -> [UInt8]? = { nil }
+        _ arguments: [String], input: () throws(HostProgram.InputFailure) -> [UInt8]? = { nil }
     ) throws(RuntimeFailure) -> String {
         try ctr.run(["images"] + arguments, input: input)
     }

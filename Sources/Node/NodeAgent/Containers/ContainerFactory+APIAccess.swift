@@ -1,11 +1,12 @@
 internal import APIClient
+internal import HostSystem
 internal import Planning
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
 
 /// What a client inside the pod needs: tokens, the CA certificate, the addresses of Services.
-extension PodWorker {
+extension ContainerFactory {
     /// The controllers give a new namespace its ServiceAccount and CA certificate within this time.
     private static let namespaceSetUp: Duration = .seconds(10)
 
@@ -34,9 +35,9 @@ extension PodWorker {
             return
         }
         if account == nil, name != "default" {
-            throw Delay(
+            throw PodFailure.delay(
                 reason: "FailedMount", message: "serviceaccount \(GoText.quoted(name)) not found",
-                milliseconds: Self.retryMilliseconds)
+                milliseconds: PodLife.retryInterval.milliseconds)
         }
         guard account != nil,
             try await object("ConfigMap", InClusterAccess.authorityConfigMap) != nil
@@ -46,10 +47,10 @@ extension PodWorker {
                 automounts = false
                 return
             }
-            guard now - createdAt > Self.namespaceSetUp else {
-                throw Delay(reason: nil, message: "", milliseconds: 100)
+            guard node.now - createdAt > Self.namespaceSetUp else {
+                throw PodFailure.delay(reason: nil, message: "", milliseconds: 100)
             }
-            await warnOnce(
+            warnOnce(
                 "FailedMount",
                 "no token is mounted: the namespace lacks the ServiceAccount default or the "
                     + "ConfigMap kube-root-ca.crt, which the controllers create")
@@ -61,7 +62,7 @@ extension PodWorker {
 
     /// The tokens of the pod's volumes; those that are due are requested anew.
     func currentTokens() async throws(APIFailure) -> [TokenProjection: String] {
-        let wallSeconds: Int64 = clockwork.wall().seconds
+        let wallSeconds: Int64 = node.clockwork.wall().seconds
         // By the wall clock, like their expiry: the monotonic one stops while a machine sleeps.
         for projection in TokenProjection.all(of: podWithVolumes)
         where tokens[projection].map({ $0.renewAt <= wallSeconds }) ?? true {

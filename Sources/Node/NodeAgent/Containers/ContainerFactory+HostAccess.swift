@@ -3,7 +3,7 @@ internal import Planning
 internal import PodModel
 internal import ResourceModel
 
-extension PodWorker {
+extension ContainerFactory {
     /// Admission cannot know that a node will run an image's container as a host process, so the
     /// node checks Pod Security before it first starts one.
     /// - Throws: `ConfigurationFailure` if the pod's namespace forbids host processes.

@@ -4,7 +4,7 @@ internal import ResourceModel
 internal import Runtimes
 
 /// What a pod may take of its node, and with which runtime.
-extension PodWorker {
+extension ContainerFactory {
     /// The handler of the pod's RuntimeClass; empty if it names none.
     func runtimeHandler() async throws -> String {
         guard let name = pod["spec"]["runtimeClassName"].stringValue, !name.isEmpty, hasEngine
@@ -14,11 +14,11 @@ extension PodWorker {
         let kind: GroupVersionKind = GroupVersionKind(
             group: "node.k8s.io", version: "v1", kind: "RuntimeClass")
         guard let found = try await runtimeClass(at: ObjectClient.Address(kind, name: name)) else {
-            throw Delay(
+            throw PodFailure.delay(
                 reason: "FailedCreatePodSandBox",
                 message:
                     "Failed to create pod sandbox: RuntimeClass \(GoText.quoted(name)) not found",
-                milliseconds: Self.refreshMilliseconds)
+                milliseconds: PodLife.refreshInterval.milliseconds)
         }
         return found["handler"].stringValue ?? ""
     }
@@ -42,7 +42,7 @@ extension PodWorker {
     }
 
     /// Measures the pod's emptyDir volumes on disk, its logs and its writable layers.
-    func ephemeralStorage() async -> EphemeralStorage {
+    func ephemeralStorage(of running: [ContainerRun]) async -> EphemeralStorage {
         let volumes: [String] = (pod["spec"]["volumes"].arrayValue ?? []).filter {
             $0["emptyDir"] != nil
                 && ($0["emptyDir"]["medium"] != "Memory" || !ProcessRuntime.mayMount)
@@ -61,12 +61,9 @@ extension PodWorker {
                 return usage
             }) ?? EphemeralStorage()
         // While the engine is away the layers count as empty.
-        guard let sandboxID, let records = try? await runtime.containers(in: sandboxID) else {
-            return usage
-        }
-        for record in records where record.state.isRunning && !record.spec.image.isEmpty {
-            let bytes: Int64 = (try? await runtime.stats(record.id).writableLayerBytes) ?? 0
-            usage.containerBytes[record.spec.name, default: 0] += bytes
+        for run in running where !run.imageID.isEmpty {
+            let bytes: Int64 = (try? await runtime.stats(run.id).writableLayerBytes) ?? 0
+            usage.containerBytes[run.name, default: 0] += bytes
         }
         return usage
     }

@@ -1,10 +1,11 @@
+internal import HostSystem
 internal import PodModel
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes
 
-/// Why pods and containers end: termination messages, deadlines and evictions.
-extension PodWorker {
+/// Termination messages.
+extension ContainerFactory {
     private func terminationPath(_ container: String, _ attempt: Int) -> String {
         "\(folder)/termination/\(container).\(attempt)"
     }
@@ -61,32 +62,5 @@ extension PodWorker {
         // No log, no message.
         try? await runtime.readLog(of: id, query) { bytes = (bytes + $0).suffix(2_048) }
         return bytes
-    }
-
-    /// Fails a pod that is past `activeDeadlineSeconds`, or over a limit of its ephemeral storage.
-    func enforceLimits() async {
-        guard rejection == nil else { return }
-        if let seconds = pod.value(at: "spec.activeDeadlineSeconds").integerValue {
-            let wall: Int64 = clockwork.wall().seconds
-            let start: Int64? = pod.value(at: "status.startTime").stringValue.flatMap(
-                Timestamp.seconds)
-            let left: Int64 = seconds - (wall - min(wall, start ?? wall))
-            if left <= 0 {
-                return await reject(
-                    "DeadlineExceeded",
-                    "Pod was active on the node longer than the specified deadline")
-            }
-            lookAgain(inMilliseconds: min(left, 3_600) * 1_000)
-        }
-        guard EphemeralStorage.isLimited(pod) else { return }
-        defer { lookAgain(inMilliseconds: (usageDue - now).milliseconds) }
-        guard now >= usageDue else { return }
-        usageDue = now + .milliseconds(Self.refreshMilliseconds)
-        if let excess = await ephemeralStorage().excess(of: pod) { await evict(excess) }
-    }
-
-    private func reject(_ reason: String, _ message: String) async {
-        rejection = (reason, message)
-        await tell(.warning, reason, message)
     }
 }

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import HostSystem
 internal import Planning
 internal import PodModel
 internal import Primitives
@@ -6,21 +7,18 @@ internal import ResourceModel
 internal import Runtimes
 
 /// What containers are made from: their specification, volumes and the node's own files.
-extension PodWorker {
-    /// The label of a container that has the image as the pod named it.
-    static let imageLabel: String = "dev.keelson.image"
-    /// A pod whose only files from the API are its token's looks at them so often.
-    private static let tokenRefreshMilliseconds: Int64 = 60_000
-
-    func spec(of container: JSON, _ attempt: Int, _ image: ImageRecord?) async throws
-        -> ContainerSpec
+extension ContainerFactory {
+    func spec(of container: JSON, _ attempt: Int, _ image: ImageRecord?, in place: RuntimeView.Sandbox)
+        async throws -> ContainerSpec
     {
         try await decideAutomount()
-        let sandbox: (id: String, spec: SandboxSpec) = try await sandbox()
+        let sandbox: (id: String, spec: SandboxSpec) = (place.id, try sandboxSpec(attempt: place.attempt))
         var (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
         surroundings.nodeVariables = try await serviceVariables()
-        surroundings.nodeVariables["MODEL_PATH"] = modelPath(in: container)
-        let grant: DeviceGrant = try await devices.grant(to: container, of: pod)
+        if let driven, let driver = node.driver {
+            surroundings.nodeVariables.merge(driver.variables(of: container, in: pod, driven)) { $1 }
+        }
+        let grant: DeviceGrant = try await node.devices.grant(to: container, of: pod)
         surroundings.nodeVariables.merge(grant.variables) { $1 }
         let environment: ContainerEnvironment = try ContainerEnvironment(
             of: container, in: pod, surroundings)
@@ -32,18 +30,18 @@ extension PodWorker {
         let name: String = container["name"].stringValue ?? ""
         if image != nil {
             let pins: String = "\(folder)/subpaths/\(name)"
-            let models: Set<String> = Set(modelFolders.values)
+            let readOnly: Set<String> = Set(drivenDirectories.values)
             ground.resolveSubPath = { (index, volume, subPath) throws(HostFailure) in
-                // No container writes to a model.
-                if models.contains(volume) { return volume + "/" + subPath }
+                // No container writes to a driver's volume.
+                if readOnly.contains(volume) { return volume + "/" + subPath }
                 try HostMounts.pin(subPath, of: volume, at: "\(pins)/\(index)")
                 return "\(pins)/\(index)"
             }
         }
         var spec: ContainerSpec = try ContainerSpec(
             container, of: pod, attempt: attempt, environment, ground)
-        spec.labels[Self.uidLabel] = uid
-        spec.labels[Self.imageLabel] = container["image"].stringValue
+        spec.labels[PodWorker.uidLabel] = uid
+        spec.labels[ContainerRecord.imageLabel] = container["image"].stringValue
         spec.sandbox = sandbox.spec
         // Files from the API are the node's to change.
         let projected: [String] = volumes.values.filter { HostFiles.link($0 + "/..data") != nil }
@@ -53,7 +51,7 @@ extension PodWorker {
                 spec.mounts[index].isReadOnly = true
             }
         }
-        await lendModels(to: &spec)
+        await mountDrivenVolumes(to: &spec)
         var own: [Mount] = try await networkFiles(sandbox.spec, isProcess: image == nil)
         if image != nil, spec.security.hasReadOnlyRoot {
             for index in own.indices { own[index].isReadOnly = true }
@@ -66,7 +64,7 @@ extension PodWorker {
             if image != nil || Self.canMountOnHost(token) {
                 own.append(token)
             } else {
-                await warnOnce("FailedMount", Self.lacksPrivilege("the ServiceAccount token"))
+                warnOnce("FailedMount", Self.lacksPrivilege("the ServiceAccount token"))
             }
         }
         if let file = try terminationFile(of: container, attempt),
@@ -79,6 +77,25 @@ extension PodWorker {
         let taken: Set<String> = Set(spec.mounts.map(\.target))
         spec.mounts += own.filter { !taken.contains($0.target) }
         return spec
+    }
+
+    private var drivenDirectories: [String: String] { driven?.directories ?? [:] }
+
+    /// Lets a container read a driver's volumes and, where mounts can be had, not change them.
+    private func mountDrivenVolumes(to spec: inout ContainerSpec) async {
+        guard !drivenDirectories.isEmpty else { return }
+        let mayMount: Bool = await runtime.status().features.contains {
+            $0.name == "Mounts" && $0.isAvailable
+        }
+        for directory in drivenDirectories.values.sorted() {
+            let places: [Int] = spec.mounts.indices.filter {
+                BytePath(spec.mounts[$0].source).isWithin(directory)
+            }
+            for place in places { spec.mounts[place].isReadOnly = true }
+            if places.isEmpty, mayMount {
+                spec.mounts.append(Mount(source: directory, target: directory, isReadOnly: true))
+            }
+        }
     }
 
     /// Makes the mount point of a host process; whether that and the mount are possible.
@@ -139,7 +156,7 @@ extension PodWorker {
         var paths: [String: String] = [:]
         for volume in podWithVolumes.value(at: "spec.volumes").arrayValue ?? [] {
             let name: String = volume["name"].stringValue ?? ""
-            if let folder = modelFolders[name] {
+            if let folder = drivenDirectories[name] {
                 paths[name] = folder
                 continue
             }
@@ -147,7 +164,7 @@ extension PodWorker {
             if case .host(let path, let type) = content,
                 BytePath(path).isSame(as: DeviceManager.standardDirectory)
             {
-                content = .host(path: devices.directory, type: type)
+                content = .host(path: node.devices.directory, type: type)
             }
             var isProjected: Bool = false
             if case .files(let files) = content, group != nil {
@@ -159,7 +176,7 @@ extension PodWorker {
                 content = .memory(sizeBytes: tmpfsBytes(sizeLimit: limit))
             }
             if case .memory = content, !ProcessRuntime.mayMount {
-                await warnOnce("FailedMount", Self.lacksPrivilege("the tmpfs of volume \(name)"))
+                warnOnce("FailedMount", Self.lacksPrivilege("the tmpfs of volume \(name)"))
             }
             let path: String = try disk.prepare(name, content)
             paths[name] = path
@@ -181,29 +198,11 @@ extension PodWorker {
     }
 
     /// Brings files up to date that come from the API. A failure leaves the old ones in place.
-    func refreshVolumes() async {
-        guard sandboxID != nil else { return }
-        let isFromAPI: Bool = (pod.value(at: "spec.volumes").arrayValue ?? []).contains { volume in
-            ["configMap", "secret", "downwardAPI", "projected"].contains { volume[$0] != nil }
-        }
+    func refreshVolumes() async throws {
         let hasToken: Bool = HostFiles.isFolder("\(folder)/volumes/\(InClusterAccess.volumeName)")
-        guard isFromAPI || hasToken else { return }
+        guard hasToken || PodLife.hasVolumesFromAPI(pod) else { return }
         if hasToken { automounts = true }
-        if now >= refreshDue {
-            let interval: Int64 =
-                isFromAPI ? Self.refreshMilliseconds : Self.tokenRefreshMilliseconds
-            refreshDue = now + .milliseconds(interval)
-            do {
-                let (surroundings, sources): (PodSurroundings, VolumeSources) =
-                    try await surroundings()
-                _ = try await prepareVolumes(sources, surroundings)
-            } catch {
-                // A container that waits for the volume says why itself.
-                guard !Task.isCancelled, waiting.isEmpty else { return }
-                let message: String? = (error as? APIFailure)?.message ?? (error as? Delay)?.message
-                await warnOnce("FailedMount", message ?? "\(error)")
-            }
-        }
-        lookAgain(inMilliseconds: (refreshDue - now).milliseconds)
+        let (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
+        _ = try await prepareVolumes(sources, surroundings)
     }
 }

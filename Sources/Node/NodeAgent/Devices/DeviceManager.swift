@@ -1,5 +1,6 @@
 internal import APIClient
 internal import FoundationEssentials
+internal import HostSystem
 internal import Logging
 internal import Planning
 internal import PodModel
@@ -21,7 +22,7 @@ actor DeviceManager {
     private let log: Logger
     private var ledger: DeviceLedger = DeviceLedger()
     private var plugins: [String: (plugin: DevicePlugin, options: DevicePlugin.Options)] = [:]
-    private let changes: Signal = Signal()
+    private let changes: Wakeups = Wakeups()
 
     init(settings: NodeSettings, client: ObjectClient, clockwork: Clockwork, log: Logger) {
         directory = settings.dataFolder + "/device-plugins"
@@ -149,7 +150,7 @@ actor DeviceManager {
             do {
                 try grant.add(response: try await allocate(count, for: wanted))
             } catch {
-                throw Delay(
+                throw PodFailure.delay(
                     reason: "FailedAllocateDevices",
                     message: "cannot allocate \(count) of \(limit.name): \(error)",
                     milliseconds: 1_000)

@@ -1,3 +1,5 @@
+internal import HostSystem
+
 /// Where on this machine cgroups are, as `/proc` says it; nothing here touches them.
 package struct CgroupLayout: Equatable, Sendable {
     /// Our own group in the one hierarchy of version 2; nil if it is not mounted.

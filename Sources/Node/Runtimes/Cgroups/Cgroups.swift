@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 
 /// What cgroups are good for here: found out by trying, as permissions, kernels and whoever
 /// started us all have a say.

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 
 /// The transient scope of a host container where systemd owns the cgroup tree. It lies in the pod's
 /// slice, and its subtree is delegated: `shim` holds the shim, and `container` the container with

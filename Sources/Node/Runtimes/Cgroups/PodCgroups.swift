@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 package import PodModel
 internal import Primitives
 

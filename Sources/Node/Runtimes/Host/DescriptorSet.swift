@@ -1,4 +1,5 @@
 internal import CProcess
+internal import HostSystem
 
 /// Descriptors that are waited for together. It has a descriptor of its own, which can be read
 /// while one of them is ready, and which never hangs up.

@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+package import HostSystem
 internal import Primitives
 
 /// The mounts that the node makes below its data directory.

@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Glibc
+package import HostSystem
 internal import Primitives
 
 /// Runs work that blocks on a thread outside the cooperative pool.
@@ -18,13 +19,13 @@ package func offPool<Value: Sendable>(
 ///
 /// SAFETY: the kernel fills a local; the environment's strings are copied.
 package struct HostProgram: Sendable {
+    package typealias InputFailure = HostFailure
+
     package let path: String
 
     /// Looks in `PATH` and the system's directories.
     package init?(_ name: String) {
-        guard let path = try? ProgramSearch.path(of: name, in: Self.environment, from: "/") else {
-            return nil
-        }
+        guard let path = Spawn.find(name) else { return nil }
         self.path = path
     }
 
@@ -47,7 +48,7 @@ package struct HostProgram: Sendable {
     /// - Parameter input: gives the next piece of its standard input; nil at the end.
     /// - Returns: the exit code, and both outputs together.
     package func run(
-        _ arguments: [String], input: () throws(HostFailure) -> [UInt8]? = { nil }
+        _ arguments: [String], input: () throws(InputFailure) -> [UInt8]? = { nil }
     ) throws(RuntimeFailure) -> (code: Int32, output: String) {
         signal(SIGPIPE, SIG_IGN)
         var feed: Descriptor?
@@ -74,10 +75,9 @@ package struct HostProgram: Sendable {
         {
             said += more
         }
-        var status: Int32 = 0
-        while unsafe waitpid(child, &status, 0) < 0, errno == EINTR {}
+        let code: Int32 = Spawn.wait(for: child)
         if let failure { throw .host(failure) }
-        return (ProcessEnd(status).code, String(decoding: said, as: UTF8.self))
+        return (code, String(decoding: said, as: UTF8.self))
     }
 
     /// Starts it in a session of its own, to outlive this process.

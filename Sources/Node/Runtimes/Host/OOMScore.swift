@@ -1,3 +1,5 @@
+internal import HostSystem
+
 /// How late the kernel's OOM killer takes a process: from -1000, never, to 1000, first.
 package enum OOMScore {
     /// Of the server, containerd, the gateway and the DNS server: below every pod.

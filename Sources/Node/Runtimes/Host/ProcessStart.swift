@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// What a process is started as, in a session of its own.
@@ -60,38 +61,34 @@ struct ProcessStart {
     // SAFETY: all C strings and arrays live until the call returns; the child has its own copies
     // from exec on, and until then the caller stands still.
     private func perform() -> keelson_start {
-        let mountTexts = mounts.flatMap { [$0.source, $0.target] }
+        var spawn = Spawn(path: path, arguments: arguments, standard: standard.map(\.number))
+        (spawn.environment, spawn.workingDirectory) = (environment, workingDirectory)
         let score: String = oomScoreAdjustment.map { "\($0)" } ?? ""
-        return unsafe withCStrings(arguments) { arguments in
-            unsafe withCStrings(environment) { environment in
-                unsafe withCStrings([path, workingDirectory] + mountTexts + [score]) { texts in
-                    let places = unsafe mounts.indices.map { index in
-                        unsafe keelson_mount(
-                            source: texts[2 + 2 * index], target: texts[3 + 2 * index],
-                            is_read_only: mounts[index].isReadOnly ? 1 : 0)
-                    }
-                    return unsafe places.withUnsafeBufferPointer { places in
-                        unsafe cgroups.map(\.number).withUnsafeBufferPointer { cgroups in
-                            var process = unsafe keelson_process(
-                                path: texts[0], arguments: arguments, environment: environment,
-                                working_directory: texts[1],
-                                standard: (
-                                    standard[0].number, standard[1].number, standard[2].number
-                                ),
-                                has_terminal: hasTerminal ? 1 : 0,
-                                parent_death_signal: parentDeathSignal,
-                                cgroups: cgroups.baseAddress, cgroup_count: Int32(cgroups.count),
-                                mounts: places.baseAddress, mount_count: Int32(places.count),
-                                mount_namespace: mountNamespace?.number ?? -1, user: user ?? -1,
-                                group: group ?? -1, namespaces: nil, namespace_count: 0,
-                                supplemental_groups: nil, supplemental_group_count: 0,
-                                dropped_capabilities: security.droppedCapabilityMask,
-                                has_no_new_privileges: security.hasNoNewPrivileges ? 1 : 0,
-                                has_read_only_root: security.hasReadOnlyRoot ? 1 : 0,
-                                has_seccomp_filter: security.seccomp == .runtimeDefault ? 1 : 0,
-                                oom_score: texts[2 + mountTexts.count])
-                            return unsafe launch(&process)
-                        }
+        let mountTexts = mounts.flatMap { [$0.source, $0.target] }
+        return unsafe Spawn.withCStrings(mountTexts + [score]) { texts in
+            let places = unsafe mounts.indices.map { index in
+                unsafe keelson_mount(
+                    source: texts[2 * index], target: texts[1 + 2 * index],
+                    is_read_only: mounts[index].isReadOnly ? 1 : 0)
+            }
+            return unsafe places.withUnsafeBufferPointer { places in
+                unsafe cgroups.map(\.number).withUnsafeBufferPointer { cgroups in
+                    unsafe spawn.start { process in
+                        unsafe process.has_terminal = hasTerminal ? 1 : 0
+                        unsafe process.parent_death_signal = parentDeathSignal
+                        unsafe process.cgroups = cgroups.baseAddress
+                        unsafe process.cgroup_count = Int32(cgroups.count)
+                        unsafe process.mounts = places.baseAddress
+                        unsafe process.mount_count = Int32(places.count)
+                        unsafe process.mount_namespace = mountNamespace?.number ?? -1
+                        unsafe (process.user, process.group) = (user ?? -1, group ?? -1)
+                        unsafe process.dropped_capabilities = security.droppedCapabilityMask
+                        unsafe process.has_no_new_privileges = security.hasNoNewPrivileges ? 1 : 0
+                        unsafe process.has_read_only_root = security.hasReadOnlyRoot ? 1 : 0
+                        unsafe process.has_seccomp_filter =
+                            security.seccomp == .runtimeDefault ? 1 : 0
+                        unsafe process.oom_score = UnsafePointer(texts[mountTexts.count])
+                        return unsafe launch(&process)
                     }
                 }
             }
@@ -110,15 +107,6 @@ struct ProcessStart {
                 return unsafe keelson_start_process(&process)
             }
         }
-    }
-
-    private func withCStrings<Result>(
-        _ texts: [String],
-        _ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>) -> Result
-    ) -> Result {
-        let copies = unsafe texts.map { unsafe strdup($0) } + [nil]
-        defer { for unsafe copy in unsafe copies { unsafe free(copy) } }
-        return unsafe copies.withUnsafeBufferPointer { unsafe body($0.baseAddress!) }
     }
 }
 

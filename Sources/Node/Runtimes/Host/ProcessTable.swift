@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// A process that is not mistaken for a later one with the same number.

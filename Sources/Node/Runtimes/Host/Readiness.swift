@@ -1,4 +1,5 @@
 internal import Dispatch
+internal import HostSystem
 
 /// Waits for descriptors without holding up a thread.
 enum Readiness {

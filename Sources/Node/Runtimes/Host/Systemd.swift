@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import HostSystem
 
 /// systemd's manager, where it is process 1. Every call blocks until the manager has responded.
 ///

@@ -1,4 +1,5 @@
 internal import Glibc
+package import HostSystem
 internal import Primitives
 
 /// Reads a container's log, over the files that were put aside, while it is written.

@@ -1,10 +1,13 @@
 internal import Glibc
+package import HostSystem
 package import PodModel
 internal import Primitives
 package import ResourceModel
 
 /// What a node has made ready for a pod's containers.
 package struct PodGround: Sendable {
+    package typealias Failure = HostFailure
+
     /// The pod's sandbox.
     package var sandboxID: String
     /// The paths of its volumes by name.
@@ -16,7 +19,7 @@ package struct PodGround: Sendable {
     /// The node's memory, which weighs the container's OOM score.
     package var memoryBytes: Int64 = 0
     /// Gives the source of the Nth mount, from the volume's path and a `subPath`.
-    package var resolveSubPath: @Sendable (Int, String, String) throws(HostFailure) -> String = {
+    package var resolveSubPath: @Sendable (Int, String, String) throws(Failure) -> String = {
         $1 + "/" + $2
     }
 

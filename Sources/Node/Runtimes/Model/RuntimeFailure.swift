@@ -1,3 +1,5 @@
+package import HostSystem
+
 /// Why a runtime did not do what was asked.
 package enum RuntimeFailure: Error, Equatable, Sendable, CustomStringConvertible {
     /// There is no sandbox or container of this identifier.
@@ -37,25 +39,9 @@ package enum RuntimeFailure: Error, Equatable, Sendable, CustomStringConvertible
     }
 }
 
-/// A refusal of the operating system.
-package struct HostFailure: Error, Equatable, Sendable, CustomStringConvertible {
-    /// What was tried, as in `open`.
-    package var operation: String
-    /// The file or folder concerned; empty where there is none.
-    package var path: String
-    /// The errno value.
-    package var code: Int32
-
-    /// A refusal with its errno.
-    package init(_ operation: String, _ path: String, _ code: Int32) {
-        self.operation = operation
-        self.path = path
-        self.code = code
-    }
-
-    /// As Go says it: `open /a/b: no such file or directory`.
-    package var description: String {
-        let words = HostCalls.words(code)
-        return path.isEmpty ? "\(operation): \(words)" : "\(operation) \(path): \(words)"
-    }
+/// Calls the operating system; what it refuses is the runtime's failure.
+package func host<Result>(
+    _ body: () throws(HostFailure) -> Result
+) throws(RuntimeFailure) -> Result {
+    do { return try body() } catch { throw .host(error) }
 }

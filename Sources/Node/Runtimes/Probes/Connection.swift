@@ -1,6 +1,7 @@
 internal import CProcess
 internal import Dispatch
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// Makes TCP connections to containers.

@@ -1,18 +1,6 @@
 internal import Dispatch
+internal import HostSystem
 package import PodModel
-
-/// The answer to a probe.
-package struct ProbeAnswer: Sendable, Equatable {
-    /// Whether it is good.
-    package var isGood: Bool
-    /// What was said, or what was wrong; for events.
-    package var message: String
-    /// Whether a container may go on though its hook got this answer: Kubernetes takes any answer
-    /// to a hook by HTTP for a good one, and no container is to blame for what a node cannot ask.
-    package var isExcused = false
-    /// The engine was away, so the answer says nothing of the container.
-    package var isUnknown = false
-}
 
 /// Asks containers how they are.
 package struct ProbeRunner: Sendable {

@@ -1,8 +1,10 @@
+internal import HostSystem
+
 /// Pods of the process runtime share the machine's ports, so a program that listens on all
 /// addresses also answers the probes of other pods.
 package enum WildcardListener {
     /// Whether a port of a pod's address is served by a listener on all addresses that is not the
-    /// pod's own. False where that cannot be told.
+    /// pod's own, or by none any more. False where that cannot be told.
     /// - Parameter containers: the main processes of the pod's containers.
     package static func isForeign(address: String, port: Int, containers: [Int32]) -> Bool {
         let own: UInt32 = address.split(separator: ".").reversed().reduce(0) {
@@ -20,7 +22,8 @@ package enum WildcardListener {
                 if place[0].allSatisfy({ $0 == "0" }) { wildcards.insert("socket:[\(fields[9])]") }
             }
         }
-        return !wildcards.isEmpty && !mayHold(wildcards, containers)
+        guard !wildcards.isEmpty else { return HostFiles.status("/proc/net/tcp") != nil }
+        return !mayHold(wildcards, containers)
     }
 
     private static func mayHold(_ sockets: Set<String>, _ containers: [Int32]) -> Bool {
@@ -34,10 +37,10 @@ package enum WildcardListener {
                     HostFiles.link(directory + "/" + $0)
                 }
                 if files.contains(where: sockets.contains) { return true }
-                // It is there, but closed to us.
-                if files.isEmpty, ProcessTable.facts(child.identity.process)?.isZombie == false {
-                    return true
-                }
+                // It is there, but closed to us. One that is exiting has no files either, and has
+                // given up its memory, and so its command line, before them.
+                let words: String? = HostFiles.text("/proc/\(child.identity.process)/cmdline")
+                if files.isEmpty, words?.isEmpty == false { return true }
                 parents.append(child.identity.process)
             }
         }

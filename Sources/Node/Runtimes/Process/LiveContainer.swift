@@ -1,6 +1,7 @@
 internal import CProcess
 internal import Dispatch
 internal import Glibc
+internal import HostSystem
 
 /// A running container.
 struct LiveContainer {

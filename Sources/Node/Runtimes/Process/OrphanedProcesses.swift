@@ -1,5 +1,7 @@
 internal import Glibc
+internal import HostSystem
 internal import Primitives
+internal import ResourceModel
 
 /// Processes that outlive a server, found by their arguments when its data directory is gone.
 package enum OrphanedProcesses {
@@ -21,7 +23,7 @@ package enum OrphanedProcesses {
     /// - Parameter directories: the spellings of the node's directory.
     /// - Returns: how many of them were running.
     package static func endAll(ofNode directories: [String]) -> Int {
-        let verbs: [String] = [ContainerShim.verb, "model-gateway", "dns-server"]
+        let verbs: [String] = [ContainerShim.verb, ReleasedNames.gatewayVerb, "dns-server"]
         let found: [Int32] = find { words in
             words.count >= 3 && verbs.contains(words[1])
                 && directories.contains { words[2].utf8.starts(with: ($0 + "/").utf8) }

@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Glibc
+internal import HostSystem
 
 extension ProcessRuntime {
     /// Asks a container to end, and after the grace period makes it; returns when nothing of it

@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 extension ProcessRuntime {

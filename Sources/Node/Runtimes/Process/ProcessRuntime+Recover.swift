@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import HostSystem
 internal import ResourceModel
 
 extension ProcessRuntime {

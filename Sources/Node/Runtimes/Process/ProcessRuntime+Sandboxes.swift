@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import PodModel
 internal import Primitives
 internal import ResourceModel

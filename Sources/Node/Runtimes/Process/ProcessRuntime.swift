@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// Containers as processes of this machine, without images and without isolation but for what

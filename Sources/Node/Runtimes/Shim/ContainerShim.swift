@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// The process between the agent and a container: the parent of the container's main process,

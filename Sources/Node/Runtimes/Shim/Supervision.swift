@@ -1,5 +1,6 @@
 internal import CProcess
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// One container from its start to its end, as its shim sees it.

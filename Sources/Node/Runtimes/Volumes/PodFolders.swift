@@ -1,3 +1,5 @@
+internal import HostSystem
+
 /// The folders that an agent keeps for pods, and the logs in them.
 package enum PodFolders {
     /// Removes a container's log with the files that were put aside; one that was never written is

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// Removes the folders of volumes on a thread of its own: a large one takes minutes, and the tasks

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 
 /// An empty file that says that the folder of a volume was made. It is beside the folder of all

@@ -1,4 +1,5 @@
 internal import Glibc
+package import HostSystem
 
 /// Walks over the files of a volume that containers may be changing, following no symlink.
 ///

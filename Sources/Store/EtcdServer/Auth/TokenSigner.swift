@@ -1,6 +1,7 @@
 internal import CCredentials
 internal import EtcdGateway
 internal import FoundationEssentials
+internal import JSONModel
 internal import Primitives
 internal import StoreModel
 
@@ -112,18 +113,15 @@ final class TokenSigner: @unchecked Sendable {
         guard parts.count == 3, decoded.count == 3,
             isSigned(Bytes((parts[0] + "." + parts[1]).utf8), decoded[2]),
             // What is no JSON is no token.
-            let header = try? JSONValue(parsing: decoded[0]),
-            let claims = try? JSONValue(parsing: decoded[1]),
-            header["alg"] == .string(Bytes(method.utf8)),
+            let header = try? JSON(parsing: decoded[0]),
+            let claims = try? JSON(parsing: decoded[1]),
+            header["alg"] == .string(method),
             case .string(let user)? = claims["username"], !user.isEmpty,
-            case .number(let number)? = claims["revision"], let revision = Int64(number),
-            revision > 0
+            case .integer(let revision)? = claims["revision"], revision > 0
         else { return nil }
-        let caller: Caller = .user(user, revision: UInt64(revision))
+        let caller: Caller = .user(Bytes(user.utf8), revision: UInt64(revision))
         guard let expiry = claims["exp"] else { return (caller, .max) }
-        guard case .number(let text) = expiry, let seconds = Double(text), seconds > 0 else {
-            return nil
-        }
+        guard let seconds = expiry.numberValue, seconds > 0 else { return nil }
         return (caller, Int64(min(seconds, 1e18)))
     }
 

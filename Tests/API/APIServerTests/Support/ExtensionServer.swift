@@ -1,5 +1,6 @@
 import Certificates
 import Foundation
+import HostSystem
 import ResourceModel
 import Testing
 

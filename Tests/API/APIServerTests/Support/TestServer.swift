@@ -2,6 +2,7 @@ import Certificates
 import EtcdServer
 import Foundation
 import Logging
+import ModelKinds
 import NIOCore
 import NIOPosix
 import Primitives
@@ -71,7 +72,8 @@ final class TestServer: Sendable {
         let parts = try await APIServerParts.make(
             loop: group.next(), store: store, authentication: Authentication(tokenFile: tokens),
             facts: ServerFacts(address: "test", keelsonVersion: "test", nodeName: "n"),
-            surroundings: clock.surroundings, podStreams: pods, log: log)
+            surroundings: clock.surroundings, podStreams: pods,
+            added: ModelAPI.serverExtension, log: log)
         let server = TestServer(parts: parts, loop: group.next(), store: store, clock: clock)
         do {
             try await server.serve(way, body)

@@ -1,4 +1,5 @@
 import Foundation
+import HostSystem
 import Primitives
 
 /// The server of `server.py`, which lives as long as this object.

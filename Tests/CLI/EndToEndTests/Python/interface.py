@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-LIBRARY = ["Primitives", "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation",
+LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation",
            "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
            "KeelsonOperatorTesting"]
 

@@ -1,4 +1,5 @@
 import Foundation
+import ModelPlanning
 import Planning
 import ResourceModel
 

@@ -4,6 +4,7 @@ import Environment
 import EtcdServer
 import Foundation
 import Logging
+import ModelKinds
 import NIOCore
 import NIOPosix
 import Planning
@@ -87,7 +88,8 @@ struct ControlPlane: Sendable {
         }.get()
         let plane = ControlPlane(
             transport: LocalTransport(connection: connection, token: "local"),
-            clockwork: clockwork(loop), log: log)
+            clockwork: clockwork(loop),
+            added: ModelAPI.serverExtension, log: log)
         let (ready, isReady) = AsyncStream<Void>.makeStream()
         try await withThrowingTaskGroup { group in
             group.addTask { await parts.run { isReady.yield() } }

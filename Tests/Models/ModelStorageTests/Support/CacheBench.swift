@@ -2,9 +2,10 @@ import Environment
 import Foundation
 import HTTPClient
 import Logging
-import NodeAgent
+import ModelKinds
+import ModelSources
+import ModelStorage
 import Planning
-import PodModel
 import Reconciliation
 import ResourceModel
 import Synchronization

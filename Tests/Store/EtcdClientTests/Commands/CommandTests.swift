@@ -1,5 +1,6 @@
 import EtcdClient
 import Foundation
+import HostSystem
 import StoreModel
 import TestSupport
 import TestThreads

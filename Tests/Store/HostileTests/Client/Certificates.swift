@@ -1,4 +1,5 @@
 import Foundation
+import HostSystem
 import Testing
 
 /// Certificates good and bad, made with `openssl` in a folder of their own.

@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import HostSystem
 import Primitives
 import TestSupport
 import Testing

@@ -1,0 +1,109 @@
+internal import NIOCore
+internal import Primitives
+internal import ResourceModel
+
+/// The first stage of a request: who makes it. Credentials of what has been deleted do not count.
+struct Authenticator: Sendable {
+    let authentication: Authentication
+    let accounts: AccountTokens
+    let authorizer: Authorizer
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let caches: NIOLoopBound<CacheDirectory>
+    let surroundings: Surroundings
+
+    /// As whom a request is made.
+    func user(of request: HTTPRequest, _ entry: AuditEntry?) async throws(APIFailure) -> UserInfo {
+        let sender: UserInfo = try await client(of: request)
+        entry?.authenticated(as: sender)
+        try await checkRegistration(of: sender)
+        let user: UserInfo = try await actor(of: request, sender)
+        entry?.acts(as: user)
+        return user
+    }
+
+    /// Who makes a request.
+    /// - Throws: 401 for who shows what is not valid, but 503 as long as tokens cannot be told from
+    ///   that: a client gives up what is refused as wrong.
+    func client(of request: HTTPRequest) async throws(APIFailure) -> UserInfo {
+        if let client = authentication.user(of: request), try await isThere(client) {
+            return client
+        }
+        guard request.header("authorization") == nil || accounts.hasKey else {
+            throw .serviceUnavailable("the token signing key is not loaded yet", retryAfterSeconds: 1)
+        }
+        throw .unauthorized
+    }
+
+    /// Who shows a token, for those who are shown one and cannot read it.
+    func reviewToken(_ spec: JSON?) async throws(APIFailure) -> JSON {
+        guard let token = spec["token"].stringValue, !token.isEmpty else {
+            throw .badRequest("token is required for TokenReview in authentication")
+        }
+        let named = (spec["audiences"].arrayValue ?? []).compactMap(\.stringValue)
+        let audiences = named.isEmpty ? [AccountTokens.issuer] : named
+        var found = accounts.user(of: token, for: audiences)
+        if found == nil, audiences.contains(AccountTokens.issuer) {
+            // Those of the token file are for the API server.
+            found = authentication.listedUser(showing: token)
+                .map { (user: $0, audiences: [AccountTokens.issuer]) }
+        }
+        guard let found, try await isThere(found.user) else {
+            return ["user": [:], "error": "invalid bearer token"]
+        }
+        return [
+            "authenticated": true, "user": Reviews.describe(found.user),
+            "audiences": .array(found.audiences.map { .string($0) }),
+        ]
+    }
+
+    /// Refuses the certificate of an agent that has been removed.
+    func checkRegistration(of user: UserInfo) async throws(APIFailure) {
+        guard let registration = user.registration, let node = user.node else { return }
+        for isLocal in [true, false] {
+            let record: JSON? = try await store.records(.agents).get(node, isLocal: isLocal)
+            if record["registration"].stringValue == registration { return }
+        }
+        throw APIFailure(
+            401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
+    }
+
+    /// Whether the client may still be who its token says: a token lasts no longer than its service
+    /// account, and is not that of another with the same name.
+    func isThere(_ client: UserInfo) async throws(APIFailure) -> Bool {
+        guard let account = client.account,
+            let resource = registry.contents.stored(GroupName("serviceaccounts", group: ""))
+        else { return true }
+        guard try await hasBoundObject(client) else { return false }
+        let keys = resource.keys
+        let key = keys.key(namespace: account.namespace, name: account.name)
+        let known = try await caches.onLoop { caches in
+            caches.cache(keys)?.object(at: keys.place(of: key))
+        }
+        if let known, Self.isLasting(known, uid: client.uid) { return true }
+        // The cache may have yet to hear of a new account.
+        guard let object = try await store.object(key) else { return false }
+        return Self.isLasting(object, uid: client.uid)
+    }
+
+    /// Whether an account is the one of a token, and not to be deleted: with finalizers of its own
+    /// it could stay for as long as it wants.
+    private static func isLasting(_ account: VersionedObject, uid: String) -> Bool {
+        guard let object = StoredObject(account.bytes) else { return false }
+        return object.value(at: "metadata.uid").stringValue == uid
+            && object.value(at: "metadata.deletionTimestamp").stringValue == nil
+    }
+
+    /// Whether the object to which a client's token is bound, if any, is still there.
+    func hasBoundObject(_ client: UserInfo) async throws(APIFailure) -> Bool {
+        guard let bound = client.bound else { return true }
+        guard let keys = registry.contents.stored(bound.kind.resource)?.keys else { return false }
+        let key: Bytes = keys.key(namespace: client.account?.namespace, name: bound.name)
+        let cached: VersionedObject? = try await caches.onLoop { caches in
+            caches.cache(keys)?.object(at: keys.place(of: key))
+        }
+        if bound.isHeld(by: cached, nowSeconds: surroundings.now()) { return true }
+        // The cache may have yet to hear of a new object.
+        return bound.isHeld(by: try await store.object(key), nowSeconds: surroundings.now())
+    }
+}

@@ -1,0 +1,115 @@
+internal import APIClient
+internal import Planning
+internal import PodModel
+internal import Reconciliation
+internal import ResourceModel
+internal import Runtimes
+
+/// Makes what a pod's sandbox and containers are created from: specifications, volumes and files.
+actor ContainerFactory: VolumeInputs {
+    let node: NodeParts
+    private(set) var pod: JSON
+    private(set) var podAddress: String = ""
+    /// What a volume driver has brought.
+    private(set) var driven: DrivenVolumes?
+    /// Whether the node mounts the ServiceAccount token; nil until that is decided.
+    var automounts: Bool?
+    /// Each with the wall-clock second of its renewal.
+    var tokens: [TokenProjection: (text: String, renewAt: Int64)] = [:]
+    /// Volumes that were given to `fsGroup`.
+    var ownedVolumes: Set<String> = []
+    /// By container ID.
+    var terminationMessages: [String: String] = [:]
+    private var warnings: [PodNote] = []
+    let createdAt: Duration
+    nonisolated let uid: String
+    nonisolated let folder: String
+    /// As the kubelet has it.
+    nonisolated let logFolder: String
+
+    init(_ pod: JSON, on node: NodeParts) {
+        let object: Resource = Resource(pod)
+        (self.pod, self.node, createdAt, uid) = (pod, node, node.now, object.uid)
+        folder = "\(node.settings.dataFolder)/pods/\(object.uid)"
+        logFolder = "\(node.settings.dataFolder)/logs/\(object.namespace)_\(object.name)_\(object.uid)"
+    }
+
+    var settings: NodeSettings { node.settings }
+    var client: ObjectClient { node.client }
+    var runtime: any ContainerRuntime { node.runtime }
+    var hasEngine: Bool { runtime.images != nil }
+
+    func follow(_ life: PodLife) {
+        (pod, podAddress, driven) = (life.pod, life.podAddress, life.volumes)
+    }
+
+    func warnOnce(_ reason: String, _ message: String) { warnings.append(.warning(reason, message)) }
+
+    func takeWarnings() -> [PodNote] { exchange(&warnings, with: []) }
+
+    /// - Throws: why the container must not run on this node.
+    func admit(_ container: JSON, isProcess: Bool, isFirstRun: Bool) async throws {
+        if isProcess, isFirstRun { try await checkHostProcessIsAllowed() }
+        try await checkFields(of: container, isProcess: isProcess)
+    }
+
+    /// Warns of the fields that have no effect here.
+    /// - Throws: one without which the container must not run.
+    private func checkFields(
+        of container: JSON, isProcess: Bool
+    ) async throws(ConfigurationFailure) {
+        let findings = PodFieldSupport.findings(
+            container, of: pod, isProcess: isProcess, hasPodNetwork: hasEngine)
+        if let refusal = findings.first(where: { $0.handling == .refused }) {
+            throw ConfigurationFailure(refusal.message)
+        }
+        for finding in findings { warnOnce("FieldIgnored", finding.message) }
+        guard isProcess, let limits = container["resources"]["limits"] else { return }
+        let name: String = container["name"].stringValue ?? ""
+        let resources: [String: String] = ["MemoryLimits": "memory", "CPULimits": "cpu"]
+        for feature in await runtime.status().features where !feature.isAvailable {
+            guard let resource = resources[feature.name], limits[resource] != nil else { continue }
+            warnOnce(
+                "FieldIgnored",
+                "resources.limits.\(resource) of container \(name) is not enforced: "
+                    + feature.message)
+        }
+    }
+
+    /// From the pod's `imagePullSecrets`, or without any from its ServiceAccount's.
+    func credentials(
+        for image: ImageReference
+    ) async throws(APIFailure) -> [RegistryCredential] {
+        var references: [JSON] = pod.value(at: "spec.imagePullSecrets").arrayValue ?? []
+        if references.isEmpty {
+            let account: JSON? = try await object(
+                "ServiceAccount", InClusterAccess.accountName(of: pod))
+            references = account["imagePullSecrets"].arrayValue ?? []
+        }
+        var logins: [RegistryCredential] = []
+        for name in references.compactMap({ $0["name"].stringValue }) where !name.isEmpty {
+            guard let secret = try await object("Secret", name) else {
+                warnOnce(
+                    "FailedToRetrieveImagePullSecret",
+                    "Unable to retrieve some image pull secrets (\(name)); attempting to pull the "
+                        + "image may not succeed.")
+                continue
+            }
+            logins += RegistryCredential.all(in: secret, for: image)
+        }
+        return logins
+    }
+
+    func secret(_ name: String) async throws(APIFailure) -> [String: String]? {
+        try await object("Secret", name).map {
+            VolumeSources.entries(ofSecret: $0).mapValues { String(decoding: $0, as: UTF8.self) }
+        }
+    }
+
+    func directory(ofClaim name: String) async throws(APIFailure) -> String? {
+        switch try await storage(ofClaim: name) {
+        case .kept(let path)?, .host(let path, _)?: path
+        default: nil
+        }
+    }
+}
