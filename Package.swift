@@ -93,7 +93,7 @@ let base: [Module] = [
     module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
-    module(.base, "TestSupport", .testSupport, exclude: ["free_ports.py"]),
+    module(.base, "TestSupport", .testSupport, exclude: ["Harness"]),
 ]
 
 let store: [Module] = [

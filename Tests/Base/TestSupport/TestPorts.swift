@@ -2,7 +2,7 @@ import Foundation
 import Synchronization
 
 /// Ports for servers that cannot be given port 0. The range is shared with neither the kernel's
-/// ephemeral ports nor free_ports.py, so a port stays free while its server starts or restarts.
+/// ephemeral ports nor harness.py, so a port stays free while its server starts or restarts.
 public enum TestPorts {
     private static let range = 11_000..<21_000
     private static let count = Mutex(Int(getpid()) * 97)

@@ -10,7 +10,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity",
+        "identity", "harness-checks",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

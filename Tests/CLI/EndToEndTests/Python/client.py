@@ -3,14 +3,17 @@
 Usage: client.py KUBECONFIG STORY. Says `ok` at the end of a story in which everything was right.
 """
 
+import os
 import sys
 import threading
-import time
 import uuid
 
 from kubernetes import client, config, dynamic, stream, watch
 from kubernetes.client.exceptions import ApiException
 from kubernetes.leaderelection import electionconfig, leaderelection
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+from harness import until
 
 NAMESPACE = "default"
 
@@ -176,14 +179,15 @@ def custom():
         assert (event["type"], event["object"].metadata.name) == ("ADDED", "nina"), event
         break
     definitions.delete_custom_resource_definition("boats.harbor.example")
-    deadline = time.monotonic() + 60
-    while time.monotonic() < deadline:
+
+    def are_gone():
         try:
             boats.list_namespaced_custom_object(*place)
         except ApiException as failure:
             assert failure.status == 404, failure
-            return
-    raise AssertionError("boats are still served")
+            return True
+
+    until("the end of boats", are_gone)
 
 
 class LeaseLock:
@@ -260,15 +264,16 @@ def electing():
     holder = leases.read_namespaced_lease("leader", NAMESPACE).spec.holder_identity
     assert led == [holder], (led, holder)
     # Somebody else holds it and does not renew it.
-    deadline = time.monotonic() + 60
-    while time.monotonic() < deadline:
+
+    def take_away():
         lease = leases.read_namespaced_lease("leader", NAMESPACE)
         lease.spec.holder_identity = "gone"
         try:
-            leases.replace_namespaced_lease("leader", NAMESPACE, lease)
-            break
+            return leases.replace_namespaced_lease("leader", NAMESPACE, lease)
         except ApiException as failure:
             assert failure.status == 409, failure
+
+    until("a write without a conflict", take_away)
     last(3)
     assert leads.acquire(timeout=100), "nobody took over"
     holder = leases.read_namespaced_lease("leader", NAMESPACE).spec.holder_identity

@@ -19,21 +19,13 @@ import sys
 import time
 import urllib.request
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport")
-from free_ports import free_port
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+from harness import Process, free_port, until
 
 KEELSON, COUNT = sys.argv[1], int(sys.argv[2])
 LOCATION, KEY = "s3://bucket/points", "--encryption-key-file=key"
 CLIENT_URL, PEER_URL = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
 rng = random.Random(22)
-
-
-def until(what, condition):
-    deadline = time.monotonic() + 120
-    while not (found := condition()):
-        assert time.monotonic() < deadline, "timed out waiting for " + what
-        time.sleep(0.02)
-    return found
 
 
 def snapshot(*words):
@@ -74,22 +66,14 @@ class Store:
             "--wal-segment-bytes=1048576", *flags]
 
     def __enter__(self):
-        def is_ready():
-            with open("store.log") as log:
-                text = log.read()
-            assert self.process.poll() is None, text
-            return "ready to serve" in text
-
-        with open("store.log", "w") as log:
-            self.process = subprocess.Popen(self.command + [
-                "--listen-client-urls", self.url, "--advertise-client-urls", self.url,
-                "--listen-peer-urls", PEER_URL], stderr=log, stdout=log)
-        until("the store", is_ready)
+        self.process = Process(self.command + [
+            "--listen-client-urls", self.url, "--advertise-client-urls", self.url,
+            "--listen-peer-urls", PEER_URL], "store.log").await_log("ready to serve")
         return self
 
-    def __exit__(self, *_):
-        self.process.terminate()
-        self.process.wait()
+    def __exit__(self, *outcome):
+        self.process.stop()
+        self.process.__exit__(*outcome)
 
     def __call__(self, path, **fields):
         return json.load(urllib.request.urlopen(

@@ -13,10 +13,13 @@ import threading
 import time
 import traceback
 
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+import harness
+from harness import PATIENCE
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.abspath(HERE + "/../../../..")
 KEELSON, SCRATCH = os.environ["KEELSON"], os.environ["T"]
-PATIENCE = int(os.environ.get("PATIENCE", 180))
 GROUP = "models.keelson.dev/v1alpha1"
 
 
@@ -45,15 +48,7 @@ def at(value, path):
 
 
 def until(condition, pause=0.5):
-    deadline, last = time.monotonic() + PATIENCE, None
-    while time.monotonic() < deadline:
-        try:
-            if last := condition():
-                return last
-        except (OSError, AssertionError, http.client.HTTPException) as error:
-            last = error
-        time.sleep(pause)
-    raise AssertionError(f"not in time; last: {last!r}")
+    return harness.until("a condition", condition, pause, ignoring=(OSError, AssertionError, http.client.HTTPException))
 
 
 def same(found, expected):

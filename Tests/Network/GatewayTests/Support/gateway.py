@@ -9,25 +9,17 @@ import os
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 import unittest
 
 import grpc
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport")
-from free_ports import free_port
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+import harness
+from harness import free_port, until
 
 socket.setdefaulttimeout(120)
-
-
-def until(condition):
-    deadline = time.monotonic() + 120
-    while not (value := condition()):
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.02)
-    return value
 
 
 def is_listening(port):
@@ -110,22 +102,18 @@ class Methods(grpc.GenericRpcHandler):
         return None
 
 
-class Case(unittest.TestCase):
+class Case(harness.Case):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.directory = scratch.name
+        self.directory = self.root
         self.port, self.openai = free_port(), free_port()
         self.servers, self.replicas, self.control = {}, {}, None
         self.start()
 
     def start(self):
-        self.process = subprocess.Popen([os.environ["KEELSON"], "model-gateway", self.directory])
-        self.addCleanup(self.process.wait)
-        self.addCleanup(self.process.kill)
+        self.process = self.spawn("output", [os.environ["KEELSON"], "model-gateway", self.directory])
         self.control = socket.socket(socket.AF_UNIX)
         self.addCleanup(self.control.close)
-        until(lambda: self.control.connect_ex(self.directory + "/control.sock") == 0)
+        self.process.until("the control socket", lambda: self.control.connect_ex(self.directory + "/control.sock") == 0)
         self.statuses = self.control.makefile()
         self.addCleanup(self.statuses.close)
 
@@ -163,12 +151,12 @@ class Case(unittest.TestCase):
             **({"ingress": ingress} if ingress else {}),
         }
         self.control.sendall(json.dumps({"apply": {"_0": self.configuration}}).encode() + b"\n")
-        until(lambda: self.stored() == self.configuration)
+        until("the routes", lambda: self.stored() == self.configuration)
         self.await_listeners()
 
     def await_listeners(self):
         for listener in self.configuration["listeners"]:
-            until(lambda: is_listening(listener["port"]))
+            until("a listener", lambda: is_listening(listener["port"]))
 
     def stored(self):
         try:
@@ -382,8 +370,7 @@ class OpenAI(Case):
 class Lifecycle(Case):
     def test_routes_outlive_the_process(self):
         self.route({"a": 100})
-        self.process.kill()
-        self.process.wait()
+        self.process.crash()
         self.start()
         self.await_listeners()
         self.assertEqual(self.ask(), (200, "a"))
@@ -393,7 +380,7 @@ class Lifecycle(Case):
         address = self.replica("a")["address"]
         client = self.client()
         client.request("POST", "/held", b"")
-        until(lambda: self.servers["a"].seen)
+        until("the request", lambda: self.servers["a"].seen)
         self.route({"b": 100})
         status = self.report(lambda status: self.replica("b")["address"] in status["addressesInUse"])
         self.assertIn(address, status["addressesInUse"])
@@ -405,7 +392,7 @@ class Lifecycle(Case):
         self.route({"a": 100})
         client, old = self.client(), self.process
         client.request("POST", "/held", b"")
-        until(lambda: self.servers["a"].seen)
+        until("the request", lambda: self.servers["a"].seen)
         self.control.sendall(b'{"retire":{}}\n')
         self.statuses.read()
         self.start()

@@ -54,7 +54,7 @@ spec:
   supportedModelFormats: [{name: stub, autoSelect: true}]
   containers:
   - name: server
-    command: [python3, -IS, $ROOT/Tests/Node/ModelServingTests/Scenarios/stand_in.py]
+    command: [python3, -IS, $ROOT/Tests/Models/ModelServingTests/Scenarios/stand_in.py]
     env: [{name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]
     readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 1, timeoutSeconds: 30}
 ---

@@ -21,7 +21,7 @@ for kind in rsa:2048 'ec -pkeyopt ec_paramgen_curve:secp384r1'; do
     start s1 server --api-listen 10.9.0.1:6443 --tls-san api.example,203.0.113.9 --roles store,api
     must k get namespace default
     for name in api.example 203.0.113.9; do must k get namespace default --tls-server-name $name; done
-    must not k get namespace default --tls-server-name other.example
+    must fails_with 'other.example' k get namespace default --tls-server-name other.example
     eventually says 'the CA expires at .*--replace-cluster-ca' k status
     [ "$kind" = rsa:2048 ] || eventually says CertificateExpiring k get events
     [ "$kind" = rsa:2048 ] || eventually says 'keelson_problem.*CertificateExpiring.* 1' k get --raw /metrics

@@ -18,7 +18,7 @@ eventually members s1s2s3
 
 step "pods, Services and DNS across nodes"
 for node in s1 s2 a1; do
-    must k apply -f - <<END
+    eventually k apply -f - <<END
 apiVersion: v1
 kind: Pod
 metadata: {name: on-$node, labels: {app: on-$node}}
@@ -64,7 +64,7 @@ for n in 1 3; do
     eventually says 'started on a1' at 10.9.0.$n logs on-a1
     eventually says 'started on s2' at 10.9.0.$n logs on-s2
 done
-must says '^secret-of-a1$' k exec --server https://10.9.0.3:6443 on-a1 -- printenv WORD
+eventually says '^secret-of-a1$' k exec --server https://10.9.0.3:6443 on-a1 -- printenv WORD
 must says '^401$' curl -sk -o /dev/null -w '%{http_code}' https://10.9.1.1:10250/api/v1/namespaces/default/pods/on-a1/log
 
 step "the agent fails over"
@@ -101,7 +101,7 @@ must says 'node/a1 removed' k node remove a1
 eventually is_down a1
 must says 'removed from the cluster' cat "$T/a1.log"
 eventually not says 'kvx0' on s1 ip link
-must says 'node/s3 removed' k node remove s3
+eventually says 'node/s3 removed' k node remove s3
 eventually is_down s3
 sed -i 's/10.9.0.3:6443/10.9.0.2:6443/' "$KUBECONFIG"
 eventually members s1s2

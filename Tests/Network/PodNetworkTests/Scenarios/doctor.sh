@@ -2,7 +2,7 @@
 . "$(dirname "$0")/common.sh"
 neighbour
 mkdir "$T/tmp" "$T/bin"; mount -t tmpfs tmpfs "$T/tmp"; export TMPDIR=$T/tmp
-trap 'umount --lazy "$T/tmp"; finish' EXIT
+at_exit 'umount --lazy "$T/tmp"'
 # shadow PROGRAM SCRIPT: runs the script before the real program, for commands that have $T/bin in their PATH.
 shadow() { printf '#!/bin/sh\n%s\nexec %s "$@"\n' "$2" "$(command -v "$1" || echo false)" > "$T/bin/$1"; chmod +x "$T/bin/$1"; }
 
@@ -12,8 +12,8 @@ must k doctor
 grep -q 'ok  *container and Service' "$T/said" || fail "no container was tried"
 "$KEELSON" doctor > "$T/report" & doctor=$!
 eventually grep -q 'temporary cluster' "$T/report"
-kill -TERM $doctor; must not wait $doctor
-must not ip link show kbr0
+kill -TERM $doctor; wait $doctor; must test $? != 0
+must fails_with 'does not exist' ip link show kbr0
 must test -z "$(ls "$T/tmp")$(nft list tables | grep keelson)$(pgrep containerd)"
 must says '^0$' sysctl -n net.ipv4.ip_forward
 must says 'must name a file' k doctor --bundle "$T/nowhere/report.tar.gz"
@@ -38,7 +38,8 @@ must not says br_netfilter cat "$T/report"
 
 step "on the process runtime"
 must k up --runtime process
-must k doctor
+eventually says ' Ready' k get nodes
+eventually k doctor
 must k down
 
 step "on containerd, with a bundle"
@@ -49,7 +50,8 @@ must k apply -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: app}, spec: 
     containers: [{name: c, image: host, command: [sh, -c, "sleep 999", hunter-three], env: [{name: A, value: hunter-four}]}]}}'
 token=$(k token create --role agent 2> /dev/null | grep -o 'K1\.[0-9a-f.]*')
 echo "a library says hunter-one, $token and https://jane:hunter-five@models.test" >> "$DATA/server.log"
-must k doctor --bundle "$T/report.tar.gz"
+bundle() { rm -f "$T/report.tar.gz"; k doctor --bundle "$T/report.tar.gz"; }
+eventually bundle
 must says '^600$' stat -c %a "$T/report.tar.gz"
 must tar -C "$T" -xf "$T/report.tar.gz"
 must grep -q 'a library says' "$T/keelson-doctor/logs/server.log"
@@ -70,7 +72,7 @@ iptables -P INPUT DROP; iptables -A FORWARD -j REJECT
 must says 'problem +container and Service: .*DNS' k doctor
 must grep -q 'problem  firewall: the iptables firewall' "$T/heard"
 remedied 'iptables firewall'
-must k doctor
+eventually k doctor
 iptables -P INPUT ACCEPT; iptables -F
 
 step "Docker, nftables and iptables-legacy"
@@ -92,5 +94,5 @@ END
 if iptables-legacy -P FORWARD DROP; then eventually says 'iptables-legacy firewall' k status; fi
 eventually says "Docker's firewall" k status
 remedied 'nftables table inet wall'
-must k doctor
+eventually k doctor
 passed

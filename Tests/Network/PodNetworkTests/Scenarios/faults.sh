@@ -5,7 +5,7 @@ HISTORY=$2 DURATION=${3:-60}; RANDOM=${4:-1}
 plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 0 4
 flags() { echo "--api-listen 10.9.0.$1:6443 --listen-client-urls http://10.9.0.$1:2379 --runtime containerd"; }
 disk() { mkdir -p "$T/s$1/member" && mount -t tmpfs -o size=400m,mode=700 tmpfs "$T/s$1/member"; }
-trap 'umount -l "$T"/s?/member; finish' EXIT
+at_exit 'umount -l "$T"/s?/member'
 ctl() { ETCDCTL_API=3 etcdctl --dial-timeout 1s --command-timeout 2s "$@"; }
 ENDPOINTS="http://10.9.0.1:2379 http://10.9.0.2:2379 http://10.9.0.3:2379"
 leader() { ctl --endpoints "${ENDPOINTS// /,}" endpoint status 2> /dev/null | sed -n 's/.*0\.\(.\):2379,.*B, true.*/\1/p' | grep -m1 .; }
@@ -15,7 +15,7 @@ disk 1; start s1 server $(flags 1)
 cp "$KUBECONFIG" "$T/admin"; cp "$T/s1/pki/ca.crt" "$T/ca"; export KUBECONFIG=$T/admin
 for n in 2 3; do disk $n; launch s$n $(invitation server) $(flags $n); done
 start a1 $(invitation agent); await s2; await s3
-must k apply -f - <<END
+eventually k apply -f - <<END
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: unique}
@@ -46,7 +46,7 @@ kind: Service
 metadata: {name: web}
 spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
 END
-web=http://$(field service/web .spec.clusterIP)
+eventually field service/web .spec.clusterIP; web=http://$(cat "$T/said")
 for n in 1 2 3; do eventually on s$n $CURL --max-time 2 "$web"; touch "$T/serves$n"; done
 eventually says '^3$' field statefulset/unique .status.readyReplicas
 eventually test -e "$T/unique-2"
@@ -104,11 +104,11 @@ echo "$(wc -l < "$T/responses") Service requests"; cat "$T/verdict"
 # Reported, not asserted: it depends on the machine's load. The election timeout is the default, 1 s.
 awk '/^first write/ { printf "p99 of the first write: %.2f election timeouts (goal: at most 2)\n", $(NF - 1) / 1000 }' "$T/verdict"
 must test $verdict = 0
-must not cat "$T/duplicates"
-must not cat "$T/unserved"
+must fails_with 'No such file' cat "$T/duplicates"
+must fails_with 'No such file' cat "$T/unserved"
 eventually says '^3$' field statefulset/unique .status.readyReplicas
 step "nothing leaks"
-must k delete statefulset/unique pod/web service/web
+eventually k delete --ignore-not-found statefulset/unique pod/web service/web
 eventually says 'No resources' k get pods
 leftovers() {
     ps -e -o args= | grep -E '^(sleep 99999|python3 .*peer.py)'

@@ -33,9 +33,9 @@ keys two; start $encrypted --audit-log-path "$T/audit"
 must says c3dvcmRmaXNo field secret/early .data.word
 
 step "the audit log"
-must not k get secret late --as jane
+must fails_with Forbidden k get secret late --as jane
 must k create secret generic audited --from-literal word=swordfish
-must python3 -IS - "$T/audit" <<'END'
+eventually python3 -IS - "$T/audit" <<'END'
 import json, sys
 text = open(sys.argv[1]).read()
 assert "c3dvcmRmaXNo" not in text

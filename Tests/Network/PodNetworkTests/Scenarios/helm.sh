@@ -17,5 +17,5 @@ must says 'Phase: +Succeeded' helm test site --timeout 180s
 must helm upgrade site "$T/chart" --set replicaCount=2 --wait --timeout 180s
 must says '^2$' field deployment/site-chart .status.readyReplicas
 must helm uninstall site --wait --timeout 180s
-must not k get deployment/site-chart
+must fails_with NotFound k get deployment/site-chart
 passed

@@ -22,7 +22,7 @@ start $server
 eventually says 127.0.0.1 on s1 "$KEELSON" get nodes -o wide
 move s1 0 1; point 10.9.0.1
 eventually says '^10.9.0.1$' address s1
-must says 'containerd' field node/s1 .status.nodeInfo.containerRuntimeVersion
+eventually says 'containerd' field node/s1 .status.nodeInfo.containerRuntimeVersion
 must test "$(field node/s1 .status.nodeInfo.osImage)" = "$(. /etc/os-release; echo "$PRETTY_NAME")"
 eventually says 'join https://10.9.0.1:6443' k token create
 join=$(invitation agent)

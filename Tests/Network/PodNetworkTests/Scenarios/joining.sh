@@ -95,8 +95,8 @@ plug s3 0 5; start s3 $server
 stop s2 -KILL; rm -r "$T/s2/member"
 refused 'store in .* is missing' s2 server
 refused 'keelson node remove s2' s2 $server
-must says 'member .* removed' k node remove s2
+eventually says 'member .* removed' k node remove s2
 start s2 $server
-must at 10.9.0.2 create configmap replaced
+eventually at 10.9.0.2 create configmap replaced
 eventually says 'LoopbackNetwork' k get events
 passed

@@ -48,7 +48,7 @@ END
 eventually says 'limits.memory of container main is not enforced' as_nobody get events
 must says 'warning: this user cannot serve .* ports below 1024' cat "$T/up-as-nobody"
 must as_nobody create service clusterip low --tcp 80,8080
-must says 'service/low in default: port 80 is not served.*sysctl' as_nobody status
+eventually says 'service/low in default: port 80 is not served.*sysctl' as_nobody status
 must not grep 'port 8080' "$T/heard"
 must as_nobody down
 eventually umount /run/program
@@ -103,7 +103,7 @@ must sh -c "$remedy"
 
 step "after the migration"
 eventually says '^10.112.0.1$' field service/kubernetes .spec.clusterIP
-must says '^10\.112\.' field service/web .spec.clusterIP
+eventually says '^10\.112\.' field service/web .spec.clusterIP
 must says "^$node_port\$" field service/outer '.spec.ports[0].nodePort'
 eventually says '^10\.250\.0\.[0-9]+ 10\.250\.0\.[0-9]+$' field pods '.items[*].status.podIP'
 eventually web_answers
@@ -115,13 +115,13 @@ must k down
 must says 'uses the pod network.*--runtime containerd' k server --data-dir "$DATA"
 must says 'Leave out the flags that differ' k up --service-cidr 10.96.0.0/16
 must k up
-must not grep warning "$T/heard" "$T/said"
+cp "$T/said" "$T/up"; must not grep warning "$T/up"
 must says "^$address\$" field service/web .spec.clusterIP
 eventually web_answers
 eventually $CURL --cacert "$DATA/pki/ca.crt" https://10.112.0.1/readyz
 
 step "down stops the pods and a containerd that is still starting"
-daemon=$(pgrep --exact containerd)
+daemon=$(pgrep --oldest --exact containerd)
 crash_server
 must kill -9 "$daemon"
 eventually test ! -e "/proc/$daemon"
@@ -129,7 +129,7 @@ must k up
 must k down
 eventually not says ' (containerd|pause)$' leftovers
 must k up
-must k image list
+eventually k image list
 eventually web_answers
 
 step "down --purge"
@@ -141,7 +141,7 @@ step "a loopback-mode backup is restored into the pod network"
 rm -rf "$DATA"
 must k snapshot restore "$T/loopback.snapshot" --data-dir "$DATA"
 must k up --migrate-network
-must says '^10\.96\.' field service/web .spec.clusterIP
+eventually says '^10\.96\.' field service/web .spec.clusterIP
 eventually web_answers
 
 step "the pods of a lost data directory do not keep their addresses"

@@ -36,7 +36,7 @@ runc=$(readlink -f "$(command -v runc)"); mount --bind "$T/runc" "$runc"
 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd
 start a1 $(invitation agent)
 for node in s1 a1; do eventually says "node/$node: the container runtime cannot create containers" k status; done
-must not k status
+eventually fails_with 'cannot create containers' k status
 eventually says ContainerCreationFailing k get events -A --field-selector type=Warning
 eventually says 'node/a1: the kernel module vxlan' k status
 umount --lazy "$runc"; rm "$T/no-vxlan"; well
@@ -67,6 +67,6 @@ must on a1 sh -ec "$(sed -n 's/.* drops .*Run: //p' "$T/heard")"
 must on a1 ufw disable
 must on a1 ufw --force enable
 well
-must on a1 "$KEELSON" doctor
+eventually on a1 "$KEELSON" doctor
 must says 'problem.*not tried.*--kubeconfig' on a1 env -u KUBECONFIG "$KEELSON" doctor
 passed

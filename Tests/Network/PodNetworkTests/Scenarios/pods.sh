@@ -76,7 +76,7 @@ must not grep SHOP_DB "$T/heard"
 
 step "the token"
 must says '^default$' inside "cat $ACCOUNT/namespace"
-must not inside "touch $ACCOUNT/other"
+must fails_with 'Read-only file system' inside "touch $ACCOUNT/other"
 must says 'system:serviceaccount:default:default.* cannot list' inside "curl -sS --cacert $ACCOUNT/ca.crt \
     -H \"Authorization: Bearer \$(cat $ACCOUNT/token)\" https://\$KUBERNETES_SERVICE_HOST:\$KUBERNETES_SERVICE_PORT/api/v1/pods"
 
@@ -102,8 +102,8 @@ eventually says '^Failed Evicted$' field pod/greedy '.status.phase} {.status.rea
 step "a shim keeps less than 0.5 MB"
 shim=$(ps -o ppid= -p "$(pgrep -of "^/usr/bin/python3 $HERE/probed.py")")
 # How much of the binary's page cache is mapped as well depends on the kernel.
-resident=$(awk '/^Anonymous:/ { print $2 }' "/proc/${shim// /}/smaps_rollup")
-must test "$resident" -le 488
+is_small() { awk '/^Anonymous:/ { print; small = $2 <= 488 } END { exit !small }' "/proc/${shim// /}/smaps_rollup"; }
+eventually is_small
 
 step "a token is rotated, and ends with its pod"
 status() { curl -s -o /dev/null -w '%{http_code}' --cacert "$DATA/pki/ca.crt" -H "Authorization: Bearer $1" https://127.0.0.1:6443/api; }

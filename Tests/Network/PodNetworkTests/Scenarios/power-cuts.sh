@@ -24,7 +24,7 @@ power_on() {
     must k up --runtime containerd --eviction-hard '' $MIRROR
 }
 power_off() { k down --purge > /dev/null 2>&1; umount -l "$T/.keelson"; }
-trap 'power_off; umount -l "$T/cuts"; finish' EXIT
+at_exit 'power_off; umount -l "$T/cuts"'
 # cut NAME: a copy during which nothing was written is the disk at one moment.
 cut_power() {
     local device counts

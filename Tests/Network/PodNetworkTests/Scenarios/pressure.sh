@@ -2,7 +2,7 @@
 . "$(dirname "$0")/machines.sh"
 plug s1 0 1
 mkdir "$T/s1" "$T/scratch" && mount -t tmpfs -o size=200m,mode=700 tmpfs "$T/s1"
-trap 'umount -l "$T/s1"; finish' EXIT
+at_exit 'umount -l "$T/s1"'
 pod() {
     must k create -f - <<< "{apiVersion: v1, kind: Pod, metadata: {name: $1}, spec: {volumes: [{name: v, emptyDir: {}}],
         containers: [{name: c, image: host, command: [sh, -c, '$2; exec sleep 999'],

@@ -34,13 +34,13 @@ for n in $(seq $made); do eventually k delete configmap "big-$n" --ignore-not-fo
 eventually recorded StoreAlarm NOSPACE
 eventually not raised StoreAlarm 1 2 3
 eventually k label --overwrite namespace default written=yes
-must not recorded JobFailing 'alarm of member'
+must not says 'alarm of member' k get events --field-selector type=Warning,reason=JobFailing
 
 step "a job that keeps failing"
 block() { rm -rf "$T/backups"; echo > "$T/backups"; }
 eventually block
 eventually says "server .*: backup failed: .*$T/backups.*log" k status
-must not k status
+eventually fails_with 'backup failed' k status
 eventually raised JobFailing 1
 eventually recorded JobFailing 'backup failed'
 passed

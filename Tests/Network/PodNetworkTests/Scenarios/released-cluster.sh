@@ -9,15 +9,11 @@ plug s1 0 1; plug s2 0 2; plug a1 1 1
 declare -A COMMAND=([s1]='server --api-listen 10.9.0.1:6443 --runtime containerd'
     [s2]='server --runtime containerd' [a1]='agent --runtime containerd')
 
-import_image() {
-    must "$ROOT/manifests/quickstart/containers/build-image" "$T/hello.tar"
-    for node in s1 s2 a1; do eventually k image import --data-dir "$T/$node" "$T/hello.tar"; done
-}
 form_cluster() {
     start s1 ${COMMAND[s1]}
     start s2 $(invitation server); start a1 $(invitation agent)
     eventually ready_nodes 3
-    import_image
+    import_hello
     must k apply -f "$HERE/released.yaml"
     eventually says '^1$' field job/once .status.succeeded
 }

@@ -33,7 +33,7 @@ END
 step "the machines start without a token"
 for node in s1 s2 a1; do launch $node ${COMMAND[$node]}; done
 for node in s1 s2 a1; do await $node; done
-import_image
+import_hello
 serves 2
 eventually ready_nodes 3
 eventually says '10.9.0.2:6443 is healthy' k endpoint health --cluster

@@ -47,7 +47,7 @@ eventually valid_on 500
 
 step "day 400: the first certificates have expired, and new connections work"
 touch "$T/400"
-must not k get namespace default --kubeconfig "$T/first"
+must fails_with 'expired|Unauthorized|logged in' k get namespace default --kubeconfig "$T/first"
 # The first server and the agent keep running, so they must use what they renewed.
 stop s2 -KILL; start s2 server
 eventually k label --overwrite namespace default day=400

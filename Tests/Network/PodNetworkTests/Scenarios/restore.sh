@@ -21,7 +21,7 @@ stop s3 -KILL
 eventually says '10.9.0.2:6443 is healthy' k endpoint health --cluster
 for command in health status hashkv; do
     eventually says '10.9.0.3:6443' k endpoint $command --cluster
-    must not k endpoint $command --cluster
+    must fails_with '10.9.0.3:6443' k endpoint $command --cluster
 done
 
 step "volumes"

@@ -108,8 +108,8 @@ step "pods leave with the node's address, and nothing for the cluster's ranges l
 on outside $PEER serve outside &
 eventually says '^outside 192.0.2.2$' on c $CURL http://192.0.2.1:8080
 for address in 10.96.200.1 10.244.200.1; do
-    must not on c $CURL --max-time 2 "http://$address"
-    must not $CURL --max-time 2 "http://$address"
+    must fails_with 'curl: \((7|28)\)' on c $CURL --max-time 2 "http://$address"
+    must fails_with 'curl: \((7|28)\)' $CURL --max-time 2 "http://$address"
 done
 must says 'packets 0 ' on outside nft list counter ip watch leaks
 
@@ -135,5 +135,5 @@ eventually on c $CURL --max-time 1 "http://$WEB"
 step "a deleted Service leaves no rule"
 must k delete service web
 eventually not says "$WEB|30080" nft list ruleset
-must not says 'cannot set up' cat "$DATA/server.log" "$DATA/server.log.1"
+must not says 'cannot set up' cat "$DATA"/server.log*
 passed

@@ -50,7 +50,7 @@ step "shutdown"
 must inside systemd-run --unit network-stand-in --property Before=network.target --property Wants=network.target \
     --remain-after-exit --property 'ExecStop=/bin/sh -c "echo network down >> /notes/log; pgrep -l \"pause|containerd|keelson\" >> /notes/log; true"' true
 must inside systemctl start --no-block poweroff.target --job-mode=replace-irreversibly
-eventually not kill -0 "$boot"
+eventually test ! -e "/proc/$boot"
 notes=$(grep -v ' up$' <&8 | paste -sd ,)
 for order in 'web hook.*web signal.*sidecar hook.*sidecar signal.*critical hook' 'host hook.*host signal.*critical hook' \
     'stubborn hook.*stubborn signal.*critical hook,critical signal,network down$'; do

@@ -6,11 +6,10 @@ halt() {
         find /sys/fs/cgroup -depth -type d -path "*/$group*" -exec rmdir {} + 2> /dev/null && break
         sleep 0.2
     done
-    finish
 }
 mkdir "$T/machine"
 bash "$HERE/systemd-boot.sh" "$T/machine" "$group" &
 boot=$!
-trap halt EXIT
+at_exit halt
 inside() { nsenter --all --target "$(pgrep --parent "$boot" --exact systemd)" env HOME=/root "$@"; }
 eventually says '^running$' inside systemctl is-system-running

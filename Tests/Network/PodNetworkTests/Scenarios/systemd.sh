@@ -54,7 +54,7 @@ must inside dpkg --install /tmp/keelson.deb
 must inside systemctl is-active keelson-server
 must inside dpkg --remove keelson
 eventually not inside pgrep 'keelson|containerd|pause|httpd'
-must not inside ip link show kbr0
+must fails_with 'does not exist' inside ip link show kbr0
 must not says keelson inside ls /etc/systemd/system/multi-user.target.wants
 must inside test -d $D/member
 passed

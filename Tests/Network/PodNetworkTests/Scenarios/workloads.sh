@@ -76,12 +76,14 @@ END
 hook Mutating stamp 'timeoutSeconds: 30'
 hook Validating deny 'timeoutSeconds: 30'
 hook Validating hang 'timeoutSeconds: 1'
-eventually kubectl create configmap stamp
+# Dry runs, since an attempt before the server has seen its webhook would take the name.
+eventually says stamped kubectl create configmap stamp --dry-run=server -o yaml
+must kubectl create configmap stamp
 must says '^yes$' field configmap/stamp .data.stamped
-eventually says 'admission webhook "deny.example.org" denied the request: not today' kubectl create configmap deny
-eventually says 'failed calling webhook "hang.example.org".*timeout=1s": context deadline exceeded' kubectl create configmap hang
+eventually says 'admission webhook "deny.example.org" denied the request: not today' kubectl create configmap deny --dry-run=server
+eventually says 'failed calling webhook "hang.example.org".*timeout=1s": context deadline exceeded' kubectl create configmap hang --dry-run=server
 hook Validating hang 'timeoutSeconds: 1, failurePolicy: Ignore'
-must kubectl create configmap hang
+eventually kubectl create configmap hang
 
 step "anti-affinity, another scheduler, and volumes that cannot be mounted"
 deployment apart 2 "$SLEEP" 'affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: apart}}}]}}'

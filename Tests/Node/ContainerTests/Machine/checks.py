@@ -2,19 +2,17 @@
 
 import http.client
 import os
-import time
+import sys
 from collections.abc import Callable
 from typing import TypeVar
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+from harness import Failure, until
 
 # An emulated machine on a busy host is slow. Only a failing test spends this.
 PATIENCE_SECONDS: int = int(os.environ.get("PATIENCE", "600"))
 
 Value = TypeVar("Value")
-
-
-class Failure(Exception):
-    pass
-
 
 # What a machine that is starting, stopping or broken causes.
 ERRORS: tuple[type[Exception], ...] = (Failure, OSError, http.client.HTTPException)
@@ -45,14 +43,4 @@ def expect_in(wanted: str, text: str) -> None:
 
 def eventually(what: str, attempt: Callable[[], Value | None], pause: float = 1) -> Value:
     """Repeats the attempt until it returns something true."""
-    deadline: float = time.monotonic() + PATIENCE_SECONDS
-    while True:
-        last: object
-        try:
-            last = result = attempt()
-            if result:
-                return result
-        except ERRORS as error:
-            last = error
-        expect(time.monotonic() < deadline, f"not in time: {what}; the last attempt gave: {last}")
-        time.sleep(pause)
+    return until(what, attempt, pause, ignoring=ERRORS, patience=PATIENCE_SECONDS)

@@ -3,7 +3,6 @@
 import json
 import os
 import ssl
-import subprocess
 import unittest
 import urllib.request
 
@@ -27,24 +26,16 @@ class Move(Case):
     def serve(self, store):
         self.port = free_port()
         certificate, key = self.server
-        with open(self.root + "/kube.log", "a") as log:
-            server = subprocess.Popen([
-                os.environ["TOOLS"] + "/kubernetes/bin/kube-apiserver", "--etcd-servers=" + store.url,
-                "--bind-address=127.0.0.1", f"--secure-port={self.port}", "--tls-cert-file=" + certificate,
-                "--tls-private-key-file=" + key, "--service-account-issuer=https://kubernetes.default.svc",
-                "--service-account-key-file=" + certificate, "--service-account-signing-key-file=" + key,
-                "--token-auth-file=" + self.write("tokens", 'secret,admin,1,"system:masters"\n'),
-                "--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24",
-                "--advertise-address=192.0.2.1"], stdout=log, stderr=log)
-        self.addCleanup(server.wait)
-        self.addCleanup(server.kill)
-
-        def is_ready():
-            try:
-                return self.ask("readyz") == "ok" and "kubernetes" in self.ask("api/v1/services")
-            except OSError:
-                return False
-        until("kube-apiserver", is_ready)
+        server = self.spawn("kube", [
+            os.environ["TOOLS"] + "/kubernetes/bin/kube-apiserver", "--etcd-servers=" + store.url,
+            "--bind-address=127.0.0.1", f"--secure-port={self.port}", "--tls-cert-file=" + certificate,
+            "--tls-private-key-file=" + key, "--service-account-issuer=https://kubernetes.default.svc",
+            "--service-account-key-file=" + certificate, "--service-account-signing-key-file=" + key,
+            "--token-auth-file=" + self.write("tokens", 'secret,admin,1,"system:masters"\n'),
+            "--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24",
+            "--advertise-address=192.0.2.1"])
+        server.until("kube-apiserver", lambda: self.ask("readyz") == "ok" and "kubernetes" in self.ask("api/v1/services"),
+                     ignoring=OSError)
         return server
 
     def objects(self):

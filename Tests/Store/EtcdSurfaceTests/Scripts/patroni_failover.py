@@ -5,7 +5,6 @@ import os
 import pwd
 import shutil
 import signal
-import subprocess
 import unittest
 
 from stores import Case, free_port, run, until
@@ -37,10 +36,9 @@ class Node:
             nobody = pwd.getpwnam("nobody")
             account = {"user": nobody.pw_uid, "group": nobody.pw_gid}
             shutil.chown(self.home, **account)
-        with open(f"{case.root}/{name}.log", "w") as log:
-            self.process = subprocess.Popen(
-                ["/usr/bin/python3", "-B", "-m", "patroni", settings], cwd=self.home, stdout=log, stderr=log,
-                env={"PYTHONPATH": TOOLS + "/patroni", "PATH": "/usr/bin:/bin", "HOME": self.home}, **account)
+        self.process = case.spawn(
+            name, ["/usr/bin/python3", "-B", "-m", "patroni", settings], cwd=self.home,
+            env={"PYTHONPATH": TOOLS + "/patroni", "PATH": "/usr/bin:/bin", "HOME": self.home}, **account)
         case.addCleanup(self.crash)
 
     def sql(self, statement):
@@ -50,8 +48,7 @@ class Node:
 
     def crash(self):
         """Ends Patroni without a word to the store, so that its lease must expire."""
-        self.process.kill()
-        self.process.wait()
+        self.process.crash()
         try:
             with open(self.home + "/data/postmaster.pid") as file:
                 os.kill(int(file.readline()), signal.SIGQUIT)

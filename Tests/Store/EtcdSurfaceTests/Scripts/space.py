@@ -2,7 +2,6 @@
 
 import glob
 import os
-import subprocess
 import unittest
 
 from stores import KEELSON, PATIENCE, Case, Store, b64, free_port, run, until
@@ -29,19 +28,10 @@ class Space(Case):
         self.assertEqual(store.must("get", "k7", "--print-value-only"), "v" * 500)
 
     def test_a_server_reports_a_full_quota_starts_with_it_and_recovers(self):
-        log = self.root + "/log"
-
         def start():
-            with open(log, "w") as output:
-                server = subprocess.Popen(
-                    [KEELSON, "server", "--roles=store,api", f"--data-dir={self.root}/d",
-                     f"--api-listen=127.0.0.1:{port}", "--quota-backend-bytes=6000000",
-                     "--wal-segment-bytes=1048576"], stdout=output, stderr=output)
-            self.addCleanup(server.wait)
-            self.addCleanup(server.kill)
-            until("the server", lambda: server.poll() is not None or run("grep", "-q", "kubeconfig", log)[0] == 0)
-            self.assertIsNone(server.poll(), run("cat", log)[1])
-            return server
+            return self.spawn("server", [
+                KEELSON, "server", "--roles=store,api", f"--data-dir={self.root}/d", f"--api-listen=127.0.0.1:{port}",
+                "--quota-backend-bytes=6000000", "--wal-segment-bytes=1048576"]).await_log("kubeconfig")
 
         def keelson(*words):
             return run(KEELSON, *words)

@@ -11,8 +11,9 @@ import sys
 import tempfile
 import time
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../../Base/TestSupport")
-from free_ports import free_port
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../../Base/TestSupport/Harness")
+from harness import Process, free_port
+from harness import until as until
 
 ROOT = pathlib.Path(__file__).resolve().parents[5]
 TOOLS = pathlib.Path(os.environ.get("KEELSON_TOOLS_DIR", ROOT / ".build/tools"))
@@ -73,15 +74,8 @@ def prefix(group_version):
     return ("/apis/" if "/" in group_version else "/api/") + group_version
 
 
-@contextlib.contextmanager
 def process(command, directory):
-    with open(f"{directory}/log", "ab") as log:
-        child = subprocess.Popen([str(word) for word in command], stdout=log, stderr=log)
-    try:
-        yield child
-    finally:
-        child.kill()
-        child.wait()
+    return Process(command, f"{directory}/log")
 
 
 @contextlib.contextmanager
@@ -91,20 +85,15 @@ def scratch():
         yield directory
 
 
-def wait_until_ready(port, child, directory, *others):
+def wait_until_ready(port, child, *others):
     server = Server(port)
     server.processes = [child, *others]
     start = time.monotonic()
-    deadline = start + 300
-    while child.poll() is None and time.monotonic() < deadline:
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            paths = ["/readyz", "/api/v1/namespaces/default"]
-            if all(server.request("GET", path)[0] == 200 for path in paths):
-                server.ready_seconds = time.monotonic() - start
-                return server
-        time.sleep(max(0.005, (time.monotonic() - start) / 50))
-    log = pathlib.Path(directory, "log").read_text(errors="replace")
-    raise RuntimeError(f"{child.args[0]} did not become ready:\n{log[-3000:]}")
+    paths = ["/readyz", "/api/v1/namespaces/default"]
+    child.until("readiness", lambda: all(server.request("GET", path)[0] == 200 for path in paths),
+                pause=0.01, ignoring=(OSError, http.client.HTTPException), patience=300)
+    server.ready_seconds = time.monotonic() - start
+    return server
 
 
 @contextlib.contextmanager
@@ -130,7 +119,7 @@ def kubernetes(syncs=False):
             "--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook,"
             "TaintNodesByCondition"]
         with process(etcd, directory) as store, process(apiserver, directory) as child:
-            yield wait_until_ready(port, child, directory, store)
+            yield wait_until_ready(port, child, store)
 
 
 @contextlib.contextmanager
@@ -141,4 +130,4 @@ def keelson(program):
         command = [program, "server", "--roles", "store,api", "--data-dir", f"{directory}/data",
                    "--api-listen", f"127.0.0.1:{port}", "--token-auth-file", f"{directory}/tokens"]
         with process(command, directory) as child:
-            yield wait_until_ready(port, child, directory)
+            yield wait_until_ready(port, child)

@@ -8,7 +8,6 @@ import json
 import pathlib
 import re
 import sys
-import time
 
 import servers
 
@@ -20,15 +19,11 @@ DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 PODS = "/api/v1/namespaces/default/pods"
 
 
-def wait_for(what, condition, log):
-    deadline = time.monotonic() + 300
-    while not condition():
-        if time.monotonic() > deadline:
-            sys.exit(f"timed out waiting for {what}\n{log.read_text()[-6000:]}")
-        time.sleep(0.3)
+def wait_for(what, condition):
+    servers.until(what, condition, pause=0.3, patience=300)
 
 
-def run_deployment(server, log):
+def run_deployment(server):
     room = {"cpu": "4", "memory": "8Gi", "pods": "110"}
     node = {"metadata": {"name": "one"}, "status": {
         "capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}}
@@ -46,16 +41,16 @@ def run_deployment(server, log):
         return server.get(PODS)["items"]
 
     wait_for("three scheduled pods",
-             lambda: [pod["spec"].get("nodeName") for pod in pods()] == ["one"] * 3, log)
+             lambda: [pod["spec"].get("nodeName") for pod in pods()] == ["one"] * 3)
     for pod in pods():
         server.request(
             "PATCH", f"{PODS}/{pod['metadata']['name']}/status",
             {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}},
             "application/strategic-merge-patch+json")
     wait_for("the Deployment's status", lambda: server.get(DEPLOYMENTS + "/web")
-             .get("status", {}).get("readyReplicas") == 3, log)
+             .get("status", {}).get("readyReplicas") == 3)
     server.request("DELETE", DEPLOYMENTS + "/web")
-    wait_for("garbage collection", lambda: not pods(), log)
+    wait_for("garbage collection", lambda: not pods())
 
 
 def main(program):
@@ -77,7 +72,7 @@ def main(program):
                 [servers.KUBE_APISERVER.with_name(name), f"--kubeconfig={kubeconfig}",
                  "--secure-port=0", "--leader-elect-lease-duration=300s",
                  "--leader-elect-renew-deadline=240s", *flags], directory))
-        run_deployment(server, log)
+        run_deployment(server)
         complaints = [line for line in log.read_text().splitlines() if MISSING.search(line)]
         if complaints:
             sys.exit("\n".join(complaints[:20]))
