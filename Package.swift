@@ -99,7 +99,7 @@ let base: [Module] = [
     module(.base, "CertificatesTests", .liveTests, "Certificates HostSystem Primitives"),
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
-    module(.base, "TestSupport", .testSupport, exclude: ["free_ports.py"]),
+    module(.base, "TestSupport", .testSupport, exclude: ["Harness"]),
 ]
 
 let store: [Module] = [
