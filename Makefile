@@ -246,7 +246,7 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 test-build: test-deps ## Builds the tests of `make test`
 	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier websites' $(BUILD) $(WHOLE) --build-tests
 
-check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|backup|cli)
+check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|models|backup|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA) $(if $(filter $(BINARY_USERS) EndToEndTests,$(AREA)),keelson) \
 	    $(if $(filter cli EndToEndTests,$(AREA)),copier websites KeelsonOperatorTesting))
@@ -444,7 +444,7 @@ benchmark-reconcile: ## Measures pods from manifest to process; as root (ONLY=na
 
 benchmark-gateway: test-deps $(if $(KEELSON),,keelson) ## Measures the model gateway beside nginx; as root (ONLY=part)
 	@$(call install,nginx-light wrk)
-	bash Tests/Node/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark $(ONLY)
+	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark $(ONLY)
 
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)

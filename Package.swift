@@ -91,12 +91,11 @@ let base: [Module] = [
         "CTLS Certificates NIOCore NIOEmbedded NIOHTTP1 NIOPosix NIOTLS Primitives Transport Wire"),
     module(
         .base, "HTTPClientTests", .liveTests,
-        "HTTPClient HostSystem Primitives",
+        "HTTPClient Primitives",
         exclude: ["Support/server.py"]),
-    module(
-        .base, "MockS3", .testSupport, "HTTPClient HostSystem ObjectStorage", exclude: ["s3.py"]),
+    module(.base, "MockS3", .testSupport, "HTTPClient ObjectStorage", exclude: ["s3.py"]),
     module(.base, "ObjectStorageTests", .liveTests, "HTTPClient MockS3 ObjectStorage Primitives"),
-    module(.base, "CertificatesTests", .liveTests, "Certificates HostSystem Primitives"),
+    module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
     module(.base, "TestSupport", .testSupport, exclude: ["Harness"]),
@@ -156,11 +155,11 @@ let store: [Module] = [
     module(
         .store, "EtcdClientTests", .liveTests,
         """
-        Environment EtcdAPI EtcdClient EtcdServer HostSystem Logging NIOCore Primitives
-        ReplicatedStore Storage StoreCommands StoreModel Transport Wire
+        Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
+        StoreCommands StoreModel Transport Wire
         """),
-    module(.store, "EtcdSurfaceTests", .liveTests, "HostSystem", exclude: ["Scripts"]),
-    module(.store, "HostileTests", .liveTests, "CNGHTTP2 HostSystem Primitives Wire"),
+    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"]),
+    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire"),
 ]
 
 let api: [Module] = [
@@ -202,16 +201,16 @@ let api: [Module] = [
     module(.api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
-    module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),
+    module(.api, "AuthorizationTests", .tests, "Authorization Kinds ModelKinds ResourceModel"),
     module(.api, "PatchingTests", .tests, "Patching Primitives ResourceModel"),
-    module(.api, "KindsTests", .tests, "Admission Kinds ResourceModel"),
+    module(.api, "KindsTests", .tests, "Admission Kinds ModelKinds ResourceModel"),
     module(.api, "ObjectCodingTests", .tests, "Kinds ObjectCoding Primitives ResourceModel Wire"),
     module(.api, "APIClientTests", .liveTests, "APIClient Primitives ResourceModel"),
     module(.api, "ManifestsTests", .tests, "Manifests Primitives ResourceModel"),
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Certificates EtcdServer HostSystem Logging ModelKinds NIOCore NIOPosix Primitives
+        APIServer Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix Primitives
         ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
@@ -258,10 +257,10 @@ let controllers: [Module] = [
         """),
     module(
         .controllers, "PlanningSupport", .testSupport,
-        "Admission Environment Kinds Planning Primitives ResourceModel"),
+        "Admission Environment Kinds ModelKinds Planning Primitives ResourceModel"),
     module(
         .controllers, "PlanningTests", .tests,
-        "Environment ModelPlanning Planning Primitives ResourceModel ZoneDatabase"),
+        "Environment ModelPlanning Planning PlanningSupport Primitives ResourceModel ZoneDatabase"),
     module(
         .controllers, "ReconciliationTests", .liveTests,
         "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
@@ -346,14 +345,14 @@ let network: [Module] = [
         """,
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .liveTests, "HostSystem", exclude: ["Support/gateway.py"]),
+    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
         "NIOCore NIOPosix Primitives ServiceModel ServiceProxy"),
     module(
         .network, "NameServerTests", .liveTests,
-        "HostSystem NIOCore NIOPosix NameServer NameService Primitives ServiceModel"),
+        "NIOCore NIOPosix NameServer NameService Primitives ServiceModel"),
 ]
 
 let backup: [Module] = [
@@ -375,9 +374,8 @@ let backup: [Module] = [
     module(
         .backup, "BackupsTests", .liveTests,
         """
-        BackupArchive BackupService Backups Environment EtcdServer HostSystem Logging MVCC MockS3
-        ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
-        StoreModel
+        BackupArchive BackupService Backups Environment EtcdServer Logging MVCC MockS3 ObjectStorage
+        Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage StoreModel
         """),
 ]
 
@@ -409,13 +407,17 @@ let models: [Module] = [
         ResourceModel
         """,
         release: "-enforce-exclusivity=unchecked"),
-    module(.models, "ModelKindsTests", .tests),
+    module(.models, "ModelKindsTests", .tests, "ModelKinds ResourceModel"),
     module(.models, "ModelRoutingTests", .tests, "GatewayModel ModelRouting"),
     module(
         .models, "ModelPlanningTests", .tests,
-        "GatewayModel ModelKinds ModelPlanning ModelRouting Planning Primitives ResourceModel"),
+        """
+        GatewayModel ModelKinds ModelPlanning ModelRouting Planning PlanningSupport Primitives
+        ResourceModel
+        """),
     module(
-        .models, "ModelSourcesTests", .tests, "ModelKinds ModelSources Primitives ResourceModel"),
+        .models, "ModelSourcesTests", .tests,
+        "ModelKinds ModelSources PodModel Primitives ResourceModel"),
     module(
         .models, "ModelStorageTests", .liveTests,
         """
@@ -439,7 +441,7 @@ let cli: [Module] = [
         StoreModel Transport Wire
         """,
         release: "-Onone"),
-    module(.cli, "ServerTests", .tests),
+    module(.cli, "ServerTests", .tests, "Server"),
     module(
         .cli, "keelson", .executable,
         "ArgumentParser Commands Console EtcdServer Server StoreCommands",

@@ -34,7 +34,7 @@ import Testing
             store.isAway = true
             let service = server.parts.service
             let parts = try await APIServerParts.make(
-                loop: server.loop, store: store, authentication: service.authentication,
+                loop: server.loop, store: store, authentication: service.authenticator.authentication,
                 facts: service.facts, surroundings: service.surroundings, log: service.log)
             try await withThrowingTaskGroup { group in
                 group.addTask { await parts.run {} }
@@ -54,7 +54,7 @@ import Testing
             let (loop, service) = (server.loop, server.parts.service)
             let router = try await loop.submit {
                 NIOLoopBound(
-                    APIRouter(loop: loop, authentication: service.authentication), eventLoop: loop)
+                    APIRouter(loop: loop, authentication: service.authenticator.authentication), eventLoop: loop)
             }.get()
             let incoming = try await loop.submit { router.value.incoming }.get()
             await withTaskGroup { group in
@@ -73,7 +73,7 @@ import Testing
         try await TestServer.run { server in
             let service = server.parts.service
             let parts = try await APIServerParts.make(
-                loop: server.loop, store: server.store, authentication: service.authentication,
+                loop: server.loop, store: server.store, authentication: service.authenticator.authentication,
                 facts: service.facts, surroundings: service.surroundings, log: service.log)
             let (ready, isReady) = AsyncStream<Void>.makeStream()
             await withTaskGroup { group in

@@ -1,11 +1,12 @@
 import Authorization
 import Kinds
+import ModelKinds
 import ResourceModel
 import Testing
 
 /// The roles that are there from the beginning.
 @Suite struct DefaultRolesTests {
-    private static let roles = DefaultRoles.clusterRoles(for: BuiltInKinds.all)
+    private static let roles = DefaultRoles.clusterRoles(for: BuiltInKinds.served)
 
     private static func name(_ object: JSON) -> String {
         object["metadata"]["name"].stringValue ?? ""
@@ -37,7 +38,7 @@ import Testing
         ]
         policy.take([(place: "a/b", object: binding)], of: .roleBindings)
         let parts = resource.split(separator: "/").map(String.init)
-        let kind = BuiltInKinds.all.first { $0.resource == parts[0] }
+        let kind = BuiltInKinds.served.first { $0.resource == parts[0] }
         let request = AccessAttributes(
             verb: verb, group: try #require(kind).group, resource: parts[0],
             subresource: parts.count > 1 ? parts[1] : "", namespace: "a", name: "x")

@@ -1,10 +1,11 @@
 import Kinds
+import ModelKinds
 import ResourceModel
 import Testing
 
 @Suite struct KindConsistencyTests {
     @Test func `all kinds of the design are there`() {
-        let kinds = Set(BuiltInKinds.all.map { "\($0.apiVersion) \($0.kind)" })
+        let kinds = Set(BuiltInKinds.served.map { "\($0.apiVersion) \($0.kind)" })
         let core = [
             "Namespace", "Node", "Pod", "Service", "ConfigMap", "Secret", "ServiceAccount", "Event",
             "PersistentVolume", "PersistentVolumeClaim",
@@ -24,17 +25,17 @@ import Testing
             "apiextensions.k8s.io/v1 CustomResourceDefinition", "storage.k8s.io/v1 StorageClass",
         ]
         #expect(kinds.isSuperset(of: core + apps + models + access + others))
-        #expect(kinds.count == BuiltInKinds.all.count)
+        #expect(kinds.count == BuiltInKinds.served.count)
     }
 
-    @Test(arguments: BuiltInKinds.all)
+    @Test(arguments: BuiltInKinds.served)
     func `a kind is named for its schema`(_ kind: KindDefinition) {
         #expect(kind.schema.name.hasSuffix(".\(kind.kind)"))
         #expect(kind.singular == kind.kind.lowercased())
         #expect(kind.resource == kind.resource.lowercased())
     }
 
-    @Test(arguments: BuiltInKinds.all)
+    @Test(arguments: BuiltInKinds.served)
     func `a kind has metadata, and a status if it says so`(_ kind: KindDefinition) throws {
         let names = kind.schema.fields.map(\.name)
         #expect(Array(names.prefix(3)) == ["apiVersion", "kind", "metadata"])
@@ -47,7 +48,7 @@ import Testing
         #expect(schema.field("managedFields") != nil)
     }
 
-    @Test(arguments: BuiltInKinds.all)
+    @Test(arguments: BuiltInKinds.served)
     func `the paths of a scale are in the schema`(_ kind: KindDefinition) {
         guard let scale = kind.scale else { return }
         for path in [scale.specReplicas, scale.statusReplicas, scale.selector ?? "spec"] {
@@ -55,7 +56,7 @@ import Testing
         }
     }
 
-    @Test(arguments: BuiltInKinds.all)
+    @Test(arguments: BuiltInKinds.served)
     func `columns have different headings and say what they show`(_ kind: KindDefinition) {
         let names = kind.columns.map(\.name)
         #expect(Set(names).count == names.count)
@@ -63,14 +64,14 @@ import Testing
     }
 
     @Test func `names in addresses and short names are unambiguous`() {
-        for group in Set(BuiltInKinds.all.map(\.group)) {
-            let kinds = BuiltInKinds.all.filter { $0.group == group }
+        for group in Set(BuiltInKinds.served.map(\.group)) {
+            let kinds = BuiltInKinds.served.filter { $0.group == group }
             let names = kinds.flatMap { Array(Set([$0.resource, $0.singular])) + $0.shortNames }
             #expect(Set(names).count == names.count, "\(group)")
         }
     }
 
-    @Test(arguments: BuiltInKinds.all)
+    @Test(arguments: BuiltInKinds.served)
     func `an empty object breaks nothing`(_ kind: KindDefinition) {
         for start: JSON in [[:], ["metadata": [:], "spec": [:]], ["spec": "x", "status": 1]] {
             var object = start

@@ -1,10 +1,11 @@
 import Kinds
+import ModelKinds
 import ResourceModel
 import Testing
 
 /// A built-in kind.
 func kind(_ kind: String, group: String? = nil) -> KindDefinition {
-    BuiltInKinds.all.first { $0.kind == kind && (group == nil || $0.group == group) }!
+    BuiltInKinds.served.first { $0.kind == kind && (group == nil || $0.group == group) }!
 }
 
 /// What is wrong with an object once its kind has filled it in.

@@ -1,5 +1,6 @@
 import Admission
 import Kinds
+import ModelKinds
 import ResourceModel
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
     }
 
     // The seeded conformance run has an object of each of the other kinds.
-    @Test(arguments: BuiltInKinds.all.filter { plain[$0.kind] != nil })
+    @Test(arguments: BuiltInKinds.served.filter { plain[$0.kind] != nil })
     func `a plain object of each kind is right`(_ kind: KindDefinition) throws {
         var object = try #require(Self.plain[kind.kind])
         if kind.group == "events.k8s.io" { object = Self.newEvent }

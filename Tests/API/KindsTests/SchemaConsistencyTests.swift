@@ -1,10 +1,11 @@
 import Kinds
+import ModelKinds
 import ResourceModel
 import Testing
 
 @Suite struct SchemaConsistencyTests {
     static let roots: [ObjectSchema] =
-        BuiltInKinds.all.map(\.schema) + BuiltInKinds.virtual.map(\.schema)
+        BuiltInKinds.served.map(\.schema) + BuiltInKinds.virtual.map(\.schema)
         + Array(BuiltInKinds.schemas.values)
 
     /// Every object schema that a kind reaches, once for each name.

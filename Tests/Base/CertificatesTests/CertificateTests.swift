@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 import Primitives
 import TestThreads
 import Testing

@@ -1,6 +1,5 @@
 import Foundation
 import HTTPClient
-import HostSystem
 import ObjectStorage
 
 /// The service of `s3.py`, with one bucket named `bucket`. It lives as long as this object.

@@ -1,5 +1,6 @@
 import Admission
 import Kinds
+import ModelKinds
 import ResourceModel
 
 /// What the API server demands of the built-in kinds, and what it fills in.
@@ -8,7 +9,7 @@ struct RealKinds: Sendable {
 
     init() {
         kinds = Dictionary(
-            uniqueKeysWithValues: BuiltInKinds.all.map { kind in
+            uniqueKeysWithValues: BuiltInKinds.served.map { kind in
                 let rules = KindRules(
                     kind.groupVersionKind, kind.schema, .builtIn, table: BuiltInKinds.schemaTable)
                 return (kind.groupVersionKind, (kind, rules))

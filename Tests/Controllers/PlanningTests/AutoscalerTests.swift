@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// The decisions of a HorizontalPodAutoscaler. Pods request 100m, and the target is half of that.
 @Suite struct AutoscalerTests {
     private static let cpu: JSON = [

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// RELIABILITY's perturbations of reconcilers: a process that dies after each write in turn and
 /// comes back with caches that are old, each for itself, comes to the same end and leaves nothing
 /// over.

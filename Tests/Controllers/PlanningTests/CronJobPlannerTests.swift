@@ -4,6 +4,8 @@ import ResourceModel
 import Testing
 import ZoneDatabase
 
+@testable import PlanningSupport
+
 /// Cron jobs as Kubernetes runs them. The tests begin at eight o'clock, and the jobs are named for
 /// the minutes since 1970.
 @Suite struct CronJobPlannerTests {

@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Custom resources as the garbage collector sees them.
 @Suite struct CustomKindTests {
     private static let configMap = GroupVersionKind(group: "", version: "v1", kind: "ConfigMap")

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Daemon sets as Kubernetes keeps them; their pods get their nodes from the scheduler.
 @Suite struct DaemonSetPlannerTests {
     private let set = ObjectReference(.daemonSet, "a", "log")

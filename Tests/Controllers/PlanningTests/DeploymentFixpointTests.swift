@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Whatever happens on the way, the end is the same.
 @Suite struct DeploymentFixpointTests {
     private let web = ObjectReference(.deployment, "a", "web")

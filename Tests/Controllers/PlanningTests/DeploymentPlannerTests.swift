@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Deployments as Kubernetes rolls them out.
 @Suite struct DeploymentPlannerTests {
     private let web = ObjectReference(.deployment, "a", "web")

@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// PodDisruptionBudgets, ReplicationControllers and Endpoints, with the server's defaults and checks.
 @Suite struct DisruptionAndEndpointsTests {
     private func object(_ version: JSON, _ kind: JSON, _ fields: JSON) -> JSON {

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 @Suite struct EndpointSlicePlannerTests {
     private let web = ObjectReference(.service, "a", "web")
 

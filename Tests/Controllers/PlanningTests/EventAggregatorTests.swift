@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 @Suite struct EventAggregatorTests {
     private let now = WallTime(seconds: 1_000_000)
 

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Deletions as Kubernetes' garbage collector sees to them.
 @Suite struct GarbageCollectorTests {
     /// Makes an object, owned by others.

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Jobs as Kubernetes runs them.
 @Suite struct JobPlannerTests {
     private let job = ObjectReference(.job, "a", "pi")

@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 @Suite struct NodeLifecyclePlannerTests {
     private let node = ObjectReference(.node, "", "n1")
     private let pod = ObjectReference(.pod, "a", "p")

@@ -3,6 +3,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 private func pod(
     _ name: String, version: Int, labels: JSON = [:], owner: String? = nil, namespace: String = "a"
 ) -> JSON {

@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// What of a plan can be done at the same time.
 @Suite struct PlanStagesTests {
     private func pod(_ name: String) -> JSON {

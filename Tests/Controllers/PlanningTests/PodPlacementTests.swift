@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Placement by other pods: affinity, topology spread and preemption.
 @Suite struct PodPlacementTests {
     private let nodes = [("n1", "x"), ("n2", "x"), ("n3", "y")].map { name, zone in

@@ -3,6 +3,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Everything that planners write is valid, and what the API server fills in makes no planner
 /// restless.
 @Suite struct RealKindTests {

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Replica sets as Kubernetes keeps them.
 @Suite struct ReplicaSetPlannerTests {
     private let set = ObjectReference(.replicaSet, "a", "web")

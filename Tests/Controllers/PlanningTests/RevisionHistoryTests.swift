@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// What stateful sets and daemon sets keep of their templates, by the API server's rules.
 @Suite struct RevisionHistoryTests {
     private static let sets = [

@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Placement by the filters of Kubernetes' scheduler, in its words.
 @Suite struct SchedulerPlannerTests {
     private func loop(_ objects: [JSON]) throws -> ControlLoop {

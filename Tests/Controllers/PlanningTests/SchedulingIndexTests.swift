@@ -2,6 +2,7 @@ import ResourceModel
 import Testing
 
 @testable import Planning
+@testable import PlanningSupport
 
 @Suite struct SchedulingIndexTests {
     @Test func `the index follows changes as if it were built anew`() {

@@ -2,6 +2,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// The storage of a stateful set's pods.
 @Suite struct StatefulSetClaimTests {
     private let set = ObjectReference(.statefulSet, "a", "db")

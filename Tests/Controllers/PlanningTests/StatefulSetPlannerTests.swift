@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Stateful sets as Kubernetes keeps them.
 @Suite struct StatefulSetPlannerTests {
     private let set = ObjectReference(.statefulSet, "a", "db")

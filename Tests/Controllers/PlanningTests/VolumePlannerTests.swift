@@ -3,6 +3,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Claims and volumes, from the first pod that needs one to the end of its data.
 @Suite struct VolumePlannerTests {
     private static let localPath: JSON = [

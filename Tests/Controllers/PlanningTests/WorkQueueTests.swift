@@ -2,6 +2,8 @@ import Environment
 import Planning
 import Testing
 
+@testable import PlanningSupport
+
 /// The guarantees of client-go's work queues.
 @Suite struct WorkQueueTests {
     private let start = MonotonicInstant(nanoseconds: 0)

@@ -4,6 +4,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Models are served, tried and rolled back.
 @Suite struct ModelDeploymentPlannerTests {
     private let iris = ObjectReference(.modelDeployment, "a", "iris")

@@ -5,6 +5,8 @@ import Primitives
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// What becomes of a model deployment while nodes fetch its model, or cannot.
 @Suite struct ModelFetchPlannerTests {
     private let iris = ObjectReference(.modelDeployment, "a", "iris")

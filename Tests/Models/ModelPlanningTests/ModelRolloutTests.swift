@@ -5,6 +5,8 @@ import Planning
 import ResourceModel
 import Testing
 
+@testable import PlanningSupport
+
 /// Rollouts and scaling that follow what the gateways report.
 @Suite struct ModelRolloutTests {
     private struct Cluster {

@@ -12,7 +12,7 @@ private func passes(_ command: String...) throws {
     let process = Process()
     process.executableURL = URL(filePath: "/bin/bash")
     process.arguments =
-        [BuiltPrograms.root + "/Tests/Node/ModelServingTests/Scenarios/" + command[0]]
+        [BuiltPrograms.root + "/Tests/Models/ModelServingTests/Scenarios/" + command[0]]
         + [BuiltPrograms.keelson] + command.dropFirst()
     process.standardInput = FileHandle.nullDevice
     (process.standardOutput, process.standardError) = (output, output)

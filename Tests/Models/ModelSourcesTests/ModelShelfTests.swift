@@ -1,5 +1,6 @@
 import ModelKinds
 import ModelSources
+import PodModel
 import Primitives
 import ResourceModel
 import Testing

@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 import NameService
 import ServiceModel
 import TestThreads

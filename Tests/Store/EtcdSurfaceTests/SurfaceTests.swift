@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 import TestSupport
 import TestThreads
 import Testing

@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 import TestThreads
 import Testing
 

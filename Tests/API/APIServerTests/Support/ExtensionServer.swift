@@ -1,6 +1,5 @@
 import Certificates
 import Foundation
-import HostSystem
 import ResourceModel
 import Testing
 

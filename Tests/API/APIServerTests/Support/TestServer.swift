@@ -72,7 +72,7 @@ final class TestServer: Sendable {
         let parts = try await APIServerParts.make(
             loop: group.next(), store: store, authentication: Authentication(tokenFile: tokens),
             facts: ServerFacts(address: "test", keelsonVersion: "test", nodeName: "n"),
-            surroundings: clock.surroundings, podStreams: pods,
+            surroundings: clock.surroundings, podStreams: pods, added: ModelAPI.serverExtension,
             added: ModelAPI.serverExtension, log: log)
         let server = TestServer(parts: parts, loop: group.next(), store: store, clock: clock)
         do {

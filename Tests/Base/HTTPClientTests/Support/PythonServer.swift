@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 import Primitives
 
 /// The server of `server.py`, which lives as long as this object.

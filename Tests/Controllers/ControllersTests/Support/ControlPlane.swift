@@ -80,7 +80,7 @@ struct ControlPlane: Sendable {
         let parts = try await APIServerParts.make(
             loop: loop, store: store, authentication: authentication,
             facts: ServerFacts(address: "test", keelsonVersion: "test"),
-            surroundings: surroundings,
+            surroundings: surroundings, added: ModelAPI.serverExtension,
             log: log)
         let connection = try await loop.submit {
             LocalConnection(

@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 
 /// The server of `server.py`, which lives as long as this object.
 final class ModelServer {

@@ -1,6 +1,5 @@
 import EtcdClient
 import Foundation
-import HostSystem
 import StoreModel
 import TestSupport
 import TestThreads

@@ -1,5 +1,4 @@
 import Foundation
-import HostSystem
 import Testing
 
 /// Certificates good and bad, made with `openssl` in a folder of their own.

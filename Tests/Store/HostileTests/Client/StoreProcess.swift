@@ -1,6 +1,5 @@
 import Foundation
 import Glibc
-import HostSystem
 import Primitives
 import TestSupport
 import Testing

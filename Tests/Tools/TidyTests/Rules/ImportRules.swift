@@ -44,6 +44,22 @@ let importRules: [Rule] = [
             }
         }
     },
+    // docs/decisions/0018-models-above-the-core.md
+    Rule(
+        "no subject below Models names a model",
+        good: ["let a: PodModel.Pod // Model", "let a = \"keelson.dev\""],
+        bad: ["let a = ModelVolume()", "f(.servingRuntime)", "let a = \"models.keelson.dev/x\""],
+        inFile: { file in
+            let isAbove = ["Models", "CLI", "Tools"].contains { file.path.hasPrefix("Sources/\($0)/") }
+            guard file.path.hasPrefix("Sources/"), !isAbove,
+                !file.path.hasSuffix("/ReleasedNames.swift")
+            else { return [] }
+            let prefixes = ["Model", "modelDeployment", "ServingRuntime", "servingRuntime"]
+            let names = file.tokens.filter { prefixes.contains(where: $0.text.hasPrefix) }
+            return names.map { Finding($0.line, "\($0.text) belongs in Sources/Models") }
+                + file.literals.indices.filter { file.literals[$0].contains("models.keelson.dev") }
+                .map { Finding($0 + 1, "this name belongs in Sources/Models") }
+        }),
 ]
 
 private let toolchainModules: Set = [

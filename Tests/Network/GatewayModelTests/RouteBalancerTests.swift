@@ -1,0 +1,57 @@
+import GatewayModel
+import Testing
+
+@Suite struct RouteBalancerTests {
+    private func balancer(_ shares: [String: Int]) -> RouteBalancer {
+        var route = Route()
+        route.shares = shares
+        route.replicas = [("a1", "a"), ("a2", "a"), ("b1", "b")].map {
+            Replica(address: $0.0, revision: $0.1, ports: ["http": 1, "grpc": 2])
+        }
+        var balancer = RouteBalancer()
+        balancer.update(route)
+        return balancer
+    }
+
+    @Test(arguments: [0, 1, 20, 50, 99]) func `shares are exact on each port`(percent: Int) throws {
+        var balancer = balancer(["a": 100 - percent, "b": percent])
+        var counts: [String: Int] = [:]
+        for index in 0..<200 {
+            let port = index % 2 == 0 ? "http" : "grpc"
+            let chosen = balancer.choose(port: port)
+            let choice = try #require(chosen)
+            _ = balancer.release(choice)
+            if choice.revision == "b" { counts[port, default: 0] += 1 }
+        }
+        #expect(counts["http", default: 0] == percent && counts["grpc", default: 0] == percent)
+    }
+
+    @Test func `a busy replica is passed over`() throws {
+        var balancer = balancer(["a": 100])
+        let busy = balancer.choose(port: "http")
+        for _ in 0..<5 {
+            let chosen = balancer.choose(port: "http")
+            let choice = try #require(chosen)
+            #expect(choice.address != busy?.address)
+            _ = balancer.release(choice)
+        }
+        #expect(balancer.choose(port: "http", avoiding: ["a1", "a2"]) == nil)
+    }
+
+    @Test(arguments: [
+        ("a.org", "/api", "exact"), ("A.org:80", "/api/v1", "prefix"), ("a.org", "/apis", "root"),
+        ("x.a.org", "/", "wildcard"), ("y.x.a.org", "/", "default"),
+    ])
+    func `the most specific Ingress rule wins`(_ host: String, _ path: String, _ key: String) {
+        var table = IngressTable()
+        table.rules = [
+            ("", "", "default"), ("a.org", "/", "root"), ("a.org", "/api", "prefix"),
+            ("a.org", "/api", "exact"), ("*.a.org", "/", "wildcard"),
+        ].map {
+            .init(
+                host: $0.0, path: $0.1, isExact: $0.2 == "exact",
+                target: .route(key: $0.2, port: ""))
+        }
+        #expect(table.target(host: host, path: path[...]) == .route(key: key, port: ""))
+    }
+}
