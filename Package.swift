@@ -408,7 +408,7 @@ let models: [Module] = [
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.models, "ModelKindsTests", .tests, "ModelKinds ResourceModel"),
-    module(.models, "ModelRoutingTests", .tests, "GatewayModel ModelRouting"),
+    module(.models, "ModelRoutingTests", .tests, "GatewayModel ModelRouting Primitives"),
     module(
         .models, "ModelPlanningTests", .tests,
         """

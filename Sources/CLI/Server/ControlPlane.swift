@@ -50,7 +50,7 @@ struct ControlPlane: Sendable {
         controllers.addedKinds = ModelAPI.kinds
         let gateway: GatewayAgent = GatewayAgent(
             transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
-            program: ProcessInfo.processInfo.executable, policy: ModelRoutePolicy(),
+            program: ProcessInfo.processInfo.executable, policy: ModelRoutePolicy(node: machine.nodeName),
             clockwork: Self.clockwork, log: log)
         let services = ServiceAgent(
             transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)

@@ -7,9 +7,15 @@ package import ResourceModel
 
 /// Tells a node's gateway agent which Services are models', and how to report on them.
 package struct ModelRoutePolicy: RoutePolicy {
-    package init() {}
+    private let node: String
 
-    package func route(of service: Resource) -> Route? { GatewayContract.route(of: service) }
+    package init(node: String) { self.node = node }
+
+    package func route(of service: Resource) -> Route? {
+        var route: Route? = GatewayContract.route(of: service)
+        route?.node = node
+        return route
+    }
 
     package func serves(_ service: Resource) -> Bool {
         service.annotation(GatewayContract.settingsAnnotation) != nil
@@ -20,8 +26,10 @@ package struct ModelRoutePolicy: RoutePolicy {
     }
 
     package func isUrgent(_ report: RouteReport, after previous: RouteReport) -> Bool {
-        (report.queued > 0 && previous.queued == 0)
+        (report.queued > 0 && previous.queued == 0 && previous.inFlight < 1)
             || report.trial?.verdict != previous.trial?.verdict
+            || report.trial?.checksPassed != previous.trial?.checksPassed
+            || (report.trial?.needsStable == true && previous.trial?.needsStable != true)
     }
 
     package func lease(

@@ -35,14 +35,14 @@ struct OpenAIEndpoint {
     /// A deployment's own name wins over the name of the model that another one serves.
     private func route(named name: String) -> LiveRoute? {
         let all: [LiveRoute] = models()
-        return all.first { $0.balancer.route.name == name }
+        return all.first { $0.balancer.route.deployment == name }
             ?? all.first { $0.balancer.route.model == name }
     }
 
     private func describe(_ path: Substring, to client: any MessageStream) {
         func entry(_ live: LiveRoute) -> String {
             let route: Route = live.balancer.route
-            return "{\"id\":\(JSON.string(route.name).encodedText),\"object\":\"model\",\"created\":0,"
+            return "{\"id\":\(JSON.string(route.deployment).encodedText),\"object\":\"model\",\"created\":0,"
                 + "\"owned_by\":\(JSON.string(route.namespace).encodedText)}"
         }
         let prefix: String = "/v1/models/"

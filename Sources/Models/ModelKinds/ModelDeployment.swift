@@ -83,6 +83,7 @@ extension Findings {
         range("spec.scaleTarget", spec["scaleTarget"], 1...1_000_000)
         range("spec.scaleDownDelaySeconds", spec["scaleDownDelaySeconds"], 1...2_147_483_647)
         range("spec.maxQueuedRequests", spec["maxQueuedRequests"], 1...10_000)
+        range("spec.containerConcurrency", spec["containerConcurrency"], 0...1_000_000)
         modelRollout(spec)
         form("spec.model.version", model["version"], .labelValue)
         form("spec.runtime", spec["runtime"], .dns1123Subdomain)
@@ -169,6 +170,9 @@ extension ObjectSchema {
             Field(
                 20, "restartedAt", .text,
                 "Set by `rollout restart`; a change makes a new revision."),
+            Field(
+                21, "containerConcurrency", .int64,
+                "The most requests that a node sends to one replica at a time; others wait."),
         ])
 
     static let modelDeploymentModel = ObjectSchema(

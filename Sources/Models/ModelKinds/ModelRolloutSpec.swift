@@ -19,6 +19,10 @@ extension Findings {
         }
         notNegative("spec.rollout.verifySeconds", rollout["verifySeconds"])
         notNegative("spec.rollout.fallbackSeconds", rollout["fallbackSeconds"])
+        rolloutChecks(rollout)
+        if let header = rollout["sessionHeader"].stringValue, !Self.isToken(header) {
+            invalid("spec.rollout.sessionHeader", .string(header), "must be the name of a header")
+        }
         let analysis: JSON? = rollout["analysis"]
         for field in ["maxErrorRateIncrease", "maxDisagreementPercent"] {
             range("spec.rollout.analysis.\(field)", analysis[field], 0...100)
@@ -42,7 +46,47 @@ extension Findings {
     }
 }
 
+extension Findings {
+    fileprivate static func isToken(_ text: String) -> Bool {
+        !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
+    }
+
+    fileprivate mutating func rolloutChecks(_ rollout: JSON?) {
+        guard let checks = rollout["checks"].arrayValue, !checks.isEmpty else { return }
+        // They travel in an annotation, escaped once more.
+        if JSON.array(checks).encodedText.utf8.count > 100_000 {
+            forbidden("spec.rollout.checks", "may have at most 100,000 bytes in all")
+        }
+        if rollout["strategy"] == "Recreate" {
+            forbidden("spec.rollout.checks", "may not be specified with the strategy Recreate")
+        }
+        for (index, check) in checks.enumerated() {
+            let place: String = "spec.rollout.checks[\(index)]"
+            let path: String = check["path"].stringValue ?? ""
+            if path.utf8.first != 0x2F || !path.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) {
+                invalid(place + ".path", .string(path), "must begin with / and be percent-encoded")
+            }
+            if let type = check["contentType"].stringValue, !type.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) {
+                invalid(place + ".contentType", .string(type), "must be printable ASCII")
+            }
+            range(place + ".status", check["status"], 200...599)
+        }
+    }
+}
+
 extension ObjectSchema {
+    static let modelCheck: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelCheck", "A request and the response that is expected.",
+        [
+            Field(1, "path", .text, "With its query.", isRequired: true),
+            Field(
+                2, "method", .oneOf("GET", "POST", "PUT"), "Defaults to POST with a body, else GET."),
+            Field(3, "body", .text, "The request's body."),
+            Field(4, "contentType", .text, "Of the body. Defaults to application/json."),
+            Field(5, "status", .int32, "The expected status code. Defaults to 200."),
+            Field(6, "contains", .text, "Text that the first MiB of the response must contain."),
+        ])
+
     static let modelRollout: ObjectSchema = ObjectSchema(
         "dev.keelson.models.v1alpha1.ModelRollout", "How a new revision gets its traffic.",
         [
@@ -65,6 +109,16 @@ extension ObjectSchema {
                 6, "fallbackSeconds", .int32,
                 "How long after its promotion a revision is still rolled back. Defaults to 600."
             ).keepingZero,
+            Field(
+                7, "checks", .list(.object(.modelCheck)),
+                "Requests that a new revision must answer as expected before it gets any traffic."),
+            Field(
+                8, "replay", .boolean,
+                "Repeat its failed requests on the old revision. Set to false if they have side effects."
+            ).keepingZero,
+            Field(
+                9, "sessionHeader", .text,
+                "Requests with the same value of this header go to the same revision."),
         ])
 
     private static let stageFields: [Field] = [
@@ -106,7 +160,7 @@ extension ObjectSchema {
             Field(2, "revision", .text, "The revision that is being tried."),
             Field(
                 3, "phase",
-                .oneOf("Loading", "Paused", "Progressing", "RolledBack", "Shadowing", "Verifying"),
+                .oneOf("Checking", "Loading", "Paused", "Progressing", "RolledBack", "Shadowing", "Verifying"),
                 "Paused is a canary that waits for promotion."),
             Field(4, "step", .int32, "The stage, counted from 0.").keepingZero,
             Field(5, "percent", .int32, "The revision's share of requests.").keepingZero,
@@ -126,7 +180,7 @@ extension ObjectSchema {
             Field(3, "startTime", .time(isMicro: false), "When its successor first was ready."),
             Field(
                 4, "endTime", .time(isMicro: false),
-                "When it is deleted, provided that its successor has answered 20 requests."),
+                "When it is deleted, provided that its successor has answered enough requests."),
         ])
 
     static let modelScalingStatus: ObjectSchema = ObjectSchema(

@@ -19,6 +19,8 @@ package enum GatewayContract {
         var route: Route = Route()
         (route.namespace, route.name) = (service.namespace, service.name)
         route.model = settings["model"].stringValue ?? service.name
+        route.deployment = settings["deployment"].stringValue ?? service.name
+        route.concurrencyLimit = number(settings["concurrency"]).flatMap { $0 > 0 ? $0 : nil }
         route.timeoutSeconds = number(settings["timeoutSeconds"])
         route.queueLimit = number(settings["queueLimit"]) ?? 0
         route.queueSeconds = number(settings["queueSeconds"]) ?? 0
@@ -30,10 +32,20 @@ package enum GatewayContract {
         var trial: Trial = Trial(
             id: json["id"].stringValue ?? "", candidate: json["candidate"].stringValue ?? "",
             stable: json["stable"].stringValue ?? "")
-        trial.shadows = json["shadows"] == true
+        trial.read(optionsOf: json)
         trial.margins = margins(json["analysis"])
         route.trial = trial
         return route
+    }
+
+    /// The deployment's own name, unless that is none for a Service, as `qwen2.5-7b` is not.
+    package static func serviceName(of deployment: String) -> String {
+        let isLabel: Bool =
+            deployment.utf8.count <= 63 && !deployment.contains(".") && deployment.first?.isLetter == true
+        guard !isLabel else { return deployment }
+        let start: String = deployment.first?.isLetter == true ? "" : "m"
+        let stem: String = String((start + deployment.map { $0 == "." ? "-" : $0 }).prefix(50))
+        return stem + "-" + ChildNames.hash(.string(deployment), collisions: 0)
     }
 
     /// Reads `spec.rollout.analysis`.

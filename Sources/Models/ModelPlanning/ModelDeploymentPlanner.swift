@@ -53,8 +53,34 @@ package struct ModelDeploymentPlanner: Planner {
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
         guard let object = observed.object(reference), !object.isTerminating else { return Plan() }
+        if let refusal = observed.failures[reference], (400..<500).contains(refusal.code),
+            let plan = Self.plan(toReport: refusal, on: object, at: now)
+        {
+            return plan
+        }
         var rollout = ModelRollout(of: ModelDeployment(object.json), in: observed, at: now)
         rollout.step()
         return rollout.plan
+    }
+
+    static let refusalCondition: String = "Reconciled"
+
+    /// The status is a plan's last write, which a refused one keeps from ever being made.
+    /// - Returns: nil if the status tells of it already.
+    private static func plan(toReport refusal: APIFailure, on object: Resource, at now: WallTime)
+        -> Plan?
+    {
+        var conditions: Conditions = Conditions(object)
+        guard conditions[refusalCondition] == nil else { return nil }
+        conditions.set(refusalCondition, "False", "WriteRefused", refusal.message, at: now)
+        if !conditions.isTrue("Ready") {
+            conditions.set("Ready", "False", "WriteRefused", refusal.message, at: now)
+        }
+        var status: JSON = object.json["status"] ?? .emptyObject
+        status["conditions"] = conditions.json
+        var plan: Plan = Plan()
+        plan.updateStatus(of: object, to: status)
+        plan.emit(.warning, "WriteRefused", refusal.message, about: object, by: name)
+        return plan
     }
 }

@@ -51,7 +51,11 @@ package struct ModelPlanner: Planner {
             status["sha256"] = .string(sha256)
             status["sizeBytes"] = .integer(sizeBytes)
         }
-        status["conditions"] = conditions(of: model, users, at: now)
+        let shadowed: String? = ModelAliases.shadowedAlias(of: model, in: observed)
+        if let shadowed, Conditions(model)["AliasesActive"]["message"].stringValue != shadowed {
+            plan.emit(.warning, "AliasShadowed", shadowed, about: model, by: Self.name)
+        }
+        status["conditions"] = conditions(of: model, users, shadowed: shadowed, at: now)
         plan.updateStatus(of: model, to: status)
         return plan
     }
@@ -70,9 +74,14 @@ package struct ModelPlanner: Planner {
 
     /// Why it cannot be used, where that is known.
     private func conditions(
-        of model: Resource, _ users: [ModelDeployment], at now: WallTime
+        of model: Resource, _ users: [ModelDeployment], shadowed: String?, at now: WallTime
     ) -> JSON? {
         var conditions = Conditions(model)
+        if let shadowed {
+            conditions.set("AliasesActive", "False", "AliasShadowed", shadowed, at: now)
+        } else {
+            conditions.remove("AliasesActive")
+        }
         switch phase(users) {
         case "Ready":
             conditions.set("Ready", "True", "Loaded", "A deployment serves it", at: now)

@@ -108,7 +108,7 @@ struct ModelResolution {
     }
 
     /// The version that is asked for, or the newest of those with the alias, or the newest.
-    private static func model(
+    static func model(
         _ name: String, _ version: String?, alias: String?, _ models: [Resource]
     ) throws(Failure) -> Resource {
         func label(_ model: Resource) -> String { model.json["spec"]["version"].stringValue ?? "" }

@@ -33,6 +33,7 @@ struct ModelRevision {
             template["metadata"]["labels"][label] = .string(name)
         }
         Self.complete(&template, resolution)
+        Self.completeLifecycle(&template, of: deployment, resolution)
         self.template = template
         var spec: JSON = .emptyObject
         for field in ModelDeploymentPlanner.revisionFields {
@@ -71,6 +72,49 @@ struct ModelRevision {
         var volume: ModelVolume = resolution.volume
         volume.version = "\(resolution.name):\(resolution.version)"
         template["spec"]["volumes"]?.withItems { $0[$0.count - 1] = volume.json }
+    }
+
+    private static func completeLifecycle(
+        _ template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
+    ) {
+        let words: [String: String] = words(of: deployment, resolution)
+        template["spec"]["containers"]?.withItems { containers in
+            for index in containers.indices {
+                containers[index]["env"]?.withItems { variables in
+                    for place in variables.indices {
+                        variables[place]["value"] = variables[place]["value"].map { fill($0, words) }
+                    }
+                }
+            }
+        }
+        // Requests have nine tenths of the grace period to end.
+        if template["spec"]["terminationGracePeriodSeconds"] == nil,
+            let timeout = deployment.json["spec"]["timeoutSeconds"].integerValue, timeout > 20
+        {
+            template["spec"]["terminationGracePeriodSeconds"] = .integer(
+                min(timeout, Int64(Int32.max)) * 10 / 9 + 8)
+        }
+        // A replica on a lost node is replaced after this, not after the usual five minutes.
+        var tolerations: [JSON] = template["spec"]["tolerations"].arrayValue ?? []
+        for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"]
+        where !tolerations.contains(where: { $0["key"].stringValue ?? key == key }) {
+            tolerations.append([
+                "key": .string(key), "operator": "Exists", "effect": "NoExecute",
+                "tolerationSeconds": 30,
+            ])
+        }
+        template["spec"]["tolerations"] = .array(tolerations)
+    }
+
+    private static func words(of deployment: ModelDeployment, _ resolution: ModelResolution)
+        -> [String: String]
+    {
+        [
+            "Name": resolution.name, "Version": resolution.version, "Format": resolution.format,
+            "URI": resolution.uri, "Deployment": deployment.name,
+            // Known to the node alone, which says it in this variable.
+            "Path": resolution.isFetched ? "$(MODEL_PATH)" : "",
+        ]
     }
 
     /// Port 80 for the serving port, and each other named TCP port under its own number.
@@ -158,12 +202,7 @@ struct ModelRevision {
         _ resolution: ModelResolution
     ) -> JSON {
         var container = container
-        let words = [
-            "Name": resolution.name, "Version": resolution.version, "Format": resolution.format,
-            "URI": resolution.uri, "Deployment": deployment.name,
-            // Known to the node alone, which says it in this variable.
-            "Path": resolution.isFetched ? "$(MODEL_PATH)" : "",
-        ]
+        let words = words(of: deployment, resolution)
         if isFirst, let extra = deployment.json["spec"]["args"].arrayValue, !extra.isEmpty {
             container["args"] = .array((container["args"].arrayValue ?? []) + extra)
         }

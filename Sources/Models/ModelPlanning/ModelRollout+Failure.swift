@@ -20,6 +20,10 @@ extension ModelRollout {
             trouble.pod = pod.name
             return note(trouble, of: revision)
         }
+        let refusal: JSON? = revisions[revision].flatMap { Conditions($0.resource)["ReplicaFailure"] }
+        if refusal["status"] == "True", let message = refusal["message"].stringValue {
+            return note(Trouble(reason: "Unschedulable", message: message), of: revision)
+        }
         // What kept it from being ready in time is still what is known of it.
         if !isBlocked { failure = nil }
     }

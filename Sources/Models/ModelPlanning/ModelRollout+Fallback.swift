@@ -41,11 +41,14 @@ extension ModelRollout {
             (stable, fallback) = (previous, nil)
             return block(name, for: previous, because: trouble)
         }
-        guard left > 0 || report?.candidate.requests ?? 0 < RolloutAnalysis.samplesMin else {
+        let isNeeded: Bool = report.map { RolloutAnalysis.needsReplays($0, margins) } ?? false
+        guard left > 0 || isNeeded || report.map({ RolloutAnalysis.isCleared($0, margins) }) != true
+        else {
             fallback = nil
             return
         }
-        scale(previous, to: 0)
+        // It is started to answer the requests that the promoted revision has failed.
+        scale(previous, to: isNeeded && !scaling.isStopped ? 1 : 0)
         if left > 0 { plan.append(.requeue(afterSeconds: left)) }
     }
 }

@@ -4,13 +4,16 @@ internal import ResourceModel
 
 /// The Service of a ModelDeployment, whose annotations configure the gateways.
 extension ModelRollout {
-    /// The Service of the deployment's name, if it is ours.
+    var serviceName: String { GatewayContract.serviceName(of: deployment.name) }
+    private var serviceKey: ObjectKey { ObjectKey(deployment.namespace, serviceName) }
+
+    /// The Service of that name, if it is ours.
     var service: Resource? {
-        let found: Resource? = observed[.service][deployment.key]
+        let found: Resource? = observed[.service][serviceKey]
         return found?.controller?.uid == deployment.uid ? found : nil
     }
 
-    var isServiceNameTaken: Bool { service == nil && observed[.service][deployment.key] != nil }
+    var isServiceNameTaken: Bool { service == nil && observed[.service][serviceKey] != nil }
 
     mutating func prepareService() {
         guard !isServiceNameTaken else { return }
@@ -52,6 +55,8 @@ extension ModelRollout {
         var settings: JSON = [
             "model": deployment.json["spec"]["model"]["name"] ?? .string(deployment.name)
         ]
+        if serviceName != deployment.name { settings["deployment"] = .string(deployment.name) }
+        settings["concurrency"] = deployment.json["spec"]["containerConcurrency"]
         settings["timeoutSeconds"] = deployment.json["spec"]["timeoutSeconds"]
         // Requests wait for a replica that is on its way, not for one that is known to fail.
         let isFailing: Bool =
@@ -72,7 +77,12 @@ extension ModelRollout {
         } else {
             return settings
         }
-        settings["trial"]["analysis"] = deployment.json.value(at: "spec.rollout.analysis")
+        let rollout: JSON? = deployment.json["spec"]["rollout"]
+        settings["trial"]["analysis"] = rollout["analysis"]
+        settings["trial"]["sessionHeader"] = rollout["sessionHeader"]
+        if progress["phase"] == "Checking" { settings["trial"]["checks"] = rollout["checks"] }
+        // With Recreate the old revision cannot run beside the new one.
+        if rollout["replay"] == false || deployment.recreates { settings["trial"]["replays"] = false }
         return settings
     }
 
@@ -81,7 +91,7 @@ extension ModelRollout {
         return [
             "apiVersion": "v1", "kind": "Service",
             "metadata": [
-                "name": .string(deployment.name), "namespace": .string(deployment.namespace),
+                "name": .string(serviceName), "namespace": .string(deployment.namespace),
                 "labels": labels, "annotations": annotations,
                 "ownerReferences": [deployment.controllerReference],
             ],

@@ -24,11 +24,14 @@ private struct RolloutStage {
             phase: "Verifying", percent: 100,
             seconds: deployment.integer("spec.rollout.verifySeconds") ?? 30)
         guard !isPlain else { return [last] }
-        let shadow: [RolloutStage] = rollout["shadow"].map { [held("Shadowing", $0)] } ?? []
-        if let percent = deployment.canaryPercent {
-            return shadow + [RolloutStage(phase: "Paused", percent: percent)]
+        var first: [RolloutStage] = rollout["shadow"].map { [held("Shadowing", $0)] } ?? []
+        if rollout["checks"].arrayValue?.isEmpty == false {
+            first.insert(RolloutStage(phase: "Checking", percent: 0), at: 0)
         }
-        return shadow + (rollout["steps"].arrayValue ?? []).map { held("Progressing", $0) } + [last]
+        if let percent = deployment.canaryPercent {
+            return first + [RolloutStage(phase: "Paused", percent: percent)]
+        }
+        return first + (rollout["steps"].arrayValue ?? []).map { held("Progressing", $0) } + [last]
     }
 }
 
@@ -55,7 +58,7 @@ extension ModelRollout {
         let hasBegun: Bool = progress["startTime"] != nil
         var wanted: Int = replicas(atPercent: isForced ? 100 : stage.percent)
         // A model that sleeps is still loaded once, to prove that it can be.
-        if !hasBegun, !scaling.isStopped { wanted = max(1, wanted) }
+        if !hasBegun || stage.phase == "Checking", !scaling.isStopped { wanted = max(1, wanted) }
         if let trouble = objection(to: name) {
             return rollBack(from: name, to: stable, because: trouble)
         }
@@ -68,7 +71,8 @@ extension ModelRollout {
             noteOverdue(name)
             return rollBack(from: name, to: stable, because: nil)
         }
-        scale(stable, to: deployment.recreates ? 0 : scaling.replicas)
+        let replaying: Int = trialReport?.evidence.contains { $0.pending > 0 } == true ? 1 : 0
+        scale(stable, to: deployment.recreates || scaling.isStopped ? 0 : max(replaying, scaling.replicas))
         if deployment.recreates {
             traffic = [name: 100]
             if hasPods(stable) { return scale(name, to: 0) }
@@ -115,7 +119,15 @@ extension ModelRollout {
         load.trial?.id == progress["id"].stringValue ? load.trial : nil
     }
 
-    private var candidateRequests: Int { trialReport?.candidate.requests ?? 0 }
+    private var candidateRequests: Int { trialReport?.main.telling ?? 0 }
+
+    var margins: RolloutMargins {
+        GatewayContract.margins(deployment.json.value(at: "spec.rollout.analysis"))
+    }
+
+    private var isInDoubt: Bool {
+        trialReport.map { !RolloutAnalysis.allowsNextStep($0, margins) } ?? false
+    }
 
     private mutating func enter(_ stage: RolloutStage, _ index: Int) {
         progress["phase"] = .string(stage.phase)
@@ -136,7 +148,9 @@ extension ModelRollout {
         let since: WallTime = WallTime(progress["stepStartTime"]) ?? now
         let left: Int64 = Int64(stage.seconds) - now.seconds(since: since)
         guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
-        guard candidateRequests - start >= stage.requests else { return }
+        guard candidateRequests - start >= stage.requests, !isInDoubt,
+            stage.phase != "Checking" || trialReport?.checksPassed == true
+        else { return }
         guard !isLast else {
             guard scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 else { return }
             if !preparesStable { keepFallback() }
@@ -152,7 +166,9 @@ extension ModelRollout {
         var text: String =
             progress["phase"] == "Shadowing"
             ? "gets copies of requests" : "gets \(progressNumber("percent") ?? 0)% of requests"
-        text += "; \(report.candidate.errors) of \(report.candidate.requests) failed"
+        guard progress["phase"] != "Checking" else { return progress["message"] = "is being checked" }
+        text += "; \(report.main.blamed) of \(report.main.telling) failed"
+        if report.main.failures > 0 { text += " (\(RolloutAnalysis.baseline(report.main)))" }
         if let p95 = report.candidate.milliseconds(atQuantile: 0.95) {
             text += "; p95 \(Int(p95)) ms"
             if let usual = report.stable.milliseconds(atQuantile: 0.95) {
@@ -163,6 +179,7 @@ extension ModelRollout {
             text += "; \(report.disagreements) of \(report.compared) shadowed responses differ"
         }
         if stage.requests > 0 { text += "; this step needs \(stage.requests) requests" }
+        if isInDoubt, stage.phase != "Paused" { text += "; more requests must outweigh its failures" }
         progress["message"] = .string(text)
     }
 
@@ -176,9 +193,7 @@ extension ModelRollout {
     }
 
     func verdict(on report: TrialReport?) -> Trouble? {
-        let margins: RolloutMargins = GatewayContract.margins(
-            deployment.json.value(at: "spec.rollout.analysis"))
-        return report.flatMap { $0.verdict ?? RolloutAnalysis.verdict(on: $0, margins) }
+        report.flatMap { $0.verdict ?? RolloutAnalysis.verdict(on: $0, margins) }
             .map { Trouble(reason: "AnalysisFailed", message: $0) }
     }
 

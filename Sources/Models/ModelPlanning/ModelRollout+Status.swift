@@ -7,7 +7,7 @@ extension ModelRollout {
     mutating func writeStatus() {
         var status: JSON = ["observedGeneration": .integer(deployment.generation)]
         status["url"] = .string(
-            "http://\(deployment.name).\(deployment.namespace).svc.cluster.local")
+            "http://\(serviceName).\(deployment.namespace).svc.cluster.local")
         let total = revisions.values.reduce(0) { $0 + $1.total }
         let ready = revisions.values.reduce(0) { $0 + $1.ready }
         status["replicas"] = .integer(Int64(total))
@@ -116,6 +116,7 @@ extension ModelRollout {
         } else {
             set("ModelLoaded", "Unknown", "Loading", "The model is being loaded")
         }
+        conditions.remove(ModelDeploymentPlanner.refusalCondition)
         let (isServing, reason, message) = routes
         for type in ["RoutesReady", "Ready"] {
             set(type, isServing ? "True" : "False", reason, message)
@@ -126,7 +127,7 @@ extension ModelRollout {
     /// Whether requests are served, and what there is to say about that.
     private var routes: (isServing: Bool, reason: String, message: String) {
         if isServiceNameTaken {
-            let message = "Service \(deployment.name) exists and is not owned by this ModelDeployment"
+            let message = "Service \(serviceName) exists and is not owned by this ModelDeployment"
             return (false, "ServiceNameTaken", message)
         }
         if service == nil { return (false, "ServiceMissing", "The Service is being created") }

@@ -1,8 +1,29 @@
 package import GatewayModel
+package import JSONModel
 
 /// Reports in Prometheus' text format.
 package enum GatewayMetrics {
-    package static func text(_ routes: [(route: Route, report: RouteReport)]) -> String {
+    /// Responses by revision and status code.
+    package typealias Codes = [String: [Int: Int]]
+
+    /// The replicas as targets of Prometheus' HTTP service discovery.
+    package static func targets(_ routes: [Route]) -> JSON {
+        .array(
+            routes.flatMap { route in
+                route.replicas.compactMap { replica -> JSON? in
+                    guard let port = replica.ports["metrics"] ?? replica.ports[route.mainPort] else {
+                        return nil
+                    }
+                    let labels: JSON = [
+                        "namespace": .string(route.namespace), "revision": .string(replica.revision),
+                        "deployment": .string(route.deployment),
+                    ]
+                    return ["targets": [.string("\(replica.address):\(port)")], "labels": labels]
+                }
+            })
+    }
+
+    package static func text(_ routes: [(route: Route, report: RouteReport, codes: Codes)]) -> String {
         var lines: [String] = []
         func family(_ name: String, _ type: String, _ help: String) {
             lines += [
@@ -14,8 +35,8 @@ package enum GatewayMetrics {
         }
         let models: [(labels: String, route: Route, report: RouteReport)] = routes.map {
             let labels: String =
-                "namespace=\(quoted($0.route.namespace)),deployment=\(quoted($0.route.name)),"
-                + "model=\(quoted($0.route.model ?? ""))"
+                "namespace=\(quoted($0.route.namespace)),deployment=\(quoted($0.route.deployment)),"
+                + "model=\(quoted($0.route.model ?? "")),node=\(quoted($0.route.node))"
             return (labels, $0.route, $0.report)
         }
         var revisions: [(labels: String, share: Int, counts: RequestCounts)] = []
@@ -30,6 +51,14 @@ package enum GatewayMetrics {
         for entry in revisions { sample("requests_total", entry.labels, entry.counts.requests) }
         family("request_errors_total", "counter", "Server errors, timeouts and broken responses.")
         for entry in revisions { sample("request_errors_total", entry.labels, entry.counts.errors) }
+        family("responses_total", "counter", "Requests by status code; 499 if the client left first.")
+        for (entry, route) in zip(models, routes) {
+            for (name, codes) in route.codes.sorted(by: { $0.key < $1.key }) {
+                for (code, count) in codes.sorted(by: { $0.key < $1.key }) {
+                    sample("responses_total", entry.labels + ",revision=\(quoted(name)),code=\"\(code)\"", count)
+                }
+            }
+        }
         family("traffic_percent", "gauge", "Configured share of requests.")
         for entry in revisions { sample("traffic_percent", entry.labels, entry.share) }
         family("request_duration_seconds", "histogram", "Time until the response ended.")

@@ -9,6 +9,12 @@ package struct Trial: Equatable, Sendable {
     package var stable: String
     /// Whether the candidate gets copies of the stable revision's requests.
     package var shadows: Bool = false
+    /// Whether requests that the candidate fails may be repeated on the stable revision.
+    package var replays: Bool = true
+    /// `spec.rollout.checks`, while they are due.
+    package var checks: [JSON] = []
+    /// Requests with the same value of this header go to the same revision.
+    package var sessionHeader: String?
     package var margins: RolloutMargins = RolloutMargins()
 
     package init(id: String, candidate: String, stable: String) {
@@ -27,6 +33,28 @@ package struct TrialReport: Equatable, Sendable {
     package var disagreements: Int = 0
     /// Why the gateway sends the candidate no more requests.
     package var verdict: String?
+    /// The gateway holds requests until the stable revision has answered its replays.
+    package var needsStable: Bool = false
+    package var checksPassed: Bool = false
+    private var byKind: [Evidence]?
+
+    /// By `RequestKind`. A gateway of an earlier release reports only `candidate` and `stable`.
+    package var evidence: [Evidence] {
+        get {
+            if let byKind { return byKind }
+            var all: Evidence = Evidence()
+            (all.requests, all.failures) = (candidate.requests, candidate.errors)
+            (all.stableRequests, all.stableFailures) = (stable.requests, stable.errors)
+            return [all, Evidence()]
+        }
+        set { byKind = newValue }
+    }
+
+    /// What a step counts: reads only for a model that has never had another request.
+    package var main: Evidence {
+        let writes: Evidence = evidence[RequestKind.write.rawValue]
+        return writes.requests + writes.stableRequests > 0 ? writes : evidence[RequestKind.read.rawValue]
+    }
 
     package init(id: String) {
         self.id = id
@@ -43,13 +71,25 @@ extension Route {
         set { policy["model"] = newValue.map(JSON.string) }
     }
 
+    /// The name of the ModelDeployment, which its Service may not have.
+    package var deployment: String {
+        get { policy["deployment"].stringValue ?? name }
+        set { policy["deployment"] = newValue == name ? nil : .string(newValue) }
+    }
+
+    /// The node whose gateway has the route.
+    package var node: String {
+        get { policy["node"].stringValue ?? "" }
+        set { policy["node"] = .string(newValue) }
+    }
+
     package var trial: Trial? {
         get {
             guard let json = policy["trial"] else { return nil }
             var trial: Trial = Trial(
                 id: json["id"].stringValue ?? "", candidate: json["candidate"].stringValue ?? "",
                 stable: json["stable"].stringValue ?? "")
-            trial.shadows = json["shadows"] == true
+            trial.read(optionsOf: json)
             let margins: JSON? = json["margins"]
             trial.margins.errorPercent = margins["errorPercent"].count
             trial.margins.latencyPercent = margins["latencyPercent"].map { $0.optional.count }
@@ -64,13 +104,33 @@ extension Route {
                 margins["latencyPercent"] = trial.margins.latencyPercent.map(JSON.init(count:))
                 margins["disagreementPercent"] = trial.margins.disagreementPercent.map(
                     JSON.init(count:))
-                return [
+                var json: JSON = [
                     "id": .string(trial.id), "candidate": .string(trial.candidate),
                     "stable": .string(trial.stable), "shadows": .bool(trial.shadows),
-                    "margins": margins,
+                    "margins": margins, "replays": .bool(trial.replays),
+                    "checks": .array(trial.checks),
                 ]
+                json["sessionHeader"] = trial.sessionHeader.map(JSON.string)
+                return json
             }
         }
+    }
+}
+
+extension Trial {
+    /// A session that has moved to the candidate stays there as its share grows.
+    package func revision(ofSession session: String, share: Int) -> String {
+        // FNV-1a, which is the same on every node; its upper bits are the better mixed.
+        let hash: UInt64 = (session + id).utf8.reduce(0xCBF2_9CE4_8422_2325) {
+            ($0 ^ UInt64($1)) &* 0x100_0000_01B3
+        }
+        return (hash >> 32) % 100 < share ? candidate : stable
+    }
+
+    package mutating func read(optionsOf json: JSON) {
+        (shadows, replays) = (json["shadows"] == true, json["replays"] != false)
+        checks = json["checks"].arrayValue ?? []
+        sessionHeader = json["sessionHeader"].stringValue?.lowercased()
     }
 }
 
@@ -87,6 +147,8 @@ extension TrialReport {
         (candidate, stable) = (RequestCounts(json["candidate"]), RequestCounts(json["stable"]))
         (compared, disagreements) = (json["compared"].count, json["disagreements"].count)
         verdict = json["verdict"].stringValue
+        (needsStable, checksPassed) = (json["needsStable"] == true, json["checksPassed"] == true)
+        byKind = json["evidence"].map { all in RequestKind.allCases.map { Evidence(all[$0.rawValue]) } }
     }
 
     package var json: JSON {
@@ -95,11 +157,17 @@ extension TrialReport {
             "compared": JSON(count: compared), "disagreements": JSON(count: disagreements),
         ]
         json["verdict"] = verdict.map(JSON.string)
+        json["evidence"] = byKind.map { .array($0.map(\.json)) }
+        if needsStable { json["needsStable"] = true }
+        if checksPassed { json["checksPassed"] = true }
         return json
     }
 
     /// Adds the report of another gateway.
     package mutating func add(_ other: TrialReport) {
+        byKind = zip(evidence, other.evidence).map(+)
+        needsStable = needsStable || other.needsStable
+        checksPassed = checksPassed || other.checksPassed
         candidate.add(other.candidate)
         stable.add(other.stable)
         compared &+= other.compared

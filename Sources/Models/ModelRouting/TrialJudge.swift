@@ -1,71 +1,265 @@
 package import GatewayModel
 
-/// One gateway's part in a trial: it counts outcomes, and stops the candidate's traffic at once
-/// when they condemn it.
-package struct TrialJudge: Sendable {
+/// The recent outcomes of one revision at one gateway, by `RequestKind`. `errors` are failures.
+package struct Track: Sendable {
+    private static let requestsMax: Int = 4_000
+
+    private var counts: [RequestCounts] = RequestKind.allCases.map { _ in RequestCounts() }
+
+    package init() {}
+
+    package subscript(kind: RequestKind) -> RequestCounts { counts[kind.rawValue] }
+
+    package mutating func record(_ kind: RequestKind, isFailure: Bool, microseconds: Int) {
+        if counts[kind.rawValue].requests >= Self.requestsMax { counts[kind.rawValue].halve() }
+        counts[kind.rawValue].record(isError: isFailure, microseconds: microseconds)
+    }
+
+    /// The time in which it answers all but one request in a hundred; nil if that is not known.
+    package func usualMicroseconds(_ kind: RequestKind) -> Int? {
+        guard self[kind].requests >= RolloutAnalysis.samplesMin else { return nil }
+        return self[kind].milliseconds(atQuantile: 0.99).map { Int($0 * 1_000) }
+    }
+}
+
+/// One gateway's part in a trial: it counts outcomes, says which failed requests to replay on the
+/// stable revision, and stops the candidate's traffic at once when they condemn it.
+package struct TrialJudge<Request> {
+    /// A failure of the candidate that waits for the stable revision's answer.
+    package struct Replay {
+        package var request: Request
+        fileprivate var kind: RequestKind
+        fileprivate var streak: Int
+        /// The requests of its kind before it.
+        fileprivate var position: Int
+        /// The stable revision has answered it once.
+        fileprivate var isControl: Bool = false
+    }
+
+    /// The candidate's failures since its last success, without those that were excused.
+    private struct Streak {
+        var id: Int = 0
+        var pending: Int = 0
+        var blamed: Int = 0
+    }
+
     /// Requests in flight at a candidate that has not answered one successfully yet. Bounds what
     /// a broken revision can fail before its verdict, however many clients there are.
-    package static let unprovenInFlightMax: Int = 10
+    package static var unprovenInFlightMax: Int { 10 }
+    private static var waitingMax: Int { 20 }
+    private static var replaysInFlightMax: Int { 4 }
+    private static var replaysPerSecond: Int { 20 }
+    /// How long requests wait for a stable revision that must be started to clear a doubt.
+    private static var holdSecondsMax: Int { 60 }
 
     package var trial: Trial
     private var counts: TrialReport
-    /// The candidate's failures since its last success.
-    private var streak: Int = 0
+    private let before: Track
+    private var stable: Track = Track()
+    private var evidence: [Evidence] = RequestKind.allCases.map { _ in Evidence() }
+    private var streaks: [Streak] = RequestKind.allCases.map { _ in Streak() }
+    private var waiting: [Replay] = []
+    private var replaysInFlight: Int = 0
+    private var budget: Int = Self.waitingMax
+    private var isProven: Bool = false
+    /// Over the whole trial, so that bad input cannot stall a model again and again.
+    private var heldSeconds: Int = 0
+    private var hasStable: Bool = true
+    /// No more failures can wait, and they are too many to be ignored.
+    private var isBackedUp: Bool = false
 
-    package init(_ trial: Trial) {
-        self.trial = trial
+    /// - Parameter before: the stable revision's outcomes before the trial.
+    package init(_ trial: Trial, before: Track) {
+        (self.trial, self.before) = (trial, before)
         counts = TrialReport(id: trial.id)
     }
 
+    package var verdict: String? { counts.verdict }
+
+    private var hasDoubtfulStreak: Bool {
+        trial.margins.errorPercent < 100
+            && streaks.contains { $0.pending > 0 && $0.pending + $0.blamed >= RolloutAnalysis.streakMax }
+    }
+
+    /// Whether the candidate gets no requests for now.
+    package var holdsBack: Bool {
+        verdict != nil || hasDoubtfulStreak && (hasStable || heldSeconds < Self.holdSecondsMax)
+    }
+
     package func steering(_ balancer: RouteBalancer) -> RouteBalancer.Steering {
-        let isUnproven: Bool =
-            counts.candidate.requests == counts.candidate.errors
-            && balancer.load(of: trial.stable) != nil && isFull(balancer)
+        let isUnproven: Bool = !isProven && balancer.load(of: trial.stable) != nil && isFull(balancer)
         return RouteBalancer.Steering(
-            heldBack: counts.verdict != nil || isUnproven ? trial.candidate : nil,
-            fallback: trial.stable)
+            heldBack: holdsBack || isUnproven ? trial.candidate : nil, fallback: trial.stable)
     }
 
     package func wantsShadow(_ balancer: RouteBalancer) -> Bool {
-        trial.shadows && counts.verdict == nil && !isFull(balancer)
+        trial.shadows && verdict == nil && !isFull(balancer)
     }
 
     private func isFull(_ balancer: RouteBalancer) -> Bool {
         balancer.load(of: trial.candidate) ?? 0 >= Self.unprovenInFlightMax
     }
 
-    /// - Returns: whether this request has condemned the candidate.
-    package mutating func record(
-        _ revision: String, isError: Bool, microseconds: Int, _ balancer: RouteBalancer
-    ) -> Bool {
-        if revision == trial.stable {
-            counts.stable.record(isError: isError, microseconds: microseconds)
+    /// - Parameter isTimed: a second has passed.
+    package mutating func tick(hasStable: Bool, isTimed: Bool) {
+        self.hasStable = hasStable
+        guard isTimed else { return }
+        budget = min(Self.waitingMax, budget + Self.replaysPerSecond)
+        if !hasStable, hasDoubtfulStreak { heldSeconds += 1 }
+    }
+
+    package mutating func recordStable(_ kind: RequestKind, isFailure: Bool, microseconds: Int) {
+        stable.record(kind, isFailure: isFailure, microseconds: microseconds)
+    }
+
+    /// - Parameter request: for a replay of a failure; nil if there can be none.
+    package mutating func recordCandidate(
+        _ kind: RequestKind, isFailure: Bool, microseconds: Int, request: Request? = nil
+    ) {
+        let index: Int = kind.rawValue
+        if !isFailure { (isProven, streaks[index]) = (true, Streak(id: streaks[index].id + 1)) }
+        if waiting.count >= Self.waitingMax {
+            // Leaving out successes and failures alike keeps the sample fair.
+            guard !hasStable, !isBackedUp else { return }
+            if isFailure { discard(waiting.removeFirst()) }
         }
-        guard revision == trial.candidate else { return false }
-        counts.candidate.record(isError: isError, microseconds: microseconds)
-        streak = isError ? streak + 1 : 0
-        guard counts.verdict == nil else { return false }
-        let seen: TrialReport = report(balancer)
+        counts.candidate.record(isError: isFailure, microseconds: microseconds)
+        evidence[index].requests += 1
+        if isFailure {
+            evidence[index].failures += 1
+            evidence[index].pending += 1
+            streaks[index].pending += 1
+            guard let request, trial.replays else {
+                return settle(kind, streaks[index].id, stableFailed: nil)
+            }
+            waiting.append(
+                Replay(
+                    request: request, kind: kind, streak: streaks[index].id,
+                    position: evidence[index].requests - 1))
+            if !hasStable, waiting.count >= Self.waitingMax { isBackedUp = hasUnusualBacklog }
+        } else if trial.margins.latencyPercent != nil, counts.candidate.requests % 4 == 0 {
+            counts.verdict = verdict ?? RolloutAnalysis.verdict(on: report, trial.margins)
+        }
+    }
+
+    /// A trickle of bad input is no reason to start the stable revision.
+    private var hasUnusualBacklog: Bool {
+        zip(RequestKind.allCases, report.evidence).contains { kind, all in
+            guard let oldest = waiting.first(where: { $0.kind == kind }) else { return false }
+            var recent: Evidence = Evidence()
+            (recent.requests, recent.failures) = (max(all.pending, all.requests - oldest.position), all.pending)
+            (recent.stableRequests, recent.stableFailures) = (all.stableRequests, all.stableFailures)
+            return RolloutAnalysis.condemns(recent, trial.margins)
+                || !RolloutAnalysis.clears(all, trial.margins)
+        }
+    }
+
+    private mutating func discard(_ replay: Replay) {
+        let index: Int = replay.kind.rawValue
+        evidence[index].requests -= 1
+        evidence[index].failures -= 1
+        evidence[index].pending -= 1
+        if replay.streak == streaks[index].id { streaks[index].pending -= 1 }
+    }
+
+    /// The candidate's outcome for a copy of a request that the stable revision has answered.
+    package mutating func recordShadow(
+        _ kind: RequestKind, isFailure: Bool, stableFailed: Bool, agrees: Bool?, microseconds: Int
+    ) {
+        if let agrees { counts.compared += 1; counts.disagreements += agrees ? 0 : 1 }
+        guard isFailure else {
+            recordCandidate(kind, isFailure: false, microseconds: microseconds)
+            counts.verdict = verdict ?? RolloutAnalysis.verdict(on: report, trial.margins)
+            return
+        }
+        counts.candidate.record(isError: true, microseconds: microseconds)
+        evidence[kind.rawValue].requests += 1
+        evidence[kind.rawValue].failures += 1
+        evidence[kind.rawValue].pending += 1
+        settle(kind, nil, stableFailed: stableFailed)
+    }
+
+    /// A replica of the candidate was ejected, which is the end of its failures.
+    package mutating func forgive(_ kind: RequestKind) {
+        evidence[kind.rawValue].forgiven += OutlierDetector.consecutiveErrors - 1
+    }
+
+    /// - Parameter failure: nil if all have passed.
+    package mutating func finishChecks(failure: String?) {
+        (counts.checksPassed, counts.verdict) = (failure == nil, verdict ?? failure)
+    }
+
+    /// Whether `nextReplay` has one.
+    package var isReplayDue: Bool {
+        !waiting.isEmpty && verdict == nil && budget > 0 && replaysInFlight < Self.replaysInFlightMax
+    }
+
+    package var nextRequest: Request? { waiting.first?.request }
+
+    /// It must be given back to `finish`.
+    package mutating func nextReplay() -> Replay? {
+        guard isReplayDue else { return nil }
+        (budget, replaysInFlight) = (budget - 1, replaysInFlight + 1)
+        return waiting.removeFirst()
+    }
+
+    /// - Parameter stableFailed: nil if it could not be reached; the replay is due again.
+    package mutating func finish(_ replay: Replay, stableFailed: Bool?) {
+        replaysInFlight -= 1
+        guard let stableFailed else { return waiting.insert(replay, at: 0) }
+        isBackedUp = false
+        let index: Int = replay.kind.rawValue
+        if replay.isControl {
+            evidence[index].controls += 1
+            evidence[index].controlFailures += stableFailed ? 1 : 0
+        } else if !stableFailed,
+            evidence[index].excused + before[replay.kind].errors + stable[replay.kind].errors > 0
+                || evidence[index].confirmed >= RolloutAnalysis.streakMax
+        {
+            // Its record is too short, or its failures may be its clients'. A second try gives its
+            // rate on good input.
+            var control: Replay = replay
+            control.isControl = true
+            return waiting.insert(control, at: 0)
+        }
+        settle(replay.kind, replay.streak, stableFailed: stableFailed && !replay.isControl)
+    }
+
+    private mutating func settle(_ kind: RequestKind, _ streak: Int?, stableFailed: Bool?) {
+        let index: Int = kind.rawValue
+        evidence[index].pending -= 1
+        if stableFailed == true { evidence[index].excused += 1 }
+        if stableFailed == false { evidence[index].confirmed += 1 }
+        if streak == streaks[index].id {
+            streaks[index].pending -= 1
+            if stableFailed != true { streaks[index].blamed += 1 }
+        }
+        guard verdict == nil, stableFailed != true else { return }
+        let seen: TrialReport = report
         counts.verdict =
             RolloutAnalysis.verdict(on: seen, trial.margins)
-            ?? RolloutAnalysis.verdict(onStreak: streak, in: seen, trial.margins)
-        return counts.verdict != nil
+            ?? RolloutAnalysis.verdict(
+                onStreak: streaks[index].blamed, seen.evidence[index], trial.margins)
     }
 
-    package mutating func recordComparison(agrees: Bool) {
-        counts.compared += 1
-        if !agrees { counts.disagreements += 1 }
-    }
-
-    /// While the stable revision has had too few requests during the trial, its whole history is
-    /// the baseline: it gets none once the candidate has all the traffic.
-    package func report(_ balancer: RouteBalancer) -> TrialReport {
+    /// While the stable revision has had few requests during the trial, those before it are part
+    /// of the baseline: it gets none once the candidate has all the traffic.
+    package var report: TrialReport {
         var report: TrialReport = counts
-        if report.stable.requests < RolloutAnalysis.samplesMin,
-            let history = balancer.revisions[trial.stable]
-        {
-            report.stable = history
+        var all: [Evidence] = evidence
+        for kind in RequestKind.allCases {
+            var baseline: RequestCounts = stable[kind]
+            if baseline.requests < 10 * RolloutAnalysis.samplesMin,
+                baseline.requests < max(RolloutAnalysis.samplesMin, all[kind.rawValue].requests)
+            {
+                baseline.add(before[kind])
+            }
+            all[kind.rawValue].stableRequests = baseline.requests
+            all[kind.rawValue].stableFailures = baseline.errors
+            report.stable.add(baseline)
         }
+        report.evidence = all
+        report.needsStable = hasDoubtfulStreak || isBackedUp
         return report
     }
 }

@@ -11,8 +11,8 @@ package final class Exchange {
     /// What a request reads ahead while it has no replica.
     private static let waitingBytesMax: Int = 64 << 10
     private static let attemptsMax: Int = 4
-    /// UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS.
-    private static let grpcErrors: Set<String> = ["2", "4", "12", "13", "14", "15"]
+    /// How often a request goes back to the queue because every replica refused its connection.
+    private static let roundsMax: Int = 10
 
     private let route: LiveRoute
     private let port: String
@@ -28,7 +28,10 @@ package final class Exchange {
     /// Nil until the request has ended.
     private var requestTrailers: [HeaderField]?
     private var status: Int?
-    private var isError: Bool = false
+    private var outcome: FinishedRequest.Outcome = .abandoned
+    private var isReported: Bool = false
+    private var rounds: Int = 0
+    private var overdue: Scheduled<Void>?
     private var isQueued: Bool = false
     private var start: NIODeadline = .now()
     private var queueDeadline: NIODeadline?
@@ -48,7 +51,7 @@ package final class Exchange {
         self.client = client
         self.route = route
         self.port = port
-        counts = port != "metrics"
+        counts = port != "metrics" && route.observer?.isLoad(request) != false
         if let body { (kept, keptBytes, requestTrailers) = ([body], body.readableBytes, []) }
     }
 
@@ -56,33 +59,47 @@ package final class Exchange {
         if counts { route.changeActive(by: 1, at: start) }
         if route.observer?.wantsResponses == true, counts { response = [] }
         client?.onEvent = { self.fromClient($0) }
-        dispatch()
+        if route.hasLine, counts { wait() } else { dispatch() }
     }
 
     // MARK: Finding a replica
 
     func dispatch() {
         isQueued = false
-        guard client != nil else { return }
-        let steering: RouteBalancer.Steering = route.observer?.steering ?? RouteBalancer.Steering()
+        if client != nil, !takeReplica() { wait() }
+    }
+
+    /// - Returns: false if there is none.
+    func takeReplica() -> Bool {
+        let steering: RouteBalancer.Steering =
+            route.observer?.steering(for: request) ?? RouteBalancer.Steering()
         guard let next = route.balancer.choose(port: port, avoiding: avoided, steering) else {
-            return wait()
+            return false
         }
-        choice = next
+        if isQueued { route.dequeue(self) }
+        (choice, isQueued) = (next, false)
         attempts += 1
         if attempts == 1 { startClock() }
         let usesHTTP2: Bool =
             request.isGRPC || (!request.isOpaque && route.balancer.route.http2Ports.contains(port))
-        route.pool.open(next, usesHTTP2: usesHTTP2) { result in
+        let hasOthers: Bool = route.balancer.route.replicas.count > avoided.count + 1
+        route.pool.open(next, usesHTTP2: usesHTTP2, isHurried: hasOthers) { result in
             switch result {
             case .success(let stream): self.attach(stream)
-            case .failure: self.retry(avoiding: true, or: "cannot connect to the model server")
+            case .failure(let error):
+                self.route.balancer.noteUnreachable(next.address)
+                // Waiting again makes sense only after a quick refusal.
+                if case ChannelError.connectTimeout = error { self.rounds = Self.roundsMax }
+                self.retry(avoiding: true, or: "cannot connect to the backend")
             }
         }
+        return true
     }
 
     private func wait() {
         let settings: Route = route.balancer.route
+        // The route may be about to lose the replicas that have refused.
+        if !avoided.isEmpty, rounds < Self.roundsMax { (avoided, rounds) = ([], rounds + 1) }
         guard avoided.isEmpty, counts, route.enqueue(self) else {
             route.refused += 1
             let isFull: Bool = avoided.isEmpty && counts && settings.queueLimit > 0
@@ -117,6 +134,14 @@ package final class Exchange {
         guard let client else { return stream.abort() }
         upstream = stream
         stream.onEvent = { self.fromReplica($0) }
+        if overdue == nil, counts, let choice,
+            let patience = route.observer?.patience(for: request, at: choice.revision)
+        {
+            overdue = route.loop.assumeIsolated().scheduleTask(in: patience) {
+                guard self.status == nil, self.requestTrailers != nil else { return }
+                self.report(.overdue, at: .now())
+            }
+        }
         // Many small servers cannot read a chunked body.
         if requestTrailers?.isEmpty == true, request.hasBody, !request.isGRPC,
             !request.hasLength
@@ -143,8 +168,9 @@ package final class Exchange {
     private func releaseReplica() {
         upstream?.onEvent = nil
         upstream = nil
-        if let choice, route.balancer.release(choice) { route.reportSoon() }
+        guard let released = choice else { return }
         choice = nil
+        route.release(released)
     }
 
     // MARK: Relaying
@@ -169,28 +195,32 @@ package final class Exchange {
         case .broken:
             upstream?.abort()
             response = nil
-            end(records: isError)
+            // A client that did not finish its request says nothing about the replica.
+            end(records: status != nil || (upstream != nil && requestTrailers != nil))
         }
     }
 
     private func fromReplica(_ event: StreamEvent) {
         guard let client else { return }
         switch event {
-        case .head(let head):
+        case .head(var head):
             guard head.status != 101 || request.upgrade != nil else {
-                return fail(502, "the model server switched protocols unasked")
+                return fail(502, "the backend switched protocols unasked")
             }
             status = head.status
-            isError = head.status >= 500 || Self.isGRPCError(head.fields)
+            outcome = FinishedRequest.Outcome(of: head)
+            if let choice, let field = route.revisionFields[choice.revision] {
+                head.fields.append(field)
+            }
             client.send(head: head)
         case .body(let piece):
-            if request.isOpaque { status = 200 }
+            if request.isOpaque { (status, outcome) = (200, .success) }
             response?.append(contentsOf: piece.readableBytesView)
             if response?.count ?? 0 > Self.keptBytesMax { response = nil }
             client.send(body: piece)
             if !client.isWritable { upstream?.setReading(false) }
         case .end(let trailers):
-            if Self.isGRPCError(trailers) { isError = true }
+            outcome.take(trailers: trailers)
             if requestTrailers == nil { upstream?.abort() }
             client.finish(trailers: trailers)
             end(records: true)
@@ -200,17 +230,13 @@ package final class Exchange {
             let isStale: Bool =
                 (upstream as? HTTP1Link)?.isReused == true
                 && ["GET", "HEAD", "OPTIONS"].contains(request.method)
-            let message: String = "the model server closed the connection"
+            let message: String = "the backend closed the connection"
             if wasRefused || isStale {
                 retry(avoiding: false, or: message)
             } else {
                 fail(502, message)
             }
         }
-    }
-
-    package static func isGRPCError(_ fields: [HeaderField]) -> Bool {
-        fields.contains { $0.name == "grpc-status" && Self.grpcErrors.contains($0.text) }
     }
 
     private func fail(_ code: Int, _ message: String) {
@@ -224,7 +250,7 @@ package final class Exchange {
         } else {
             client.abort()
         }
-        (isError, response) = (true, nil)
+        (outcome, response, status) = (.serverError, nil, status ?? code)
         end(records: true)
     }
 
@@ -234,19 +260,32 @@ package final class Exchange {
         client.onEvent = nil
         client.setReading(true)
         timer?.cancel()
-        timer = nil
+        overdue?.cancel()
+        (timer, overdue) = (nil, nil)
         if isQueued { route.dequeue(self) }
         let now: NIODeadline = .now()
         if counts { route.changeActive(by: -1, at: now) }
-        if records, counts, let choice {
-            let elapsed: Int = Int((now - start).nanoseconds / 1_000)
-            route.balancer.record(choice.revision, isError: isError, microseconds: elapsed)
-            route.observer?.finished(
-                FinishedRequest(
-                    head: request, port: port, revision: choice.revision,
-                    body: requestTrailers == nil ? nil : kept, status: status, response: response,
-                    isError: isError, microseconds: elapsed))
-        }
+        if records, counts { report(outcome, at: now) }
         releaseReplica()
+    }
+
+    private func report(_ outcome: FinishedRequest.Outcome, at now: NIODeadline) {
+        guard let choice else { return }
+        let elapsed: Int = Int((now - start).nanoseconds / 1_000)
+        let wasOutlier: Bool = route.balancer.outliers.isEjected(choice.address)
+        if outcome != .overdue, outcome != .abandoned {
+            route.balancer.record(choice, isError: outcome == .serverError, microseconds: elapsed)
+        }
+        guard !isReported, let observer = route.observer else { return }
+        isReported = true
+        var finished: FinishedRequest = FinishedRequest(
+            head: request, port: port, revision: choice.revision,
+            body: requestTrailers == nil ? nil : kept, status: status,
+            response: outcome == .overdue ? nil : response, outcome: outcome, microseconds: elapsed)
+        if outcome == .serverError {
+            finished.isOutlier = route.balancer.outliers.isEjected(choice.address)
+            finished.hasEjected = finished.isOutlier && !wasOutlier
+        }
+        observer.finished(finished)
     }
 }

@@ -18,24 +18,63 @@ package protocol GatewayExtension {
 package protocol RouteObserver: AnyObject {
     /// - Returns: the revisions that the balancer must know although they may have no share.
     func update(_ route: Route) -> [String]
-    var steering: RouteBalancer.Steering { get }
+    /// Called every second, and after the route has changed.
+    func tick(isTimed: Bool)
+    /// False for a request that neither wakes a revision nor is counted, such as a scrape.
+    func isLoad(_ request: MessageHead) -> Bool
+    func steering(for request: MessageHead) -> RouteBalancer.Steering
+    /// After how long without a response a request is reported as `overdue`.
+    func patience(for request: MessageHead, at revision: String) -> TimeAmount?
     /// Whether `finished` is to get the bodies of responses.
     var wantsResponses: Bool { get }
+    /// Called once for a request.
     func finished(_ request: FinishedRequest)
     var findings: CodableJSON? { get }
 }
 
 /// A request that a replica was chosen for.
 package struct FinishedRequest {
+    package enum Outcome {
+        case success
+        /// 4xx, or a gRPC status that blames the caller.
+        case clientError
+        /// 5xx, a gRPC server error, a timeout or a broken connection.
+        case serverError
+        /// The client has left before the response began.
+        case abandoned
+        /// It goes on, but has had no response for too long.
+        case overdue
+    }
+
     package var head: MessageHead
     package var port: String
     package var revision: String
     /// Nil unless the whole body came and was small enough to keep.
     package var body: [ByteBuffer]?
-    /// Nil without a response.
+    /// What the client got; nil if nothing.
     package var status: Int?
     /// Nil unless it was wanted, is complete and was small enough to keep.
     package var response: [UInt8]?
-    package var isError: Bool
+    package var outcome: Outcome
     package var microseconds: Int
+    /// Its replica is ejected.
+    package var isOutlier: Bool = false
+    /// It was this request that ejected it.
+    package var hasEjected: Bool = false
+}
+
+extension FinishedRequest.Outcome {
+    /// UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS.
+    private static let grpcErrors: Set<String> = ["2", "4", "12", "13", "14", "15"]
+
+    package init(of response: MessageHead) {
+        self = response.status >= 500 ? .serverError : response.status >= 400 ? .clientError : .success
+        take(trailers: response.fields)
+    }
+
+    package mutating func take(trailers: [HeaderField]) {
+        guard let code = trailers.first(where: { $0.name == "grpc-status" })?.text, code != "0"
+        else { return }
+        self = Self.grpcErrors.contains(code) ? .serverError : .clientError
+    }
 }

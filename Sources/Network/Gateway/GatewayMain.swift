@@ -29,6 +29,7 @@ package final class GatewayMain: @unchecked Sendable {
     private var isReportDue: Bool = false
     private var isRetiring: Bool = false
     private var exitDeadline: NIODeadline?
+    private var termination: (any DispatchSourceSignal)?
 
     /// Runs the gateway if the program's arguments ask for one; then it does not return.
     package static func runIfAsked(_ arguments: [String], with added: any GatewayExtension & Sendable) {
@@ -66,6 +67,7 @@ package final class GatewayMain: @unchecked Sendable {
 
     private func start() {
         server.onUrgentReport = { self.reportSoon() }
+        drainOnSIGTERM()
         // Without a readable file there is nothing to serve until the agent sends the routes.
         if let stored = GatewayControl.storedConfiguration(in: ".") { server.apply(stored) }
         ServerBootstrap(group: loop)
@@ -97,18 +99,33 @@ package final class GatewayMain: @unchecked Sendable {
             if configuration != server.configuration { store(configuration) }
             server.apply(configuration)
             reportSoon()
-        case .retire:
-            guard !isRetiring else { return }
-            isRetiring = true
-            control?.close(promise: nil)
-            disk.sync {}
-            _ = lockf(lock, F_ULOCK, 0)
-            agent?.close(promise: nil)
-            loop.scheduleTask(in: Self.handOverTime) {
-                self.server.drain()
-                self.exitDeadline = .now() + Self.drainTime
+        case .retire: retire(after: Self.handOverTime)
+        }
+    }
+
+    private func retire(after delay: TimeAmount) {
+        guard !isRetiring else { return }
+        isRetiring = true
+        control?.close(promise: nil)
+        disk.sync {}
+        _ = lockf(lock, F_ULOCK, 0)
+        agent?.close(promise: nil)
+        loop.scheduleTask(in: delay) {
+            self.server.drain()
+            self.exitDeadline = .now() + Self.drainTime
+        }
+    }
+
+    /// An agent that is connected starts a successor, which must listen first.
+    private func drainOnSIGTERM() {
+        _ = signal(SIGTERM, SIG_IGN)
+        termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: disk)
+        termination?.setEventHandler {
+            self.loop.execute {
+                self.retire(after: self.agent?.isActive == true ? Self.handOverTime : .zero)
             }
         }
+        termination?.resume()
     }
 
     private func store(_ configuration: GatewayConfiguration) {

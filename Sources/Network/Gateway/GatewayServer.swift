@@ -40,6 +40,11 @@ final class GatewayServer: @unchecked Sendable {
         self.loop = loop
         connections = ConnectionSet(loop: loop)
         pool = ReplicaPool(connections)
+        pool.onUnreachable = { [unowned self] address in
+            for live in routes.values where live.balancer.inFlight[address] != nil {
+                live.balancer.noteUnreachable(address)
+            }
+        }
     }
 
     func apply(_ new: GatewayConfiguration) {
@@ -70,7 +75,7 @@ final class GatewayServer: @unchecked Sendable {
         let now: NIODeadline = .now()
         for live in routes.values { live.tick(at: now) }
         for connection in Array(connections.all.values) { connection.sweep(at: now) }
-        pool.forgetClosed()
+        pool.sweep(keeping: addressesInUse)
         leaving.removeAll { $0.balancer.inFlight.isEmpty }
         for place in ports.keys { bind(place) }
     }
@@ -90,12 +95,16 @@ final class GatewayServer: @unchecked Sendable {
         var status: GatewayStatus = GatewayStatus()
         let seconds: Int64 = Int64(Date().timeIntervalSince1970)
         status.routes = routes.mapValues { $0.report(wallSeconds: seconds) }
-        for live in routes.values + leaving {
-            status.addressesInUse.formUnion(live.balancer.inFlight.keys)
-            status.addressesInUse.formUnion(live.balancer.route.replicas.map(\.address))
-        }
+        status.addressesInUse = addressesInUse
         status.problems = ports.compactMapValues(\.problem)
         return status
+    }
+
+    private var addressesInUse: Set<String> {
+        (routes.values + leaving).reduce(into: []) { all, live in
+            all.formUnion(live.balancer.inFlight.keys)
+            all.formUnion(live.balancer.route.replicas.map(\.address))
+        }
     }
 
     // MARK: Listening

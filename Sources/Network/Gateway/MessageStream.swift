@@ -26,7 +26,7 @@ extension HeaderField {
 /// The head of a request or response of either HTTP version, without hop-by-hop headers.
 package struct MessageHead {
     package var method: String = ""
-    var target: String = ""
+    package var target: String = ""
     package var status: Int = 0
     /// `:authority` is kept as `host`.
     package var fields: [HeaderField] = []
@@ -54,6 +54,12 @@ package struct MessageHead {
     package var isGRPC: Bool {
         guard isHTTP2, let type = self["content-type"] else { return false }
         return type.hasPrefix("application/grpc") && !type.hasPrefix("application/grpc-web")
+    }
+}
+
+extension MessageHead {
+    package static func request(_ method: String, _ target: String) -> MessageHead {
+        MessageHead(method: method, target: target, fields: [HeaderField("host", "localhost")])
     }
 }
 

@@ -1,4 +1,5 @@
 package import GatewayModel
+internal import Glibc
 internal import NIOCore
 internal import NIOPosix
 
@@ -13,6 +14,15 @@ package final class ReplicaPool {
     }
 
     private static let connectTime: TimeAmount = .seconds(20)
+    /// Where another replica could take the request. It allows for one lost SYN.
+    private static let hurriedConnectTime: TimeAmount = .milliseconds(2_500)
+    /// TCP's retransmissions in a row, which begin after 0.2 s and double: a replica is suspected
+    /// after about 1.5 s of silence, and given up after about 6 s.
+    private static let retransmissions: (suspect: UInt8, lost: UInt8) = (3, 5)
+
+    /// Told the address of a replica whose node does not answer.
+    var onUnreachable: (String) -> Void = { _ in }
+    private var channels: [(address: String, channel: any Channel)] = []
 
     private let connections: ConnectionSet
     private var idle: [Place: [HTTP1Link]] = [:]
@@ -24,25 +34,29 @@ package final class ReplicaPool {
     }
 
     /// A failure means that nothing was sent.
-    package func open(_ choice: RouteBalancer.Choice, usesHTTP2: Bool, _ opened: @escaping Opened) {
+    package func open(
+        _ choice: RouteBalancer.Choice, usesHTTP2: Bool, isHurried: Bool = false,
+        _ opened: @escaping Opened
+    ) {
+        let time: TimeAmount = isHurried ? Self.hurriedConnectTime : Self.connectTime
         let place: Place = Place(address: choice.address, port: choice.port)
-        guard !usesHTTP2 else { return openStream(at: place, opened) }
+        guard !usesHTTP2 else { return openStream(at: place, time, opened) }
         while let link = idle[place]?.popLast() {
             if link.canBeReused { return opened(.success(link)) }
         }
         let link: HTTP1Link = HTTP1Link(
             .client { [unowned self] in idle[place, default: []].append($0) }, in: connections)
-        connect(link, to: place) { error in opened(error.map { .failure($0) } ?? .success(link)) }
+        connect(link, to: place, time) { error in opened(error.map { .failure($0) } ?? .success(link)) }
     }
 
-    private func openStream(at place: Place, _ opened: @escaping Opened) {
+    private func openStream(at place: Place, _ time: TimeAmount, _ opened: @escaping Opened) {
         if let link = shared[place], link.takesRequests {
             return opened(.success(HTTP2Stream(on: link)))
         }
         waiting[place, default: []].append(opened)
         guard waiting[place]?.count == 1 else { return }
         let link: HTTP2Link = HTTP2Link(in: connections, accept: nil)
-        connect(link, to: place) { error in
+        connect(link, to: place, time) { error in
             if error == nil { self.shared[place] = link }
             for opened in self.waiting.removeValue(forKey: place) ?? [] {
                 opened(error.map { .failure($0) } ?? .success(HTTP2Stream(on: link)))
@@ -51,7 +65,8 @@ package final class ReplicaPool {
     }
 
     private func connect(
-        _ handler: any ChannelHandler, to place: Place, _ done: @escaping ((any Error)?) -> Void
+        _ handler: any ChannelHandler, to place: Place, _ time: TimeAmount,
+        _ done: @escaping ((any Error)?) -> Void
     ) {
         let address: SocketAddress
         do {
@@ -60,13 +75,19 @@ package final class ReplicaPool {
             return done(error)
         }
         ClientBootstrap(group: connections.loop)
-            .connectTimeout(Self.connectTime)
+            .connectTimeout(time)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.socketOption(.so_keepalive), value: 1)
+            // A request that waits for its response learns of a lost node within 11 s.
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 3)
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: 2)
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 4)
             .channelOption(.recvAllocator, value: Self.allocator)
             .connect(to: address).assumeIsolated().whenComplete { result in
                 do {
-                    try result.get().pipeline.syncOperations.addHandler(handler)
+                    let channel: any Channel = try result.get()
+                    try channel.pipeline.syncOperations.addHandler(handler)
+                    self.channels.append((place.address, channel))
                 } catch {
                     return done(error)
                 }
@@ -78,7 +99,21 @@ package final class ReplicaPool {
         AdaptiveRecvByteBufferAllocator(minimum: 2_048, initial: 4_096, maximum: 128 << 10)
     }
 
-    func forgetClosed() {
+    /// Called every second. A replica's node learns from closed connections that this gateway is
+    /// done with it.
+    func sweep(keeping addresses: Set<String>) {
+        channels.removeAll { !$0.channel.isActive }
+        for (address, channel) in channels {
+            guard addresses.contains(address) else {
+                channel.close(promise: nil)
+                continue
+            }
+            // TCP_USER_TIMEOUT would also end requests whose body a busy replica does not read yet.
+            (channel as? any SocketOptionProvider)?.getTCPInfo().assumeIsolated().whenSuccess {
+                if $0.tcpi_retransmits >= Self.retransmissions.suspect { self.onUnreachable(address) }
+                if $0.tcpi_retransmits >= Self.retransmissions.lost { channel.close(promise: nil) }
+            }
+        }
         idle = idle.mapValues { $0.filter(\.canBeReused) }.filter { !$0.value.isEmpty }
         shared = shared.filter { $0.value.takesRequests }
     }

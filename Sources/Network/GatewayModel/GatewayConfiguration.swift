@@ -49,6 +49,8 @@ package struct Route: Equatable, Sendable {
     package var shares: [String: Int] = [:]
     package var replicas: [Replica] = []
     package var timeoutSeconds: Int?
+    /// The most requests that this gateway has at one replica; others wait in the queue.
+    package var concurrencyLimit: Int?
     /// Requests that may wait while no replica is ready; 0 refuses them at once.
     package var queueLimit: Int = 0
     package var queueSeconds: Int = 0
@@ -62,7 +64,7 @@ package struct Route: Equatable, Sendable {
 extension Route: Codable {
     private enum CodingKeys: String, CodingKey {
         case namespace, name, mainPort, http2Ports, shares, replicas, timeoutSeconds, queueLimit
-        case queueSeconds
+        case queueSeconds, concurrencyLimit
     }
 
     package init(from decoder: any Decoder) throws {
@@ -75,6 +77,7 @@ extension Route: Codable {
         shares = try values.decode([String: Int].self, forKey: .shares)
         replicas = try values.decode([Replica].self, forKey: .replicas)
         timeoutSeconds = try values.decodeIfPresent(Int.self, forKey: .timeoutSeconds)
+        concurrencyLimit = try values.decodeIfPresent(Int.self, forKey: .concurrencyLimit)
         queueLimit = try values.decode(Int.self, forKey: .queueLimit)
         queueSeconds = try values.decode(Int.self, forKey: .queueSeconds)
         policy = try CodableJSON(from: decoder).json
@@ -90,6 +93,7 @@ extension Route: Codable {
         try values.encode(shares, forKey: .shares)
         try values.encode(replicas, forKey: .replicas)
         try values.encodeIfPresent(timeoutSeconds, forKey: .timeoutSeconds)
+        try values.encodeIfPresent(concurrencyLimit, forKey: .concurrencyLimit)
         try values.encode(queueLimit, forKey: .queueLimit)
         try values.encode(queueSeconds, forKey: .queueSeconds)
         try CodableJSON(policy).encode(to: encoder)

@@ -30,6 +30,13 @@ package struct RequestCounts: Codable, Equatable, Sendable {
         }
     }
 
+    /// Makes all that was counted so far weigh half.
+    package mutating func halve() {
+        buckets = buckets.map { $0 / 2 }
+        (requests, errors, microseconds) = (buckets.reduce(0, +), errors / 2, microseconds / 2)
+        errors = min(errors, requests)
+    }
+
     package var errorRate: Double { requests > 0 ? Double(errors) / Double(requests) : 0 }
 
     /// Interpolated within its bucket, as Prometheus does; nil without requests.

@@ -15,6 +15,8 @@ package struct RouteBalancer: Sendable {
         package var heldBack: String?
         /// Gets the requests that no revision with a share can take.
         package var fallback: String?
+        /// Gets this request if it has a replica, whatever its share.
+        package var preferred: String?
 
         package init(heldBack: String? = nil, fallback: String? = nil) {
             (self.heldBack, self.fallback) = (heldBack, fallback)
@@ -25,6 +27,7 @@ package struct RouteBalancer: Sendable {
     package private(set) var revisions: [String: RequestCounts] = [:]
     /// By address; replicas that have left stay here until their requests end.
     package private(set) var inFlight: [String: Int] = [:]
+    package private(set) var outliers: OutlierDetector = OutlierDetector()
     private var groups: [(revision: String, weight: Int, replicas: [Replica])] = []
     /// For each port, as `groups`: interleaved clients of two ports must not skew each other.
     private var credits: [String: [Int]] = [:]
@@ -61,6 +64,11 @@ package struct RouteBalancer: Sendable {
                 $0.ports[port] != nil && !avoiding.contains($0.address)
             }
         }
+        if let name = steering.preferred, name != steering.heldBack,
+            let index = groups.firstIndex(where: { $0.revision == name }), isUsable(index)
+        {
+            return leastLoaded(in: index, port: port, avoiding: avoiding)
+        }
         let stable: Int? = groups.firstIndex { $0.revision == steering.fallback }
             .flatMap { isUsable($0) ? $0 : nil }
         var credit: [Int] = credits[port] ?? Array(repeating: 0, count: groups.count)
@@ -73,8 +81,12 @@ package struct RouteBalancer: Sendable {
             if best.map({ credit[index] > credit[$0] }) ?? true { best = index }
         }
         if let best { credit[best] -= total }
-        credits[port] = credit
-        return (best ?? stable).flatMap { leastLoaded(in: $0, port: port, avoiding: avoiding) }
+        let choice: Choice? = (best ?? stable).flatMap {
+            leastLoaded(in: $0, port: port, avoiding: avoiding)
+        }
+        // A revision whose replicas are all at their limit keeps its turn.
+        if choice != nil { credits[port] = credit }
+        return choice
     }
 
     /// The same within one revision.
@@ -90,21 +102,34 @@ package struct RouteBalancer: Sendable {
         return group.replicas.reduce(0) { $0 + inFlight[$1.address, default: 0] }
     }
 
-    package mutating func record(_ revision: String, isError: Bool, microseconds: Int) {
-        revisions[revision, default: RequestCounts()]
+    package mutating func record(_ choice: Choice, isError: Bool, microseconds: Int) {
+        revisions[choice.revision, default: RequestCounts()]
             .record(isError: isError, microseconds: microseconds)
+        guard isError else { return outliers.succeeded(choice.address) }
+        let group: [Replica] = groups.first { $0.revision == choice.revision }?.replicas ?? []
+        outliers.failed(choice.address, peers: group.map(\.address).filter { $0 != choice.address })
     }
+
+    package mutating func noteUnreachable(_ address: String) { outliers.lost(address) }
+
+    /// Called every second.
+    package mutating func tick() { outliers.tick(keeping: route.replicas) }
 
     private mutating func leastLoaded(in index: Int, port: String, avoiding: [String]) -> Choice? {
         let (revision, _, replicas): (String, Int, [Replica]) = groups[index]
         let turn: Int = turns[index]
         turns[index] = turn + 1
         var best: (choice: Choice, load: Int)?
+        // An ejected replica is better than none.
+        let skipsEjected: Bool =
+            !outliers.isEmpty
+            && replicas.contains { !outliers.isEjected($0.address) && !avoiding.contains($0.address) }
         for offset in replicas.indices {
             let replica: Replica = replicas[(turn + offset) % replicas.count]
             let load: Int = inFlight[replica.address, default: 0]
             guard let number = replica.ports[port], !avoiding.contains(replica.address),
-                load < best?.load ?? .max
+                load < best?.load ?? route.concurrencyLimit ?? .max,
+                !(skipsEjected && outliers.isEjected(replica.address))
             else { continue }
             best = (Choice(address: replica.address, port: number, revision: revision), load)
         }

@@ -181,11 +181,11 @@ package struct PodNetworkHost: Sendable {
     }
 
     /// Whether a TCP connection that was made through a Service to `endpoint` is still open.
-    package func hasConnections(to endpoint: IPv4Address) -> Bool {
-        let listing: String? = try? HostCommand.run([
-            "conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--reply-src", "\(endpoint)",
-            "--dst-nat",
-        ])
+    /// - Parameter isDirect: any connection counts, as a gateway's does.
+    package func hasConnections(to endpoint: IPv4Address, isDirect: Bool = false) -> Bool {
+        let listing: String? = try? HostCommand.run(
+            ["conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--reply-src", "\(endpoint)"]
+                + (isDirect ? ["--status", "ASSURED"] : ["--dst-nat"]))
         return listing?.isEmpty == false
     }
 

@@ -138,6 +138,18 @@ actor PodNetworkAgent {
         }
     }
 
+    /// Waits until no other node has a connection to a pod of this one.
+    func drainOtherNodes(_ address: IPv4Address, until deadline: MonotonicInstant) async {
+        guard !peers.isEmpty else { return }
+        // They learn at about the same time as this node that the pod ends.
+        await clockwork.wait(min(deadline, clockwork.monotonic().adding(milliseconds: Self.settleMilliseconds)))
+        while clockwork.monotonic() < deadline, !Task.isCancelled,
+            (try? await HostCommand.offload { [host] in host.hasConnections(to: address, isDirect: true) }) == true
+        {
+            await clockwork.pause(milliseconds: 250)
+        }
+    }
+
     /// Other software changes rules and routes too: a firewall reload flushes all tables.
     private func watchMachine() async {
         let network: ClusterNetwork = settings.network

@@ -90,7 +90,7 @@ extension PodWorker {
     /// end even if its hook took all the time.
     func stop(_ stop: ContainerStop) async {
         if let gateway = stop.drainMilliseconds.first, let services = stop.drainMilliseconds.last {
-            await node.services?.gateway?.drain(life.podAddress, atMostMilliseconds: gateway)
+            await node.services?.drainGateways(life.podAddress, atMostMilliseconds: gateway)
             await node.services?.drain(life.podAddress, atMostMilliseconds: services)
         }
         if stop.runsPreStop {

@@ -32,6 +32,10 @@ struct ModelServingTests {
         try passes("run.sh", "containerd", "cases")
     }
 
+    @Test func `versions are judged by their own failures, and steered by headers`() throws {
+        try passes("run.sh", "containerd", "judging")
+    }
+
     @Test func `a server on all addresses does not answer for its successor`() throws {
         try passes("run.sh", "process", "cases", "all_addresses")
     }
@@ -51,6 +55,8 @@ struct FullModelServingTests {
     func `the scenario passes on the process runtime too`(script: String) throws {
         try passes("run.sh", "process", script)
     }
+
+    @Test func `no request is lost on three nodes`() throws { try passes("nodes.sh") }
 
     @Test func `rollouts are steered and watched with the CLI`() throws {
         try passes("run.sh", "containerd", "operations")

@@ -26,6 +26,44 @@ import Testing
         #expect(counts["http", default: 0] == percent && counts["grpc", default: 0] == percent)
     }
 
+    private func serve(_ balancer: inout RouteBalancer, failing: Set<String>) -> [String] {
+        (0..<100).compactMap { _ in
+            guard let choice = balancer.choose(port: "http") else { return nil }
+            balancer.record(choice, isError: failing.contains(choice.address), microseconds: 1)
+            _ = balancer.release(choice)
+            return choice.address
+        }
+    }
+
+    @Test func `a failing replica is ejected, and tried again later`() {
+        var balancer = balancer(["a": 100])
+        #expect(serve(&balancer, failing: ["a1"]).count { $0 == "a1" } == 5)
+        for _ in 0..<30 { balancer.tick() }
+        #expect(serve(&balancer, failing: ["a1"]).count { $0 == "a1" } == 1)
+        for _ in 0..<60 { balancer.tick() }
+        #expect(serve(&balancer, failing: []).count { $0 == "a1" } == 50)
+    }
+
+    @Test func `replicas that all fail or are all unreachable stay in use`() {
+        var balancer = balancer(["a": 100])
+        #expect(serve(&balancer, failing: ["a1", "a2"]).count { $0 == "a1" } == 50)
+        balancer.noteUnreachable("a1")
+        #expect(Set(serve(&balancer, failing: [])) == ["a2"])
+        balancer.noteUnreachable("a2")
+        #expect(serve(&balancer, failing: []).count == 100)
+    }
+
+    @Test func `no replica gets more than the concurrency limit`() {
+        var balancer = balancer(["a": 100])
+        var route = balancer.route
+        route.concurrencyLimit = 2
+        balancer.update(route)
+        let taken = (0..<10).compactMap { _ in balancer.choose(port: "http") }
+        #expect(taken.map(\.address).sorted() == ["a1", "a1", "a2", "a2"])
+        _ = balancer.release(taken[0])
+        #expect(balancer.choose(port: "http") == taken[0])
+    }
+
     @Test func `a busy replica is passed over`() throws {
         var balancer = balancer(["a": 100])
         let busy = balancer.choose(port: "http")

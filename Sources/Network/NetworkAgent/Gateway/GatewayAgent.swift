@@ -116,6 +116,15 @@ package actor GatewayAgent {
         }
     }
 
+    /// Whether an address is a replica, ready or not, of a route that every node's gateway has.
+    package func isReplica(_ address: String) -> Bool {
+        caches[.endpointSlice]?.all { slice in
+            let service: String = slice.labels["kubernetes.io/service-name"].stringValue ?? ""
+            return configuration.routes["\(slice.namespace)/\(service)"].map { $0.policy != .emptyObject } == true
+                && (slice.json["endpoints"].arrayValue ?? []).contains { $0["addresses"][0].stringValue == address }
+        }.isEmpty == false
+    }
+
     private func isInUse(_ address: String) -> Bool {
         status?.addressesInUse.contains(address) == true
             || configuration.routes.values.contains {

@@ -28,6 +28,7 @@ import Testing
         "member remove": "EtcdClientTests compare what it prints with etcdctl's",
         "member update": "EtcdClientTests compare what it prints with etcdctl's",
         "member promote": "EtcdClientTests compare what it prints with etcdctl's",
+        "set alias": "ModelServingTests move an alias back",
     ]
     /// Where verbs are recorded.
     private static let recordings = "Tests/CLI/EndToEndTests/Kubectl/Keelson/*.txt"

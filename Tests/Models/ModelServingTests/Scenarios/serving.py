@@ -48,7 +48,7 @@ def at(value, path):
 
 
 def until(condition, pause=0.5):
-    return harness.until("a condition", condition, pause, ignoring=(OSError, AssertionError, http.client.HTTPException))
+    return harness.until("a condition", condition, pause, ignoring=(OSError, IndexError, AssertionError, http.client.HTTPException))
 
 
 def same(found, expected):
@@ -115,7 +115,7 @@ class Served:
                 "uri": uri if ":" in uri else "data:," + uri, **source})
             for number, uri in enumerate(sources, 1)]
         apply(*models, thing("ModelDeployment", name, {"model": {"name": name, "version": "1"}, **spec}))
-        self.address = until(lambda: get("service", name)["spec"]["clusterIP"])
+        self.address = until(lambda: get("service", "-l", "models.keelson.dev/deployment=" + name)["items"][0]["spec"]["clusterIP"])
 
     def status(self, path):
         found = get(self.what)

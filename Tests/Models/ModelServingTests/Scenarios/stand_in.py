@@ -1,7 +1,8 @@
 """A model server. GET gives the model's text, POST its version. Words in the text change that:
 
 broken: POST gives 500.  slow: POST takes 30 s.  heavy: 1 s.  corrupt: it does not load.
-fragile: POST /break makes it broken, POST /exit ends it.
+fragile: POST /break makes it broken, POST /exit ends it.  picky: POST gives 400.  stall: it never ends.
+POST /nonsense gives 500, /sleep/SECONDS takes so long, and /peak gives the most requests it had at once.
 """
 
 import os
@@ -12,6 +13,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 path, version = os.environ["MODEL_PATH"], os.environ["MODEL_VERSION"]
 text = " ".join(sorted(os.listdir(path))) if os.path.isdir(path) else open(path).read()
+sleeping, counts = set(), [0]
 if "--wide" in sys.argv:
     time.sleep(3)
 if "corrupt" in text:
@@ -41,7 +43,16 @@ class Handler(BaseHTTPRequestHandler):
             os._exit(1)
         if "fragile" in text and self.path == "/break":
             text = "broken"
-        time.sleep(30 if "slow" in text else 1 if "heavy" in text else 0)
+        if self.path == "/peak":
+            return self.say(200, str(max(counts)))
+        if self.path.startswith("/sleep/"):
+            sleeping.add(self)
+            counts.append(len(sleeping))
+            time.sleep(float(self.path[7:]))
+            sleeping.remove(self)
+        if self.path == "/nonsense" or "picky" in text:
+            return self.say(500 if self.path == "/nonsense" else 400, version)
+        time.sleep(3600 if "stall" in text else 30 if "slow" in text else 1 if "heavy" in text else 0)
         self.say(500 if "broken" in text else 200, version)
 
     def log_message(self, *_):

@@ -1,0 +1,53 @@
+internal import Gateway
+internal import GatewayModel
+internal import JSONModel
+internal import NIOCore
+
+/// Sends `spec.rollout.checks` to a candidate, one after the other.
+struct RolloutChecks {
+    enum Result {
+        case passed
+        case failed(String)
+        /// No replica could be reached; they are to be tried again.
+        case postponed
+    }
+
+    let route: LiveRoute
+    let candidate: String
+    let done: (Result) -> Void
+
+    func run(_ checks: ArraySlice<JSON>) {
+        guard let check = checks.first else { return done(.passed) }
+        let port: String = route.balancer.route.mainPort
+        guard let choice = route.balancer.choose(port: port, of: candidate) else {
+            return done(.postponed)
+        }
+        let body: String? = check["body"].stringValue
+        let method: String = check["method"].stringValue ?? (body == nil ? "GET" : "POST")
+        let path: String = check["path"].stringValue ?? "/"
+        var head: MessageHead = .request(method, path)
+        head.fields.append(HeaderField("content-length", String(body?.utf8.count ?? 0)))
+        if body != nil {
+            let type: String = check["contentType"].stringValue ?? "application/json"
+            head.fields.append(HeaderField("content-type", type))
+        }
+        SideRequest(route, to: choice) { response in
+            guard response.isConnected else { return done(.postponed) }
+            guard let fault = Self.fault(in: response, check) else { return run(checks.dropFirst()) }
+            done(.failed("check \(checks.startIndex + 1) (\(method) \(path)) failed: \(fault)"))
+        }.send(head, body: body.map { [ByteBuffer(string: $0)] } ?? [], port: port)
+    }
+
+    private static func fault(in response: SideRequest.Result, _ check: JSON) -> String? {
+        guard response.isComplete else { return "no complete response" }
+        let start: String = JSON.string(String(decoding: response.body.prefix(200), as: UTF8.self)).encodedText
+        let expected: Int64 = check["status"].integerValue ?? 200
+        if response.status != expected {
+            return "expected status \(expected), got \(response.status) with \(start)"
+        }
+        guard let text = check["contains"].stringValue, !text.isEmpty,
+            response.body.firstRange(of: text.utf8) == nil
+        else { return nil }
+        return "expected a body that contains \(JSON.string(text).encodedText), got \(start)"
+    }
+}

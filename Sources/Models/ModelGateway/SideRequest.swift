@@ -1,0 +1,78 @@
+internal import Gateway
+internal import GatewayModel
+internal import NIOCore
+
+/// A request of the gateway's own to a replica: a shadow, a replay or a check. No client sees its
+/// response.
+final class SideRequest {
+    struct Result {
+        var outcome: FinishedRequest.Outcome = .serverError
+        var status: Int = 0
+        var body: [UInt8] = []
+        var isConnected: Bool = false
+        var isComplete: Bool = false
+        var microseconds: Int = 0
+    }
+
+    private static let defaultTimeoutSeconds: Int = 60
+
+    private let route: LiveRoute
+    private let choice: RouteBalancer.Choice
+    private let start: NIODeadline = .now()
+    private var done: ((Result) -> Void)?
+    private var stream: (any MessageStream)?
+    private var timer: Scheduled<Void>?
+    private var result: Result = Result()
+
+    init(_ route: LiveRoute, to choice: RouteBalancer.Choice, done: @escaping (Result) -> Void) {
+        (self.route, self.choice, self.done) = (route, choice, done)
+    }
+
+    /// - Parameter headWithin: if given, only the response's head is waited for, and for so long.
+    func send(_ request: MessageHead, body: [ByteBuffer], port: String, headWithin: TimeAmount? = nil) {
+        let settings: Route = route.balancer.route
+        let seconds: Int = settings.timeoutSeconds.flatMap { $0 > 0 ? $0 : nil } ?? Self.defaultTimeoutSeconds
+        timer = route.loop.assumeIsolated().scheduleTask(in: headWithin ?? .seconds(Int64(seconds))) {
+            self.end()
+        }
+        var copy: MessageHead = request
+        copy.fields.append(HeaderField("x-keelson-shadow", "true"))
+        route.pool.open(choice, usesHTTP2: request.isGRPC || settings.http2Ports.contains(port)) {
+            guard case .success(let stream) = $0 else { return self.end() }
+            guard self.done != nil else { return stream.abort() }
+            (self.stream, self.result.isConnected) = (stream, true)
+            stream.onEvent = { self.take($0, endsWithHead: headWithin != nil) }
+            stream.send(head: copy)
+            for piece in body { stream.send(body: piece) }
+            stream.finish(trailers: [])
+        }
+    }
+
+    private func take(_ event: StreamEvent, endsWithHead: Bool) {
+        switch event {
+        case .head(let head):
+            (result.status, result.outcome) = (head.status, FinishedRequest.Outcome(of: head))
+            if endsWithHead { end(keepsOutcome: true) }
+        case .body(let piece):
+            if result.body.count <= Exchange.keptBytesMax { result.body += piece.readableBytesView }
+        case .end(let trailers):
+            result.outcome.take(trailers: trailers)
+            result.isComplete = true
+            end(keepsOutcome: true)
+        case .broken: end()
+        case .writable: break
+        }
+    }
+
+    private func end(keepsOutcome: Bool = false) {
+        guard let done else { return }
+        timer?.cancel()
+        stream?.onEvent = nil
+        if !result.isComplete { stream?.abort() }
+        (self.done, timer, stream) = (nil, nil, nil)
+        if !keepsOutcome { result.outcome = .serverError }
+        result.microseconds = Int((NIODeadline.now() - start).nanoseconds / 1_000)
+        route.release(choice)
+        done(result)
+    }
+}

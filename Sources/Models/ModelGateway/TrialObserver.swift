@@ -1,0 +1,164 @@
+internal import Gateway
+internal import GatewayModel
+internal import ModelRouting
+internal import NIOCore
+
+/// Feeds a route's requests to the judge of its trial, and performs what the judge asks for.
+final class TrialObserver: RouteObserver {
+    private static let revisionHeader: String = "x-keelson-revision"
+    /// A request is overdue after ten times what the stable revision needs, and at least after:
+    private static let patienceMin: TimeAmount = .seconds(10)
+    private static let patienceWithoutBaseline: TimeAmount = .seconds(60)
+
+    private(set) var codes: GatewayMetrics.Codes = [:]
+    private weak var route: LiveRoute?
+    private var judge: TrialJudge<FinishedRequest>?
+    private var tracks: [String: Track] = [:]
+    private var hasBegunChecks: Bool = false
+    private var told: (isHolding: Bool, verdict: String?) = (false, nil)
+
+    init(_ route: LiveRoute) { self.route = route }
+
+    func update(_ new: Route) -> [String] {
+        let trial: Trial? = new.trial
+        let others: [String] = trial.map { [$0.stable, $0.candidate] } ?? []
+        let names: Set<String> = Set(new.shares.keys).union(others)
+        tracks = tracks.filter { names.contains($0.key) }
+        codes = codes.filter { names.contains($0.key) }
+        route?.revisionFields = Dictionary(
+            uniqueKeysWithValues: names.map { ($0, HeaderField(Self.revisionHeader, $0)) })
+        if let trial, judge?.trial.id == trial.id {
+            if judge?.trial.checks != trial.checks { hasBegunChecks = false }
+            judge?.trial = trial
+        } else {
+            judge = trial.map { TrialJudge($0, before: tracks[$0.stable] ?? Track()) }
+            hasBegunChecks = false
+        }
+        return others
+    }
+
+    func tick(isTimed: Bool) {
+        guard let route, let trial = judge?.trial else { return }
+        judge?.tick(hasStable: route.balancer.load(of: trial.stable) != nil, isTimed: isTimed)
+        proceed()
+        guard !trial.checks.isEmpty, !hasBegunChecks else { return }
+        hasBegunChecks = true
+        RolloutChecks(route: route, candidate: trial.candidate) { result in
+            guard self.judge?.trial.id == trial.id, self.judge?.trial.checks == trial.checks else { return }
+            switch result {
+            case .postponed: return self.hasBegunChecks = false
+            case .passed: self.judge?.finishChecks(failure: nil)
+            case .failed(let reason): self.judge?.finishChecks(failure: reason)
+            }
+            route.reportSoon()
+        }.run(trial.checks[...])
+    }
+
+    func isLoad(_ request: MessageHead) -> Bool {
+        request.method != "GET" || request.path != "/metrics"
+    }
+
+    func steering(for request: MessageHead) -> RouteBalancer.Steering {
+        guard let route, var steering = judge?.steering(route.balancer), let trial = judge?.trial
+        else { return RouteBalancer.Steering() }
+        // Nobody reaches a candidate before its checks have passed.
+        guard trial.checks.isEmpty else { return steering }
+        if let name = request[Self.revisionHeader] {
+            steering.preferred = ["canary": trial.candidate, "stable": trial.stable][name] ?? name
+        } else if let session = trial.sessionHeader.flatMap({ request[$0] }) {
+            let share: Int = route.balancer.route.shares[trial.candidate] ?? 0
+            steering.preferred = trial.revision(ofSession: session, share: share)
+        }
+        return steering
+    }
+
+    func patience(for request: MessageHead, at revision: String) -> TimeAmount? {
+        guard judge?.trial.candidate == revision, let stable = judge?.trial.stable,
+            let kind = Self.kind(of: request), !request.isOpaque
+        else { return nil }
+        return tracks[stable]?.usualMicroseconds(kind)
+            .map { max(Self.patienceMin, .microseconds(Int64(10 * $0))) } ?? Self.patienceWithoutBaseline
+    }
+
+    var wantsResponses: Bool { judge?.trial.shadows == true }
+
+    var findings: CodableJSON? { judge.map { CodableJSON($0.report.json) } }
+
+    private static func kind(of request: MessageHead) -> RequestKind? {
+        RequestKind(method: request.method, path: request.path)
+    }
+
+    func finished(_ request: FinishedRequest) {
+        if request.outcome != .overdue {
+            codes[request.revision, default: [:]][request.status ?? 499, default: 0] += 1
+        }
+        guard let kind = Self.kind(of: request.head) else { return }
+        let stable: String = judge?.trial.stable ?? request.revision
+        // A client that leaves before the stable revision would have answered shows nothing.
+        if request.outcome == .abandoned,
+            request.microseconds < tracks[stable]?.usualMicroseconds(kind) ?? 1_000_000
+        {
+            return
+        }
+        let isFailure: Bool = request.outcome != .success
+        tracks[request.revision, default: Track()]
+            .record(kind, isFailure: isFailure, microseconds: request.microseconds)
+        // Requests that ask for a revision are somebody's experiments.
+        guard let trial = judge?.trial, request.head[Self.revisionHeader] == nil else { return }
+        if request.revision == trial.stable {
+            judge?.recordStable(kind, isFailure: isFailure, microseconds: request.microseconds)
+            return shadow(request, kind, trial)
+        }
+        guard request.revision == trial.candidate else { return }
+        if request.hasEjected { judge?.forgive(kind) }
+        guard !request.isOutlier else { return }
+        let isRepeatable: Bool = request.body != nil && !request.head.isOpaque && request.head.upgrade == nil
+        judge?.recordCandidate(
+            kind, isFailure: isFailure, microseconds: request.microseconds,
+            request: isRepeatable ? request : nil)
+        proceed()
+    }
+
+    private func shadow(_ request: FinishedRequest, _ kind: RequestKind, _ trial: Trial) {
+        guard let route, let expected = request.response, let body = request.body,
+            let status = request.status, status != 101, !request.head.isOpaque,
+            judge?.wantsShadow(route.balancer) == true,
+            let choice = route.balancer.choose(port: request.port, of: trial.candidate)
+        else { return }
+        SideRequest(route, to: choice) { result in
+            guard self.judge?.trial.id == trial.id else { return }
+            let agrees: Bool =
+                result.status == status
+                && JSONMembers.prediction(in: result.body) == JSONMembers.prediction(in: expected)
+            self.judge?.recordShadow(
+                kind, isFailure: result.outcome != .success, stableFailed: request.outcome != .success,
+                agrees: result.isComplete ? agrees : nil, microseconds: result.microseconds)
+            self.proceed()
+        }.send(request.head, body: body, port: request.port)
+    }
+
+    /// Starts the replays that are due, and tells the route when the candidate is held or let go.
+    private func proceed() {
+        guard let route, let trial = judge?.trial else { return }
+        while judge?.isReplayDue == true, let port = judge?.nextRequest?.port,
+            let choice = route.balancer.choose(port: port, of: trial.stable),
+            let replay = judge?.nextReplay()
+        {
+            let request: FinishedRequest = replay.request
+            // Where the candidate was too slow, the stable revision must be twice as fast.
+            let wasSlow: Bool = request.outcome == .abandoned || request.outcome == .overdue
+            SideRequest(route, to: choice) { result in
+                guard self.judge?.trial.id == trial.id else { return }
+                self.judge?.finish(replay, stableFailed: result.isConnected ? result.outcome != .success : nil)
+                if result.isConnected { self.proceed() }
+            }.send(
+                request.head, body: request.body ?? [], port: port,
+                headWithin: wasSlow ? .microseconds(Int64(request.microseconds / 2)) : nil)
+        }
+        let state: (isHolding: Bool, verdict: String?) = (judge?.holdsBack == true, judge?.verdict)
+        guard state != told else { return }
+        told = state
+        route.reportSoon()
+        route.resume()
+    }
+}

@@ -1,0 +1,81 @@
+package import JSONModel
+
+/// Requests are compared with their like: a version that fails every POST must not pass on GETs.
+package enum RequestKind: Int, CaseIterable, Sendable {
+    case write, read
+
+    /// Nil for health checks and scrapes, which say nothing about a model.
+    package init?(method: String, path: Substring) {
+        let last: Substring = Substring(path.utf8.split(separator: 0x2F).last ?? path.utf8)
+        let isRead: Bool = method == "GET" || method == "HEAD" || method == "OPTIONS"
+        if isRead ? Self.healthPages.contains(last) : Self.healthCalls.contains(path) { return nil }
+        self = isRead ? .read : .write
+    }
+
+    private static let healthPages: Set<Substring> = [
+        "health", "healthz", "live", "livez", "ready", "readyz", "ping", "metrics",
+    ]
+    private static let healthCalls: Set<Substring> = Set(
+        ["ServerLive", "ServerReady", "ModelReady"].map { "/inference.GRPCInferenceService/\($0)" }
+            + ["Check", "Watch"].map { "/grpc.health.v1.Health/\($0)" })
+}
+
+/// The outcomes of one kind of requests in a trial. A failure is any outcome but a success.
+package struct Evidence: Equatable, Sendable {
+    package var requests: Int = 0
+    /// Includes the next three; the rest could not be replayed.
+    package var failures: Int = 0
+    /// The stable revision has failed the same request.
+    package var excused: Int = 0
+    /// The stable revision has answered it.
+    package var confirmed: Int = 0
+    /// Waiting for its replay.
+    package var pending: Int = 0
+    /// Failures of single replicas that were ejected for them.
+    package var forgiven: Int = 0
+    /// Confirmed requests that were replayed once more, and those that then failed: how often the
+    /// stable revision fails input that is known to be good.
+    package var controls: Int = 0
+    package var controlFailures: Int = 0
+    package var stableRequests: Int = 0
+    package var stableFailures: Int = 0
+
+    package init() {}
+
+    private var dropped: Int { max(0, min(forgiven, failures - excused - pending)) }
+    /// Requests whose outcome is known.
+    var settled: Int { max(0, requests - pending - dropped) }
+    /// The failures that count against the candidate.
+    package var blamed: Int { max(0, failures - excused - pending - dropped) }
+    /// The requests that say something about it.
+    package var telling: Int { max(blamed, settled - excused) }
+    var replays: Int { excused + confirmed }
+
+    /// As if every replay that is due went against the candidate.
+    var atWorst: Evidence {
+        var worst: Evidence = self
+        (worst.confirmed, worst.pending) = (confirmed + pending, 0)
+        return worst
+    }
+
+    private static var fields: [(String, WritableKeyPath<Evidence, Int>)] {
+        [
+            ("requests", \.requests), ("failures", \.failures), ("excused", \.excused),
+            ("confirmed", \.confirmed), ("pending", \.pending), ("forgiven", \.forgiven),
+            ("controls", \.controls), ("controlFailures", \.controlFailures),
+            ("stableRequests", \.stableRequests), ("stableFailures", \.stableFailures),
+        ]
+    }
+
+    package init(_ json: JSON?) {
+        for (name, field) in Self.fields { self[keyPath: field] = json[name].count }
+    }
+
+    package var json: JSON {
+        Self.fields.reduce(into: .emptyObject) { $0[$1.0] = JSON(count: self[keyPath: $1.1]) }
+    }
+
+    static func + (left: Evidence, right: Evidence) -> Evidence {
+        fields.reduce(into: left) { $0[keyPath: $1.1] &+= right[keyPath: $1.1] }
+    }
+}
