@@ -297,11 +297,11 @@ MINUTES ?= 30
 RELEASED ?= .build/495e27a/.build/release/keelson
 SCENARIOS := Tests/Network/PodNetworkTests/Scenarios
 HISTORY := $(if $(IS_BUILT),.build-test,.build)/debug/history
-faults: tools $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
+faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
 	bash $(SCENARIOS)/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
 	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash $(SCENARIOS)/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
-	    $$(($(MINUTES) * 60)) $(SEED)
+	    $$(($(MINUTES) * 60)) '$(SEED)' seaweedfs
 
 # The binary of an earlier commit.
 .build/%/.build/release/keelson:

@@ -367,15 +367,25 @@ let backup: [Module] = [
         """),
     module(
         .backup, "Backups", .library,
-        "BackupArchive Environment Kinds MVCC Primitives ResourceModel Storage StoreModel"),
+        """
+        BackupArchive Environment Kinds MVCC Primitives ResourceModel ServiceModel Storage
+        StoreModel
+        """),
+    module(
+        .backup, "BackupPolicies", .library,
+        "BackupArchive EtcdServer Kinds ObjectStorage Primitives ResourceModel StoreModel"),
     module(
         .backup, "BackupService", .library,
-        "BackupArchive Backups Environment EtcdServer Logging Primitives ResourceModel StoreModel"),
+        """
+        BackupArchive BackupPolicies Backups Environment EtcdServer Logging ObjectStorage Primitives
+        ResourceModel StoreModel
+        """),
     module(
         .backup, "BackupsTests", .liveTests,
         """
-        BackupArchive BackupService Backups Environment EtcdServer Logging MVCC MockS3 ObjectStorage
-        Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage StoreModel
+        BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
+        MockS3 ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
+        StoreModel
         """),
 ]
 
@@ -433,12 +443,12 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIClient APIServer ArgumentParser BackupService CBuildInfo Certificates Console Containerd
-        Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer Gateway HTTPClient
-        HostNetwork HostSystem Joining Logging MachineChecks MachineInspection ModelGateway
-        ModelKinds ModelPlanning ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent
-        Planning PodModel Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
-        StoreModel Transport Wire
+        APIClient APIServer ArgumentParser BackupArchive BackupPolicies BackupService CBuildInfo
+        Certificates Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient
+        EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
+        MachineInspection ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
+        NameServer NetworkAgent NodeAgent Planning PodModel Primitives Reconciliation ResourceModel
+        Runtimes ServiceModel Storage StoreCommands StoreModel Transport Wire
         """,
         release: "-Onone"),
     module(.cli, "ServerTests", .tests, "Server"),
@@ -464,8 +474,8 @@ let cli: [Module] = [
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser ClusterAccess Console Containerd Describing Drafting EtcdAPI
-        EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds MachineChecks
+        APIClient ArgumentParser BackupPolicies ClusterAccess Console Containerd Describing Drafting
+        EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds MachineChecks
         MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching Planning
         Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport Wire
         """,

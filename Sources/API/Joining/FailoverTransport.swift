@@ -57,8 +57,16 @@ package final class FailoverTransport: APITransport {
 
     /// Sends a request with a JSON body, and reads the response.
     package func post(_ path: String, _ body: JSON) async throws(APIFailure) -> JSON {
-        let answer: any APIAnswer = try await send(
+        try await json(
             APIRequest("POST", path, contentType: "application/json", body: body.encoded))
+    }
+
+    package func get(_ path: String) async throws(APIFailure) -> JSON {
+        try await json(APIRequest("GET", path))
+    }
+
+    private func json(_ request: APIRequest) async throws(APIFailure) -> JSON {
+        let answer: any APIAnswer = try await send(request)
         let json: JSON = (try? JSON(parsing: try await answer.body())) ?? .null
         guard answer.status != 200 || json == .null else { return json }
         throw APIFailure(status: json)

@@ -18,7 +18,7 @@ package enum BuiltInKinds {
         .validatingAdmissionPolicyBinding, .apiService, .certificateSigningRequest, .flowSchema,
         .priorityLevelConfiguration, .csiDriver, .csiNode, .csiStorageCapacity, .volumeAttachment,
         .volumeAttributesClass, .deviceClass, .resourceClaim, .resourceClaimTemplate,
-        .resourceSlice,
+        .resourceSlice, .backupPolicy,
     ]
 
     /// Kinds of requests and answers that are never stored, by their place in the API.

@@ -5,7 +5,7 @@ package import Primitives
 /// The keys of an `--encryption-key-file`. The first encrypts; any of them decrypts.
 ///
 /// SAFETY: the C library gets a string, and an array with its size, that outlive the calls.
-package struct BackupKeys: Sendable, CustomStringConvertible {
+package struct BackupKeys: Sendable, Equatable, CustomStringConvertible {
     private static let keyBytes: Int = 32
     /// A device that never ends is no key file.
     private static let fileBytesMax: Int = 1 << 20
@@ -55,6 +55,9 @@ package struct BackupKeys: Sendable, CustomStringConvertible {
     }
 
     package var isEmpty: Bool { all.isEmpty }
+
+    /// As a key file has them: one a line, in base64.
+    package var text: String { all.map { Base64.encode($0) + "\n" }.joined() }
 
     /// Keeps the keys out of logs.
     package var description: String { "(\(all.count) keys)" }

@@ -1,5 +1,5 @@
 package import Environment
-internal import ObjectStorage
+package import ObjectStorage
 package import Primitives
 
 /// A directory or a bucket prefix that holds backups. Names are relative, with `/`. For one thread
@@ -49,11 +49,12 @@ extension BackupStore {
 ///   - isPersistent: the caller retries by itself, so requests give up early.
 ///   - isStopped: polled during requests to a bucket.
 package func openBackupStore(
-    _ location: String, isPersistent: Bool = false, isStopped: @escaping () -> Bool = { false }
+    _ location: String, isPersistent: Bool = false, isStopped: @escaping () -> Bool = { false },
+    s3: () throws -> S3Configuration = { try S3Configuration.fromEnvironment() }
 ) throws -> any BackupStore {
     guard S3Location.isS3(location) else { return DirectoryStore(location) }
     let place: S3Location = try S3Location(parsing: location)
-    var configuration: S3Configuration = try S3Configuration.fromEnvironment()
+    var configuration: S3Configuration = try s3()
     if isPersistent {
         configuration.attemptsMax = min(3, configuration.attemptsMax)
         configuration.stallTimeout = .seconds(15)

@@ -7,6 +7,8 @@ package struct LocalSnapshot {
     package let path: String
     package let disk: any Disk
     package var wasEncrypted: Bool = false
+    /// When the store was in this state, since 1970, if a revision or one snapshot was asked for.
+    package var milliseconds: Int64?
     /// Set if it is unpacked while it is read.
     package var pack: PackFile?
 
@@ -65,6 +67,14 @@ extension BackupStore {
         var snapshot: LocalSnapshot = LocalSnapshot(path: path, disk: ScratchDisk(pack))
         (snapshot.wasEncrypted, snapshot.pack) = (pack.isEncrypted, pack)
         return snapshot
+    }
+
+    /// Throws if the file is encrypted with none of the keys.
+    package func checkKeys(_ keys: BackupKeys, for name: String) throws {
+        let (path, start): (String, Bytes) = (path(of: name), try start(of: name))
+        if PackHeader.isPack(start) {
+            _ = try PackHeader(start, path: path).cipher(keys, path: path)
+        }
     }
 
     /// Verifies every checksum of a stored snapshot, which needs no key.

@@ -1,4 +1,5 @@
 package import BackupArchive
+internal import BackupPolicies
 internal import Dispatch
 internal import Environment
 package import EtcdServer
@@ -16,7 +17,11 @@ package final class BackupService: Sendable {
 
     let settings: BackupSettings
     let member: String
-    let keys: BackupKeys
+    /// A name under which this member's older snapshots may be.
+    let formerMember: String?
+    /// Whether the leader alone takes snapshots, for the whole cluster.
+    let isShared: Bool
+    package let keys: BackupKeys
     let schedule: BackupSchedule
     let log: Logger
     let openStore: StoreOpener
@@ -30,7 +35,9 @@ package final class BackupService: Sendable {
 
     /// Nil without `--backup-dir`. Checks everything that needs no network, and creates a local
     /// directory.
-    package init?(_ store: StoreSettings, log: Logger, openStore: StoreOpener? = nil) throws {
+    package convenience init?(
+        _ store: StoreSettings, log: Logger, openStore: StoreOpener? = nil
+    ) throws {
         let settings: BackupSettings = store.backups
         guard !settings.location.isEmpty else {
             // `--backup-interval` and `--backup-keep` have always been accepted alone.
@@ -41,15 +48,28 @@ package final class BackupService: Sendable {
             }
             return nil
         }
-        self.settings = settings
-        self.log = log
-        member = store.name
-        schedule = try BackupSchedule(settings)
-        keys = try BackupKeys(file: settings.keyFile.isEmpty ? nil : settings.keyFile)
         let standard: StoreOpener = {
             try openBackupStore(settings.location, isPersistent: true, isStopped: $0)
         }
-        self.openStore = openStore ?? standard
+        let keys: BackupKeys = try BackupKeys(
+            file: settings.keyFile.isEmpty ? nil : settings.keyFile)
+        try self.init(
+            settings, keys: keys, member: store.name, formerMember: nil,
+            isShared: settings.isContinuous, log: log, openStore: openStore ?? standard)
+    }
+
+    init(
+        _ settings: BackupSettings, keys: BackupKeys, member: String, formerMember: String?,
+        isShared: Bool, log: Logger, openStore: @escaping StoreOpener
+    ) throws {
+        self.settings = settings
+        self.keys = keys
+        self.member = member
+        self.formerMember = formerMember
+        self.isShared = isShared
+        self.log = log
+        self.openStore = openStore
+        schedule = try BackupSchedule(settings)
         stopping.enter()
         do {
             let disk: (any Disk)? = try self.openStore { false }.localDisk

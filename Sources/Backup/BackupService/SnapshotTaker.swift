@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import BackupPolicies
 internal import Backups
 internal import Environment
 internal import EtcdServer
@@ -6,8 +7,8 @@ internal import Logging
 internal import Primitives
 internal import Synchronization
 
-/// Takes snapshots on schedule and applies retention. Each member takes its own; with continuous
-/// backup only the leader does, for the whole cluster.
+/// Takes snapshots on schedule and applies retention. Each member takes its own; in a shared
+/// location only the leader does, for the whole cluster.
 final class SnapshotTaker {
     private static let pollMilliseconds: Int64 = 200
 
@@ -40,7 +41,7 @@ final class SnapshotTaker {
 
     private func step() throws {
         let state: BackupSource.State = try source.state()
-        let isActive: Bool = state.isLeader || !service.settings.isContinuous
+        let isActive: Bool = state.isLeader || !service.isShared
         service.report.withLock { report in
             report.isActive = isActive
             if !isActive { report.problems = [:] }
@@ -80,7 +81,8 @@ final class SnapshotTaker {
 
     private func isOwn(_ name: SnapshotName, _ cluster: String) -> Bool {
         name.cluster == cluster
-            && (service.settings.isContinuous || name.member == SnapshotName.plain(service.member))
+            && (service.isShared || name.member == SnapshotName.plain(service.member)
+                || name.member == service.formerMember)
     }
 
     private func isDue(

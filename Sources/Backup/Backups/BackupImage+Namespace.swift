@@ -102,6 +102,7 @@ private struct NamespaceMove {
                 }
                 object["metadata"]["annotations"] = .object(annotations)
             }
+            ClaimOrigin.set(ClaimOrigin.source, to: ClaimOrigin.name(of: original), in: &object)
         case "pods":
             object["spec"]["nodeName"] = nil
             object["status"] = ["phase": "Pending"]

@@ -15,6 +15,10 @@ package struct RestoreSelection: Sendable {
     package var includesOwned = false
     /// The server's kinds besides the built-in ones, for their place in the order.
     package var addedKinds: [KindDefinition] = []
+    /// The moment restored, in RFC 3339, for the volumes of claims.
+    package var moment: String?
+    /// Whether the image has copies, made by `moving`.
+    package var isCopy: Bool = false
 
     /// Everything but what others make again.
     package init() {}
@@ -58,6 +62,8 @@ package struct RestoreStep: Sendable, Equatable {
     package var ttlSeconds: Int64?
     /// The address that a service gets with it; nil if it has it already, or none.
     package var newAddress: String?
+    /// The same for node ports.
+    var newPorts: [Int64] = []
     /// What will be other than in the backup, for whoever reads the plan; nil for nothing.
     package var note: String?
 
@@ -164,6 +170,8 @@ package struct RestorePlan {
         step.value = try await identities.fit(saved.value, over: present?.value)
         step = try await addresses.fit(step, over: present?.value)
         step = try await withStorage(step, saved: saved.value, isNew: present == nil)
+        step = try await withUniqueValues(step, over: present?.value)
+        step = ClaimOrigin.marked(step, saved: saved.value, over: present?.value, selection)
         guard let present else {
             try await checkNamespace(of: name)
             return step
@@ -233,6 +241,9 @@ package struct RestorePlan {
         if ["events", "events.events.k8s.io", "leases.coordination.k8s.io"].contains(name.kind) {
             return true
         }
+        // An older location or key would take effect at once.
+        if name.kind == "backuppolicies.backup.keelson.dev" { return true }
+        if name.description == "secrets kube-system/keelson-backup" { return true }
         // Their owners would make empty ones.
         if [.claims, .volumes].contains(RestoreRank(name)) { return false }
         // What is no object is not the API server's and has no owner.

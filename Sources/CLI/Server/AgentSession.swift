@@ -141,6 +141,8 @@ actor AgentSession {
                 log.error("\(failure.message); stopping its pods")
                 isRemoved = true
                 state["certificate"] = nil
+                // The old registration is revoked for good.
+                state["secret"] = .string(JoinToken.randomHex(64))
                 return try save(state)
             } catch {
                 let reason: String = (error as? APIFailure)?.message ?? "\(error)"

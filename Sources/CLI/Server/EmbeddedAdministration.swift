@@ -105,12 +105,15 @@ actor EmbeddedAdministration: StoreAdministration {
     func close() async { await made?.close() }
 
     private func listen(_ peers: PeerIdentity, _ host: IPv4Address) async throws -> ServerURL {
-        if let url = try MembershipFile(in: peers.dataDirectory)?.peerURL { return url }
+        var file: MembershipFile =
+            try MembershipFile(in: peers.dataDirectory) ?? MembershipFile(peerURL: nil)
+        if let url = file.peerURL { return url }
         try peers.issue(for: host)
         let port: Int = try await node.listenForPeers(
             host: "\(host)", port: try PeerIdentity.port(on: host))
         let url: ServerURL = ServerURL(isSecure: true, host: "\(host)", port: port)
-        try MembershipFile(peerURL: url).write(in: peers.dataDirectory)
+        file.peerURL = url
+        try file.write(in: peers.dataDirectory)
         return url
     }
 

@@ -82,13 +82,15 @@ struct PeerIdentity: Sendable {
 /// `cluster.json`: what a server that joined, or was joined, needs at each start
 /// (docs/formats/registry.md).
 struct MembershipFile: Sendable {
-    /// Nil if flags configure the peers.
+    /// Nil if flags configure the peers, and while a restored server is alone.
     var peerURL: ServerURL?
     /// The member's name and the API's address, where joining chose them.
     var name: String?
     var apiHost: String?
     /// Until the member has a vote: the response to its join, with credentials to ask for one.
     var pending: JSON?
+    /// When the cluster of this member was restored, in milliseconds since 1970.
+    var restoreTime: Int64?
 
     init(peerURL: ServerURL?) { self.peerURL = peerURL }
 
@@ -102,6 +104,7 @@ struct MembershipFile: Sendable {
         name = json["name"].stringValue
         apiHost = json["apiHost"].stringValue
         pending = json["pending"]
+        restoreTime = json["restoreTime"].integerValue
     }
 
     func write(in directory: String) throws {
@@ -110,6 +113,7 @@ struct MembershipFile: Sendable {
         json["name"] = name.map(JSON.string)
         json["apiHost"] = apiHost.map(JSON.string)
         json["pending"] = pending
+        json["restoreTime"] = restoreTime.map(JSON.integer)
         try PrivateFiles.write([(directory + "/cluster.json", json.encodedText + "\n")])
     }
 }

@@ -1,5 +1,6 @@
 internal import APIServer
 internal import ArgumentParser
+internal import BackupArchive
 internal import BackupService
 internal import Certificates
 internal import Console
@@ -59,9 +60,11 @@ struct ServerCommand: ParsableCommand {
         hooks.audit = try given.security.openAuditLog(log).map { QueuedAudit($0, log: log) }
         hooks.encryptionKey = given.security.encryption.writeKeyID ?? ""
         hooks.failingJobs = { FailingJobs.current() }
+        let keys: BackupKeys = try given.backupKeys(log)
         let options = try await signals.interruptible {
             var options = given
             try options.recallNodeName(log)
+            try await options.restoreIfAsked(keys: keys, log)
             if options.external == nil { try await options.enroll(log) }
             options.settleAddresses()
             return options
@@ -82,27 +85,27 @@ struct ServerCommand: ParsableCommand {
                 Glibc.exit(1)
             }
         }
-        let backups = try BackupService(options.store, log: log)
+        let backups: BackupSupervisor = try options.backupSupervisor(
+            node, EncryptingClient(node.client, options.security.encryption), keys: keys, log)
         try await node.start()
         try await signals.interruptible { try await options.awaitPromotion(log) }
-        try backups?.start(node, publishes: true)
         let administration = try EmbeddedAdministration(
             node, socketPath: options.store.localSocketPath, peers: options.peerIdentity)
         hooks.administration = administration
+        hooks.memberName = options.store.name
         let isPrivate: Bool =
             options.store.listenPeerURLs.isEmpty && options.store.listenClientURLs.isEmpty
         try await serve(
-            options, on: node.client, hooks, until: signals, log,
+            options, on: node.client, hooks, until: signals, log, backups: backups,
             spaceProblem: { node.spaceProblem },
             isAlone: { isPrivate && !administration.acceptsPeers })
-        backups?.stop()
         await administration.close()
         await node.stop()
     }
 
     private static func serve(
         _ given: ServerOptions, on raw: any KeyValueClient, _ hooks: ClusterHooks,
-        until signals: TerminationSignals, _ log: Logger,
+        until signals: TerminationSignals, _ log: Logger, backups: BackupSupervisor? = nil,
         spaceProblem: @escaping @Sendable () -> String? = { nil },
         isAlone: @escaping @Sendable () -> Bool = { false }
     ) async throws {
@@ -117,6 +120,7 @@ struct ServerCommand: ParsableCommand {
         let options: ServerOptions = try await signals.interruptible { [hooks] in
             var options: ServerOptions = given
             try await options.inferNodeName(from: store, hooks, log)
+            try await options.finishRestore(in: store)
             return options
         }
         let (api, machine) = (options.api, options.machine)
@@ -129,18 +133,27 @@ struct ServerCommand: ParsableCommand {
         surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
             settings: api, store: store, surroundings: surroundings, podStreams: pods,
-            hooks: hooks, added: ModelAPI.serverExtension, keelsonVersion: ServerVersion.keelson, log: log)
+            hooks: hooks, added: ModelAPI.serverExtension, keelsonVersion: ServerVersion.keelson,
+            log: log)
         let plane = ControlPlane(
             machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
             isAlone: isAlone, log: log)
+        let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
+            group.addTask {
+                // By then the store has the CA and the system's objects, for the first snapshot.
+                guard let transport = await ready.first(where: { _ in true }) else { return }
+                if options.wasRestored { await options.inviteServers(transport) }
+                await backups?.run()
+            }
+            group.addTask { await options.exitWhenSuperseded(store, log) }
             group.addTask { await address.run() }
             group.addTask { await options.publishPeerURL(hooks.administration) }
             group.addTask { await options.peerIdentity?.keepRenewed(log) }
             group.addTask { await options.security.reencrypt(store, log) }
             defer { group.cancelAll() }
             do {
-                try await serve(server, api, plane, lock, until: signals, log)
+                try await serve(server, api, plane, lock, until: signals, log) { isReady.yield($0) }
             } catch let error as IOError where error.description.hasPrefix("bind(") {
                 throw LifecycleError(
                     "cannot listen on \(api.host):\(api.port): "
@@ -155,7 +168,8 @@ struct ServerCommand: ParsableCommand {
     /// Serves until a signal comes.
     private static func serve(
         _ server: APIServerNode, _ api: APIServerSettings, _ plane: ControlPlane,
-        _ lock: ServerLock, until signals: TerminationSignals, _ log: Logger
+        _ lock: ServerLock, until signals: TerminationSignals, _ log: Logger,
+        ready: @escaping @Sendable (LocalTransport) -> Void
     ) async throws {
         let (serving, isServing) = AsyncStream<LocalTransport>.makeStream()
         let (stopping, stop) = AsyncStream<Void>.makeStream()
@@ -174,6 +188,7 @@ struct ServerCommand: ParsableCommand {
                         usesContainerd: local.server.network.mode == .pod
                     ).save(in: api.dataDirectory, log)
                     isServing.yield(local)
+                    ready(local)
                     SystemdNotifier.ready()
                     lock.announce("https://\(api.host):\(port)")
                     log.info(

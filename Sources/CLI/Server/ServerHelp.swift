@@ -7,12 +7,13 @@ enum ServerHelp {
 
         General:
           --data-dir DIR               Data directory; holds the kubeconfig (default NAME.keelson)
-          --name NAME                  Name of the store member (default "default")
+          --name NAME                  Name of the store member (default: its node's, or "default")
           --roles LIST                 Parts to run (default store,api,controllers,node)
           --log-level LEVEL            debug, info, warn or error (default info)
 
         Joining ("keelson token create" prints the command):
-          --join URL                   Join the cluster of this server; used at the first start only
+          --join URL                   Join the cluster of this server; used at the first start, and
+                                       after that server was restored
           --token TOKEN                Join token; or --token-file FILE, or KEELSON_TOKEN
 
         API server:
@@ -60,12 +61,19 @@ enum ServerHelp {
                                        and these ranges; Services get new addresses
           --resolv-conf FILE           Upstream DNS servers (default /etc/resolv.conf)
 
-        Backups:
+        Backups (these seed the cluster's BackupPolicy):
           --backup-dir LOCATION        A directory or s3://BUCKET/PREFIX (default: no backups)
           --default-backup-dir DIR     Stands in for --backup-dir, except with --store-endpoints
           --backup-interval DURATION   Time between snapshots (default 1h)
           --backup-continuous          Also archive every change, for point-in-time restore
           --encryption-key-file FILE   Encrypt backups with this key
+
+        Restoring:
+          --restore-from LOCATION      Replace the store with a backup, as the only member, and
+                                       print the command for the other servers; done once
+          --to-time TIME               The state at this time: RFC 3339, or an age such as 10m
+          --to-revision N              The state at this revision
+          --cluster ID                 The cluster, if the location has several
 
         Store:
           --listen-client-urls URLS    Serve the etcd API (default: only on DIR/store.sock)

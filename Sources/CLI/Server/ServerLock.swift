@@ -47,11 +47,11 @@ struct ServerLock: Sendable {
 
     init(taking directory: String) throws {
         file = try DataDirectory.append(to: DataDirectory(directory).lock)
-        ftruncate(file, 0)
         var lock: flock = Self.wholeFile
         guard unsafe fcntl(file, F_SETLK, &lock) == 0 else {
             throw LifecycleError("another server is using \(directory)")
         }
+        ftruncate(file, 0)
     }
 
     /// Says that the server is ready, and where.

@@ -2,7 +2,6 @@ internal import APIServer
 internal import Certificates
 internal import Encryption
 internal import EtcdServer
-internal import FoundationEssentials
 internal import Joining
 internal import Logging
 internal import ResourceModel
@@ -18,7 +17,15 @@ extension ServerOptions {
     /// Joins if the data directory has no store yet, and completes the store's settings.
     mutating func enroll(_ log: Logger) async throws {
         let directory: String = api.dataDirectory
-        let hasStore: Bool = PrivateFiles.exists(directory + "/member/identity")
+        var hasStore: Bool = PrivateFiles.exists(directory + "/member/identity")
+        if let join, hasStore, await isSuperseded(by: join.url) {
+            // Held until the process ends.
+            _ = try ServerLock(taking: directory)
+            log.info("the cluster was restored; joining it again", metadata: ["at": "\(join.url)"])
+            try moveStoreAside(log)
+            hasStore = false
+        }
+        isNewCluster = !hasStore && join == nil
         var file: MembershipFile? = try MembershipFile(in: directory)
         if let join, !hasStore {
             file = try await ask(join, log)
@@ -28,14 +35,21 @@ extension ServerOptions {
         } else if file != nil, !hasStore {
             // Under its old identity it could vote twice, and alone it would be an empty cluster.
             throw LifecycleError(
-                "the store in \(directory) is missing: restore a backup, or run keelson node remove "
-                    + "at another server and start this one with --join")
+                "the store in \(directory) is missing: restore a backup with --restore-from, or run "
+                    + "keelson node remove at another server and start this one with --join")
         }
         if var moved = file {
             try relocate(&moved, log)
             file = moved
         }
         if !hasName, let name = file?.name { store.name = name }
+        // A directory without node.json learns its node's name only from the store.
+        if mayTakeNodeName, file?.name == nil,
+            machine.hasNodeName
+                || machine.roles.contains(.node) && !NodeFile.isPredated(in: directory)
+        {
+            (store.name, isNamedForNode) = (machine.nodeName, true)
+        }
         if !hasAPIAddress, let host = file?.apiHost { api.host = host }
         if let peers = peerIdentity {
             if let url = file?.peerURL {
@@ -120,9 +134,8 @@ extension ServerOptions {
         if !PrivateFiles.exists(stem + ".crt") {
             try PrivateFiles.write(cluster.identity.files(stem))
         }
-        let client: CertificateAuthority.Identity = try cluster.issue(
-            to: CertificateSubject(commonName: "system:keelson", organizations: ["system:masters"]),
-            for: .client, now: Int64(Date().timeIntervalSince1970))
+        let client: CertificateAuthority.Identity = try Self.administrator(of: cluster)
+        file.restoreTime = response["restoreTime"].integerValue
         file.name = hasName ? store.name : machine.nodeName
         file.apiHost = "\(bound)"
         file.pending = [

@@ -89,12 +89,12 @@ extension ServerOptions {
         }
     }
 
-    private static func records(_ prefix: String, _ store: any KeyValueClient) async throws
+    static func records(_ prefix: String, _ store: any KeyValueClient) async throws
         -> [String: JSON]
     {
         let start: [UInt8] = Array(prefix.utf8)
         let request: RangeRequest = RangeRequest(
-            KeyRange(key: start, end: start.dropLast() + [UInt8(ascii: "0")]))
+            KeyRange(key: start, end: start.dropLast() + start.suffix(1).map { $0 + 1 }))
         var found: [String: JSON] = [:]
         for entry in try await read(request, store) {
             // What is no JSON is no node.

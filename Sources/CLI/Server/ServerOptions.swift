@@ -21,6 +21,16 @@ struct ServerOptions: Sendable {
     let hasPeerFlags: Bool
     let hasAPIAddress: Bool
     let hasName: Bool
+    let restore: RestoreRequest?
+    /// An `--encryption-key-file` that is only for `--restore-from`.
+    private(set) var restoreKeyFile: String?
+    /// Whether the member may take its node's name: no flag depends on another.
+    let mayTakeNodeName: Bool
+    /// Whether it has, in place of "default".
+    var isNamedForNode: Bool = false
+    /// Whether this start forms a cluster with an empty store, or restores one.
+    var isNewCluster: Bool = false
+    var wasRestored: Bool = false
     /// Settings that have no effect, for the log.
     private(set) var warnings: [String] = []
 
@@ -39,8 +49,8 @@ struct ServerOptions: Sendable {
         let join: JoinClient? = try JoinFlags.client(taking: &arguments)
         var machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
-            ["api-listen", "advertise-address", "token-auth-file", "roles", "default-backup-dir"],
-            from: arguments)
+            ["api-listen", "advertise-address", "token-auth-file", "roles", "default-backup-dir"]
+                + ["restore-from"] + RestoreRequest.momentFlags, from: arguments)
         let environment: [String: String] = ProcessInfo.processInfo.environment
         guard case .run(var store) = try StoreFlags.parse(rest, environment: environment) else {
             return nil
@@ -53,6 +63,28 @@ struct ServerOptions: Sendable {
             }
             if let flag = names.intersection(["initial-cluster", "force-new-cluster"]).min() {
                 throw FlagError("--\(flag) cannot be combined with --join")
+            }
+        }
+        restore = try values["restore-from"].map { try RestoreRequest(location: $0, flags: values) }
+        if restore == nil, let flag = RestoreRequest.momentFlags.first(where: values.keys.contains)
+        {
+            throw FlagError("--\(flag) needs --restore-from")
+        }
+        if restore != nil {
+            guard external == nil else {
+                throw FlagError(
+                    "--restore-from is for the embedded store: \(ExternalStore.backupAdvice)")
+            }
+            let others: Set<String> = [
+                "initial-cluster", "initial-cluster-state", "force-new-cluster",
+            ]
+            if let flag = names.intersection(others).min() {
+                throw FlagError(
+                    "--\(flag) cannot be combined with --restore-from, which starts one member; "
+                        + "restore static members with: keelson snapshot restore")
+            }
+            if !names.contains("backup-dir"), !store.backups.keyFile.isEmpty {
+                (restoreKeyFile, store.backups.keyFile) = (store.backups.keyFile, "")
             }
         }
         if let address = values["api-listen"] { try api.listen(on: address) }
@@ -94,6 +126,9 @@ struct ServerOptions: Sendable {
         hasPeerFlags = !names.isDisjoint(with: Self.peerFlags)
         hasAPIAddress = values["api-listen"] != nil
         hasName = names.contains("name")
+        mayTakeNodeName =
+            external == nil
+            && names.isDisjoint(with: Self.peerFlags.union(["name", "initial-cluster"]))
         guard external != nil else { return }
         warnings = ExternalStore.warnings(aboutVariablesFor: OwnFlags.names([], environment))
         if values["default-backup-dir"] != nil {

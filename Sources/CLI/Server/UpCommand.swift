@@ -99,6 +99,9 @@ struct UpCommand: ParsableCommand {
             print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
             print("kubeconfig: \(directory.path)/kubeconfig")
             print("log:        \(directory.log)")
+            if given.contains("restore-from") {
+                print("If the cluster has other servers, they join again: keelson token create")
+            }
         }
     }
 

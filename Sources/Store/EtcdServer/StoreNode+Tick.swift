@@ -95,7 +95,8 @@ extension StoreNode {
             return
         }
         var wanted = known
-        wanted.name = record.name
+        // A member that was never given a name takes the one that it has now.
+        wanted.name = record.name == StoreSettings().name ? settings.name : record.name
         wanted.clientURLs = settings.effectiveAdvertiseClientURLs.sortedTexts
         guard wanted != known else {
             announce()

@@ -130,6 +130,38 @@ import Testing
         #expect(found[services + "web"]?.value == Bytes(bare.utf8))
     }
 
+    @Test func `allocated and unique values stay with the objects that have them by now`() async throws {
+        func exposed(_ port: Int, check: Int) -> String {
+            #"{"spec":{"ports":[{"nodePort":\#(port)},{"nodePort":\#(port)}],"healthCheckNodePort":\#(check)}}"#
+        }
+        let (nodes, classes) = ("/registry/core/nodes/", "/registry/scheduling.k8s.io/priorityclasses/")
+        let node = #"{"spec":{"podCIDR":"10.244.1.0/24","podCIDRs":["10.244.1.0/24"]}}"#
+        var source = try TestSource()
+        try source.put(namespace, #"{"kind":"Namespace"}"#)
+        try source.put(services + "db", service("127.64.0.3"))
+        try source.put(services + "web", exposed(30001, check: 30002))
+        try source.put(nodes + "old", node)
+        try source.put(classes + "old", #"{"globalDefault":true}"#)
+        try source.save(folder / "objects")
+        var notes: Set<String> = []
+        let present = [
+            services + "other": exposed(30002, check: 30001), nodes + "new": node,
+            classes + "new": #"{"globalDefault":true}"#, "/keelson/network": #"{"services":"10.96.0.0/16"}"#,
+        ]
+        let found = try await restored(over: present, onStep: { notes.formUnion([$0.note ?? ""]) })
+        #expect(
+            notes == [
+                "", "its address 127.64.0.3 is not in 10.96.0.0/16, so it gets a new one",
+                "services shop/other has its node port 30001, so it gets 32767; "
+                    + "services shop/other has its node port 30002, so it gets 32766",
+                "nodes new has its pod subnet 10.244.1.0/24, so it gets a new one",
+                "priorityclasses.scheduling.k8s.io new is the global default now, so this one is not",
+            ])
+        #expect(found[services + "web"]?.value == Bytes(exposed(32767, check: 32766).utf8))
+        #expect(found[nodes + "old"]?.value == Bytes(#"{"spec":{}}"#.utf8))
+        #expect(found[classes + "old"]?.value == Bytes("{}".utf8))
+    }
+
     // A service that becomes a name gives its address back.
     @Test func `a service that has become a name does not take its address back`() async throws {
         var source = try TestSource()

@@ -1,4 +1,5 @@
 import BackupArchive
+import BackupPolicies
 import Backups
 import EtcdServer
 import Primitives

@@ -146,7 +146,7 @@ class Handler(BaseHTTPRequestHandler):
     do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = serve
 
 
-server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+server = ThreadingHTTPServer((sys.argv[1] if len(sys.argv) > 1 else "127.0.0.1", 0), Handler)
 server.handle_error = lambda *arguments: None
 threading.Thread(target=server.serve_forever, daemon=True).start()
 print(server.server_port, flush=True)

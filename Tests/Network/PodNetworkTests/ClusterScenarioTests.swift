@@ -10,7 +10,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity", "harness-checks",
+        "identity", "harness-checks", "recovery",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
@@ -30,6 +30,6 @@ struct ClusterScenarioTests {
 
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterScenarioTests {
-    @Test(arguments: ["external-store", "pressure"])
+    @Test(arguments: ["external-store", "pressure", "backup-policy"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 }

@@ -30,7 +30,8 @@ struct Authenticator: Sendable {
             return client
         }
         guard request.header("authorization") == nil || accounts.hasKey else {
-            throw .serviceUnavailable("the token signing key is not loaded yet", retryAfterSeconds: 1)
+            throw .serviceUnavailable(
+                "the token signing key is not loaded yet", retryAfterSeconds: 1)
         }
         throw .unauthorized
     }
@@ -57,15 +58,25 @@ struct Authenticator: Sendable {
         ]
     }
 
-    /// Refuses the certificate of an agent that has been removed.
+    /// Refuses the certificate of an agent that has been removed, or that a restore has lost.
     func checkRegistration(of user: UserInfo) async throws(APIFailure) {
         guard let registration = user.registration, let node = user.node else { return }
         for isLocal in [true, false] {
             let record: JSON? = try await store.records(.agents).get(node, isLocal: isLocal)
             if record["registration"].stringValue == registration { return }
         }
+        guard try await store.records(.revoked).get(registration) == nil else {
+            throw APIFailure(
+                401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
+        }
+        // The cluster's CA signed its certificate, so the store is from before it joined.
+        if try await store.records(.waiting).get(node, isLocal: true) == nil {
+            _ = try await store.records(.waiting).create(
+                node, ["registration": .string(registration)])
+        }
         throw APIFailure(
-            401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
+            401, .unauthorized,
+            "node \(GoText.quoted(node)) is not admitted: run keelson node admit \(node)")
     }
 
     /// Whether the client may still be who its token says: a token lasts no longer than its service

@@ -13,7 +13,7 @@ extension ClusterService {
         guard let role = JoinRole(rawValue: request.query["role"] ?? "") else {
             throw .badRequest("role must be server or agent")
         }
-        try await checkToken(request.header(JoinToken.header) ?? "", for: role)
+        let token: JSON = try await checkToken(request.header(JoinToken.header) ?? "", for: role)
         let name: String = request.query["name"] ?? ""
         guard NameRule.dns1123Subdomain.allows(name) else {
             throw .badRequest("the node name \(GoText.quoted(name)) is not a lower-case DNS name")
@@ -33,7 +33,7 @@ extension ClusterService {
         if !(await cluster.certificates.isPublished) { try await cluster.settle(store) }
         let result: JSON =
             role == .agent
-            ? try await admitAgent(name, request, cluster)
+            ? try await admitAgent(name, request, token: token, cluster)
             : try await admitServer(name, request, cluster)
         log.info("a machine joined", metadata: ["name": "\(name)", "role": "\(role.rawValue)"])
         return result
@@ -48,6 +48,7 @@ extension ClusterService {
         }
         let given: JSON = try decoder.body(of: request).json
         noteCheckIn(of: node, given, cluster)
+        try await noteReturn(of: node)
         let way: [String] = ["address", "authority", "token"].compactMap { given[$0].stringValue }
         // The token becomes a header of the requests that servers relay.
         if way.count == 3, way[2].utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {
@@ -60,7 +61,7 @@ extension ClusterService {
             node, registration: given["renew"] == true ? registration : nil, cluster)
     }
 
-    private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure) {
+    private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure) -> JSON {
         func refusal(_ why: String) -> APIFailure {
             APIFailure(401, .unauthorized, "\(why); create one with: keelson token create")
         }
@@ -75,6 +76,7 @@ extension ClusterService {
         guard role == .agent || record["role"] == "server" else {
             throw refusal("this token is for agents, and a server needs a server token")
         }
+        return record
     }
 
     private func nameIsTaken(_ name: String) -> APIFailure {
@@ -92,14 +94,20 @@ extension ClusterService {
     }
 
     private func admitAgent(
-        _ name: String, _ request: HTTPRequest, _ cluster: ClusterState
+        _ name: String, _ request: HTTPRequest, token: JSON, _ cluster: ClusterState
     ) async throws(APIFailure) -> JSON {
         guard let secret = request.header(JoinToken.nodeSecretHeader), secret.utf8.count >= 32
         else { throw .badRequest("an agent must send \(JoinToken.nodeSecretHeader)") }
         let registration: String = String(JoinToken.hash(secret).prefix(32))
         let record: JSON = ["registration": .string(registration)]
+        // A token from before the restore must not take the name of an agent that is on its way.
+        if try await isAwaited(name, as: "agent"), try await restoreTime() == token["restoreTime"] {
+            try await store.records(.agents).set(name, record)
+            try await noteReturn(of: name)
+        }
         if try await store.records(.agents).get(name) != record {
-            guard try await !isNode(name), try await store.records(.agents).create(name, record) else {
+            guard try await !isNode(name), try await store.records(.agents).create(name, record)
+            else {
                 throw nameIsTaken(name)
             }
         }
@@ -167,7 +175,9 @@ extension ClusterService {
                     + "remove it first with: keelson node remove \(same.name)")
         }
         let isAgent: Bool = try await store.records(.agents).get(name) != nil
-        guard try await !isNode(name), !isAgent, !members.contains(where: { $0.name == name })
+        let isFormer: Bool = try await isAwaited(name, as: "server")
+        guard try await !isNode(name) || isFormer, !isAgent,
+            !members.contains(where: { $0.name == name })
         else { throw nameIsTaken(name) }
         try await administration.acceptPeers(at: cluster.way.target.host)
         try await publishServer(cluster)
@@ -177,6 +187,7 @@ extension ClusterService {
             "authorityKey": .string(authority.identity.key),
             "servers": .array(try await servers(cluster).compactMap { $0["url"] }),
         ]
+        result["restoreTime"] = try await restoreTime()
         result["peerAuthority"] = administration.peerAuthority
         var peers: [JSON] = []
         for member in try await administration.members() {

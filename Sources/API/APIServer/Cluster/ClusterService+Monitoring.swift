@@ -17,6 +17,7 @@ struct ClusterProblem: Sendable {
         case certificateExpiring = "CertificateExpiring"
         case jobFailing = "JobFailing"
         case staleAddress = "StaleAddress"
+        case awaitedMachine = "AwaitedMachine"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
     }
@@ -26,7 +27,7 @@ struct ClusterProblem: Sendable {
 
     /// What stays the same while the problem lasts. A job's message begins with what failed.
     var identity: String {
-        if reason == .staleAddress { return message }
+        if reason == .staleAddress || reason == .awaitedMachine { return message }
         return reason == .jobFailing ? String(message.prefix { $0 != ":" }) : reason.rawValue
     }
 }
@@ -158,6 +159,10 @@ extension ClusterService {
         }
         for text in cluster.hooks.staleAddresses() + agentAddressProblems(cluster) {
             add(.staleAddress, text)
+        }
+        // The leader speaks for all servers.
+        if status?.leader == status?.id {
+            for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }
         }
         for job in cluster.hooks.failingJobs() { add(.jobFailing, job) }
         if settledNetwork.network.mode == .loopback, await nodeCount() > 1 {

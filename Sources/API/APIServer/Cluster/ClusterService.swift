@@ -42,8 +42,13 @@ struct ClusterService: Sendable {
         switch route {
         case "GET status": result = try await report(cluster)
         case "GET servers": result = ["items": .array(try await servers(cluster))]
+        case "GET restore": result = try await restoreReport(cluster)
+        case "POST admit/":
+            try await admitWaiting(path[1], cluster)
+            result = .emptyObject
         case "GET tokens": result = ["items": .array(try await liveTokens())]
-        case "POST tokens": result = try await createToken(try decoder.body(of: request).json, cluster)
+        case "POST tokens":
+            result = try await createToken(try decoder.body(of: request).json, cluster)
         case "DELETE tokens/":
             guard try await store.records(.tokens).get(path[1]) != nil else {
                 throw .notFound(GroupName("token", group: ""), path[1])
@@ -53,7 +58,8 @@ struct ClusterService: Sendable {
         case "POST promote/":
             try await promote(path[1], cluster)
             result = .emptyObject
-        case "POST member/": result = try await relay(try decoder.body(of: request).json, path[1], cluster)
+        case "POST member/":
+            result = try await relay(try decoder.body(of: request).json, path[1], cluster)
         case "DELETE nodes/":
             result = try await removeMachine(
                 path[1], isDryRun: request.query["dryRun"] != nil, cluster)
@@ -70,6 +76,8 @@ struct ClusterService: Sendable {
         if let administration = cluster.hooks.administration {
             let status: MemberStatus = try await administration.status()
             own["member"] = .string(status.hexID)
+            own["name"] = cluster.hooks.memberName.map(JSON.string)
+            own["peers"] = administration.peerAuthority == nil ? "flags" : "managed"
             others.removeAll { $0["member"] == own["member"] }
             // Records outlive members that `member remove` or a restore has taken away.
             if status.leader != 0, !others.isEmpty,
@@ -88,6 +96,9 @@ struct ClusterService: Sendable {
         let own: JSON = try await servers(cluster)[0]
         try await store.records(.servers).set(own["member"].stringValue ?? cluster.way.address, own)
         if let node = facts.nodeName { try await cluster.way.publish(for: node, store) }
+        for case let name? in [facts.nodeName, cluster.hooks.memberName] {
+            try await noteReturn(of: name)
+        }
     }
 
     private func createToken(
@@ -114,6 +125,7 @@ struct ClusterService: Sendable {
             [
                 "role": .string(role.rawValue), "expires": .integer(expires),
                 "secretHash": .string(JoinToken.hash(token.secret)),
+                "restoreTime": try await restoreTime() ?? 0,
             ])
         return [
             "token": .string(token.text), "url": .string(cluster.url),
@@ -167,6 +179,9 @@ struct ClusterService: Sendable {
     ) async throws(APIFailure) -> JSON {
         var result: JSON = .emptyObject
         if try await store.records(.agents).get(name) != nil { result["agent"] = true }
+        for kind in [ClusterRecords.Kind.waiting, .awaited] {
+            if try await store.records(kind).get(name) != nil { result[kind.rawValue] = true }
+        }
         let server: JSON? = try await servers(cluster).first { $0["node"].stringValue == name }
         if result["agent"] == nil, let administration = cluster.hooks.administration {
             let members: [StoreMember] = try await administration.members()
@@ -187,7 +202,8 @@ struct ClusterService: Sendable {
             try await store.records(.servers).delete(id)
         }
         cluster.changing.withLock { $0.checkIns[name] = nil }
-        try await store.records(.agents).delete(name)
+        try await revokeAgents(named: name)
+        try await noteReturn(of: name)
         try await store.records(.nodes).delete(name)
         return result
     }

@@ -53,7 +53,7 @@ final class ClusterState: Sendable {
 /// The JSON records under `/keelson/KIND/` (docs/formats/registry.md).
 struct ClusterRecords: Sendable {
     enum Kind: String {
-        case tokens, agents, servers, nodes
+        case tokens, agents, servers, nodes, revoked, waiting, awaited
     }
 
     let store: ObjectStore

@@ -58,6 +58,8 @@ package struct ClusterHooks: Sendable {
     package var administration: (any StoreAdministration)?
     /// Identifies the key that encrypts Secrets; empty for none. Joining servers must have it.
     package var encryptionKey: String = ""
+    /// The name of this server's store member.
+    package var memberName: String?
     package var audit: (any AuditSink)?
     /// The background jobs of this process that keep failing, each with its last error.
     package var failingJobs: @Sendable () -> [String] = { [] }

@@ -6,7 +6,30 @@ internal import ResourceModel
 struct NodeCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "node", abstract: "Manage the machines of the cluster.",
-        subcommands: [NodeRemoveCommand.self])
+        subcommands: [NodeRemoveCommand.self, NodeAdmitCommand.self])
+}
+
+struct NodeAdmitCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "admit",
+        abstract:
+            "Accept an agent that joined after the backup that the cluster was restored from.",
+        discussion: """
+            The agent then stops those of its pods that the restored cluster does not have.
+
+            keelson node admit worker-1
+            """)
+
+    @Argument(help: "Name of the node.") var name: String
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard NameRule.dns1123Subdomain.allows(name) else {
+            throw CommandFailure("\(GoText.quoted(name)) is not the name of a node")
+        }
+        _ = try session.client.json(ClusterClient.Request("POST", "/keelson/v1/admit/" + name))
+        Standard.say("node/\(name) admitted")
+    }
 }
 
 struct NodeRemoveCommand: ClusterCommand {
@@ -61,7 +84,9 @@ struct NodeRemoveCommand: ClusterCommand {
         let servers: [JSON] =
             try session.client.json(ClusterClient.Request("GET", "/keelson/v1/servers"))["items"]
             .arrayValue ?? []
-        guard servers.first["node"].stringValue == name else { return session }
+        guard (servers.first["node"] ?? servers.first["name"]).stringValue == name else {
+            return session
+        }
         for server in servers.dropFirst() {
             var options: ClusterOptions = cluster
             options.server = server["url"].stringValue

@@ -1,12 +1,15 @@
+internal import BackupPolicies
 internal import ClusterAccess
 internal import ResourceModel
 
-/// Backups as `status` shows them, from the ConfigMaps that servers publish in kube-system.
+/// Backups as `status` shows them, from the policy and the servers' ConfigMaps in kube-system.
 struct BackupOverview {
     static let columns: [String] = ["MEMBER", "MODE", "LOCATION", "LAST SNAPSHOT", "REVISION"]
 
     var rows: [[String]] = []
     var problems: [String] = []
+    /// The last drill, if it passed.
+    var drill: String?
 
     init() {}
 
@@ -36,5 +39,19 @@ struct BackupOverview {
                 problems.append("backup of member \(member): \(job) failed: \(error)")
             }
         }
+        let policy: BackupPolicy
+        do {
+            policy = BackupPolicy(
+                try session.client.json(ClusterClient.Request("GET", BackupPolicy.path)))
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            return
+        }
+        problems += policy.problems(nowMilliseconds: nowSeconds * 1_000)
+            .filter { !problems.contains($0) }
+        let last: JSON? = policy.object["status"]["lastDrill"]
+        guard last["passed"] == true, let time = last["time"].stringValue else { return }
+        drill =
+            "Last drill passed \(HumanDuration.age(time, nowSeconds: nowSeconds)) ago: "
+            + (last["message"].stringValue ?? "")
     }
 }

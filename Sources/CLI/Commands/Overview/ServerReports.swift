@@ -18,7 +18,7 @@ struct ServerReports {
         var skews: [(name: String, skew: ClockSkew)] = []
         for (index, server) in servers.enumerated() {
             let url: String = server["url"].stringValue ?? ""
-            let name: String = server["node"].stringValue ?? url
+            let name: String = (server["node"] ?? server["name"]).stringValue ?? url
             // The first is the one that the kubeconfig leads to.
             if index > 0 { options.server = url }
             guard let report = Self.get("status", options) else {

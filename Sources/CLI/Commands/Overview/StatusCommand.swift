@@ -51,6 +51,7 @@ struct StatusCommand: ClusterCommand {
         Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
         show("Backups", BackupOverview.columns, backups.rows)
+        if let drill = backups.drill { Standard.say("  " + PlainText.line(drill)) }
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
         show(
             "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],

@@ -15,6 +15,38 @@ struct KeyOptions: ParsableArguments, Sendable {
     func keys() throws -> BackupKeys { try BackupKeys(file: encryptionKeyFile) }
 }
 
+/// The flags of every command that reads a backup location.
+struct LocationOptions: ParsableArguments, Sendable {
+    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    var cluster: String?
+    @OptionGroup var key: KeyOptions
+
+    /// The clusters that are meant; an error if one is named and not there.
+    func timelines(in store: any BackupStore) throws -> [Timeline] {
+        let all: [Timeline] = try Timeline.all(in: store)
+        guard cluster != nil else { return all }
+        return [
+            try Timeline.choose(
+                from: all, cluster: cluster, target: .newest, location: store.path(of: ""))
+        ]
+    }
+
+    func wants(_ file: String) -> Bool { cluster == nil || SnapshotName(file)?.cluster == cluster }
+
+    /// For commands that need no key: one that is given must open the newest snapshots.
+    func checkKey(_ timelines: [Timeline], in store: any BackupStore) throws {
+        let keys: BackupKeys = try key.keys()
+        guard !keys.isEmpty else { return }
+        for name in timelines.compactMap(\.snapshots.last?.text) {
+            do {
+                try store.checkKeys(keys, for: name)
+            } catch {
+                complain("Warning: \(CommandFailure(any: error).message)")
+            }
+        }
+    }
+}
+
 /// Which moment of a backup location a command means.
 struct MomentOptions: ParsableArguments, Sendable {
     @Option(help: ArgumentHelp("The state at this revision.", valueName: "revision"))
@@ -106,7 +138,7 @@ struct BackupOpener {
     func snapshot(
         _ text: String, at target: RestoreTarget = .newest, cluster: String? = nil
     ) throws -> LocalSnapshot {
-        let local: LocalSnapshot
+        var local: LocalSnapshot
         if try Self.isLocation(text) {
             local = try rebuild(text, target, cluster)
         } else {
@@ -117,6 +149,8 @@ struct BackupOpener {
                         + " backup directory or bucket prefix")
             }
             local = try fetch(name, store)
+            local.milliseconds =
+                BytePath(name).segments.last.flatMap(SnapshotName.init)?.milliseconds
         }
         if !keys.isEmpty, !local.wasEncrypted {
             complain("Warning: \(local.path) is not encrypted, so the key does not authenticate it")
@@ -147,7 +181,7 @@ struct BackupOpener {
             ProgressLine("reading the snapshot"), ProgressLine("segments", countsBytes: false),
         ]
         restorer.onProgress = { lines[$0 == "segments" ? 1 : 0].show(($1, $2)) }
-        let result: PointInTime.Result
+        var result: PointInTime.Result
         do {
             defer { lines[0].end() }
             result = try restorer.rebuild(target)
@@ -156,6 +190,7 @@ struct BackupOpener {
         complain(
             "using revision \(result.revision) of \(ArchiveTime.text(result.milliseconds)): "
                 + "\(result.base.text) and \(counted(result.segmentCount, "segment"))")
+        if target != .newest { result.snapshot.milliseconds = result.milliseconds }
         return result.snapshot
     }
 

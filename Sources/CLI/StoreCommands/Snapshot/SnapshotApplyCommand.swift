@@ -71,14 +71,16 @@ struct SnapshotApplyCommand: ParsableCommand {
     private func apply() async throws {
         var named = try selection()
         let settings = try connection.settings(processEnvironment)
-        var saved = try BackupOpener(keys: try key.keys())
-            .image(file, at: try moment.target(), cluster: moment.cluster)
+        let (opener, target) = (BackupOpener(keys: try key.keys()), try moment.target())
+        let local = try opener.snapshot(file, at: target, cluster: moment.cluster)
+        var saved = try opener.image(of: local)
+        named.moment = ArchiveTime.text(local.moment(asked: target))
         named.objects = try named.objects.map {
             (try builtInResource($0.kind) ?? saved.customKind($0.kind), $0.name)
         }
         if let namespace, let toNamespace, toNamespace != namespace {
             saved = try saved.moving(namespace, to: toNamespace, onFault: endOnFault())
-            named.namespace = toNamespace
+            (named.namespace, named.isCopy) = (toNamespace, true)
         }
         let (image, selection) = (saved, named)
         try await withClient(settings) { client in

@@ -10,22 +10,27 @@ struct SnapshotListCommand: ParsableCommand {
         commandName: "list", abstract: "List and verify the snapshots of a location, newest first.",
         discussion: """
             For continuous backups, the revisions and times that can be restored follow on \
-            standard error. Needs no encryption key.
+            standard error. Needs no encryption key, and warns of a wrong one.
 
             keelson snapshot list /var/lib/keelson/backups
             """)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String
     @OptionGroup var output: BackupOutputOptions
+    @OptionGroup var location: LocationOptions
 
     func run() throws {
-        let (folder, output) = (folder, output)
+        let (folder, output, location) = (folder, output, location)
         try runOnBackups {
             let format = try output.format()
             let store = try openLocation(folder)
-            let entries = try BackupFolder(store, onFault: endOnFault()).entries()
+            let timelines = try location.timelines(in: store)
+            try location.checkKey(timelines, in: store)
+            let entries = try BackupFolder(store, onFault: endOnFault()).entries {
+                location.wants($0.name)
+            }
             for line in Self.lines(entries, format) { print(line) }
-            for timeline in try Timeline.all(in: store) where !timeline.segments.isEmpty {
+            for timeline in timelines where !timeline.segments.isEmpty {
                 for window in timeline.windows { complain(window.line(of: timeline)) }
             }
         }
@@ -64,7 +69,7 @@ struct SnapshotPruneCommand: ParsableCommand {
     @Option(help: "Also keep the last snapshot of this many days.") var keepDaily = 0
     @Option(help: "Also keep the last snapshot of this many weeks.") var keepWeekly = 0
     @Option(help: "Also keep the last snapshot of this many months.") var keepMonthly = 0
-    @Option(help: "The cluster, if the location has several.") var cluster: String?
+    @OptionGroup var location: LocationOptions
     @Flag(help: "Only print what would be removed.") var dryRun = false
 
     func run() throws {
@@ -98,7 +103,7 @@ struct SnapshotPruneCommand: ParsableCommand {
     private func prune() throws {
         let retention = try retention()
         let store = try openLocation(folder)
-        let all = try Timeline.all(in: store)
+        let (all, cluster) = (try Timeline.all(in: store), location.cluster)
         let chosen = all.filter { $0.cluster == cluster ?? $0.cluster }
         guard chosen.count == 1 || (all.isEmpty && cluster == nil) else {
             let problem = cluster.map { "no backups of cluster \($0)" }
@@ -107,6 +112,7 @@ struct SnapshotPruneCommand: ParsableCommand {
                     + (problem ?? "backups of several clusters: choose one with --cluster")
                     + all.map { "\n  \($0.summary)" }.joined())
         }
+        try location.checkKey(chosen, in: store)
         let backups = BackupFolder(store, onFault: endOnFault())
         // Snapshots whose names tell no cluster are a group of their own.
         let groups: [Timeline?] = chosen.map { Optional($0) } + (cluster == nil ? [nil] : [])

@@ -13,7 +13,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
             Restore every member of the new cluster from the same snapshot or revision, with the \
             same --initial-cluster and --initial-cluster-token, then start each on its directory. \
             The revision is bumped and earlier history is marked compacted, so that clients of the \
-            old cluster list again.
+            old cluster list again. For a cluster formed with --join, use keelson server --restore-from.
 
             keelson snapshot restore before.snapshot --data-dir ~/.keelson/server
             """)
@@ -36,6 +36,8 @@ struct SnapshotRestoreCommand: ParsableCommand {
     var markCompacted: Bool?
     @Flag(help: "Accept an image without a trailing SHA-256, such as one from a data directory.")
     var skipHashCheck = false
+    @Flag(help: "Restore a cluster formed with --join as members that have their own peer flags.")
+    var staticMembers = false
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
 
@@ -54,8 +56,10 @@ struct SnapshotRestoreCommand: ParsableCommand {
             throw CommandFailure.badArguments("--mark-compacted needs --bump-revision above 0")
         }
         let settings = try settings()
-        let local = try BackupOpener(keys: try key.keys(), isOnePass: true)
-            .snapshot(file, at: try moment.target(), cluster: moment.cluster)
+        let needsCheck = !staticMembers && JoinedDirectory.mayBeMistaken(settings)
+        let opener = BackupOpener(keys: try key.keys(), isOnePass: !needsCheck)
+        let local = try opener.snapshot(file, at: try moment.target(), cluster: moment.cluster)
+        if needsCheck { try JoinedDirectory.check(try opener.image(of: local), from: file) }
         var restoration = Restoration(path: local.path)
         restoration.revisionStep = step
         restoration.compacts = compacts

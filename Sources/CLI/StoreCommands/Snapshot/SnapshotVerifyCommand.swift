@@ -14,12 +14,14 @@ struct SnapshotVerifyCommand: ParsableCommand {
             keelson snapshot verify before.snapshot
             """)
     @Argument(help: "Snapshots, backup directories or s3://BUCKET/PREFIX.") var files: [String]
-    @OptionGroup var key: KeyOptions
+    @OptionGroup var location: LocationOptions
 
     func run() throws {
         let command: SnapshotVerifyCommand = self
         try runOnBackups {
-            var check: Check = Check(opener: BackupOpener(keys: try command.key.keys()))
+            var check: Check = Check(
+                opener: BackupOpener(keys: try command.location.key.keys()),
+                options: command.location)
             for file in command.files { check.verify(file) }
             if check.hasFailed { throw CommandFailure(message: "") }
         }
@@ -28,6 +30,7 @@ struct SnapshotVerifyCommand: ParsableCommand {
 
 private struct Check {
     let opener: BackupOpener
+    let options: LocationOptions
     var hasFailed: Bool = false
 
     mutating func verify(_ text: String) {
@@ -35,15 +38,15 @@ private struct Check {
             if try BackupOpener.isLocation(text) {
                 try verify(location: text)
             } else {
-                try verify(snapshot: text)
+                try verify(snapshot: text, cluster: options.cluster)
             }
         } catch {
             fail(CommandFailure(any: error).message)
         }
     }
 
-    private func verify(snapshot path: String) throws {
-        let image: BackupImage = try opener.image(path)
+    private func verify(snapshot path: String, cluster: String? = nil) throws {
+        let image: BackupImage = try opener.image(path, cluster: cluster)
         // It may be an image from a data directory, or a backup that was cut there.
         let ending: String =
             image.summary.hasSum
@@ -56,9 +59,11 @@ private struct Check {
 
     private mutating func verify(location: String) throws {
         let store: any BackupStore = try openLocation(location)
-        let names: [String] = try store.list("", after: nil).map(\.name).filter { name in
-            try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
-        }
+        let timelines: [Timeline] = try options.timelines(in: store)
+        let names: [String] = try store.list("", after: nil).map(\.name).filter(options.wants)
+            .filter { name in
+                try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
+            }
         guard !names.isEmpty else { return fail("no backups found in \(location)") }
         var bad: Set<String> = []
         for name in names {
@@ -69,7 +74,7 @@ private struct Check {
                 fail(CommandFailure(any: error).message)
             }
         }
-        for timeline in try Timeline.all(in: store) where !timeline.segments.isEmpty {
+        for timeline in timelines where !timeline.segments.isEmpty {
             let segments: [SegmentName] = try goodSegments(of: timeline, store)
             let snapshots: [SnapshotName] = timeline.snapshots.filter { !bad.contains($0.text) }
             guard !snapshots.isEmpty else { continue }

@@ -13,6 +13,7 @@ import Testing
         "token create": "prints random tokens; ClusterScenarioTests run it",
         "token list": "prints random tokens; ClusterScenarioTests run it",
         "token delete": "needs a random token; ClusterScenarioTests run it",
+        "node admit": "needs several machines; ClusterScenarioTests run it",
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",

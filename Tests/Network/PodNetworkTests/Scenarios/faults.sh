@@ -1,17 +1,22 @@
-# faults.sh KEELSON HISTORY [SECONDS [SEED]]: breaks one of three servers at a time, under writers,
-# watchers, a StatefulSet and Service traffic. Every kind of fault happens at least once.
+# faults.sh KEELSON HISTORY [SECONDS [SEED [seaweedfs]]]: breaks one of three servers or the agent at a
+# time, under writers, watchers, a StatefulSet, Service traffic and continuous backups. Every kind of
+# fault happens at least once. Then all disks are lost, and the cluster is restored from its bucket.
 . "$(dirname "$0")/machines.sh"
+. "$HERE/bucket.sh"
 HISTORY=$2 DURATION=${3:-60}; RANDOM=${4:-1}
 plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 0 4
+bucket "${5:-}"; openssl rand -base64 32 > "$T/key"
 flags() { echo "--api-listen 10.9.0.$1:6443 --listen-client-urls http://10.9.0.$1:2379 --runtime containerd"; }
 disk() { mkdir -p "$T/s$1/member" && mount -t tmpfs -o size=400m,mode=700 tmpfs "$T/s$1/member"; }
-at_exit 'umount -l "$T"/s?/member'
+at_exit 'umount -ql "$T"/s?/member'
 ctl() { ETCDCTL_API=3 etcdctl --dial-timeout 1s --command-timeout 2s "$@"; }
 ENDPOINTS="http://10.9.0.1:2379 http://10.9.0.2:2379 http://10.9.0.3:2379"
 leader() { ctl --endpoints "${ENDPOINTS// /,}" endpoint status 2> /dev/null | sed -n 's/.*0\.\(.\):2379,.*B, true.*/\1/p' | grep -m1 .; }
 healthy() { for m in 1 2 3; do $CURL --max-time 3 --cacert "$T/ca" "https://10.9.0.$m:6443/readyz" || return 1; done; }
 
-disk 1; start s1 server $(flags 1)
+export ${S3?}
+disk 1; start s1 server $(flags 1) --backup-dir s3://bucket/prod --backup-continuous --backup-interval 30s --encryption-key-file "$T/key"
+unset "${!AWS_@}"
 cp "$KUBECONFIG" "$T/admin"; cp "$T/s1/pki/ca.crt" "$T/ca"; export KUBECONFIG=$T/admin
 for n in 2 3; do disk $n; launch s$n $(invitation server) $(flags $n); done
 start a1 $(invitation agent); await s2; await s3
@@ -83,12 +88,13 @@ replace() {
     start "s$1" $(invitation server --server https://10.9.0.$other:6443) $(flags "$1") 8>&-
     eventually on "s$1" $CURL --max-time 2 "$web"; touch "$T/serves$1"
 }
-kinds=(crash pause partition one_way full_disk slow_disk replace crash pause partition)
+agent_crash() { stop a1 -KILL; hold "$1"; start a1 agent --runtime containerd 8>&-; }
+kinds=(crash pause partition one_way full_disk slow_disk replace agent_crash crash pause partition)
 # A long run has at least ten faults for each minute, however slow the machine is.
-count=0 began=$SECONDS least=$((DURATION > 60 ? DURATION / 6 : 7))
+count=0 began=$SECONDS least=$((DURATION > 60 ? DURATION / 6 : 8))
 while [ $((SECONDS - began)) -lt "$DURATION" ] || [ $count -lt $least ]; do
     eventually leader; leads=$(cat "$T/said")
-    kind=${kinds[count < 7 ? count : RANDOM % 10]}
+    kind=${kinds[count < 8 ? count : RANDOM % 11]}
     n=$((RANDOM % 2 ? leads : RANDOM % 3 + 1)); other=$((n % 3 + 1)); count=$((count + 1))
     step "$count: $kind of s$n (s$leads leads)"; echo "$kind" >> "$T/kinds"
     at 10.9.0.$other delete pod "unique-$((RANDOM % 3))" --wait=false --request-timeout 2s > /dev/null 2>&1
@@ -120,4 +126,20 @@ leftovers() {
 eventually not says . leftovers
 has_three_members() { [ "$(ctl --endpoints 10.9.0.1:2379 member list | wc -l)" = 3 ]; }
 eventually has_three_members
+
+step "all disks are lost"
+# A key's version counts its writes, so equal keys mean that the archive had every one of them.
+history_keys() { ctl --endpoints 10.9.0.1:2379 get --prefix history/ -w json | grep -o '"kvs":.*\]'; }
+eventually history_keys; cp "$T/said" "$T/history"
+eventually k create configmap last; eventually archived last "$T/key"
+for name in s1 s2 s3 a1; do kill -9 "${PIDS[$name]}"; done
+for name in s1 s2 s3 a1; do
+    eventually is_down $name; must on $name "$KEELSON" down --purge --data-dir "$T/$name"
+    umount -q "$T/$name/member"; rm -rf "${T:?}/$name"
+done
+export ${S3?}
+start s1 server $(flags 1) --restore-from s3://bucket/prod --encryption-key-file "$T/key"
+eventually history_keys; cp "$T/said" "$T/restored"
+must cmp "$T/history" "$T/restored"
+must k get configmap last
 passed

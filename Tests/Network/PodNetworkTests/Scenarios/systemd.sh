@@ -40,6 +40,17 @@ must inside keelson image import /tmp/hello.tar
 eventually hello_responds
 for pod in $pods; do must inside test ! -e "/proc/$pod"; done
 
+step "restore the server with --restore-from, which a restart does not repeat"
+must inside keelson create configmap later
+must inside sh -c "echo 'KEELSON_FLAGS=\"--restore-from /tmp/server.snapshot\"' > /etc/default/keelson-server"
+must inside systemctl restart keelson-server
+must fails_with NotFound inside keelson get configmap later
+must inside keelson create configmap later
+must inside systemctl restart keelson-server
+must inside keelson get configmap later
+must says 'keelson token create --role server' inside journalctl -u keelson-server
+eventually hello_responds
+
 step "restore the store, which runs as another user"
 must inside etcdctl put answer 42
 must inside keelson snapshot save /tmp/store.snapshot --endpoints 127.0.0.1:2379

@@ -1,15 +1,15 @@
-internal import BackupArchive
-internal import EtcdServer
+package import BackupArchive
+package import EtcdServer
 internal import ResourceModel
 
 /// When the next snapshot is due. Times are milliseconds since 1970.
-struct BackupSchedule: Sendable {
+package struct BackupSchedule: Sendable {
     private static let retryMilliseconds: Int64 = 60_000
 
     private let cron: CronSchedule?
     private let intervalMilliseconds: Int64
 
-    init(_ settings: BackupSettings) throws(ArchiveError) {
+    package init(_ settings: BackupSettings) throws(ArchiveError) {
         intervalMilliseconds = (settings.intervalNanoseconds ?? 3_600_000_000_000) / 1_000_000
         let text: String = settings.schedule
         cron = text.isEmpty ? nil : CronSchedule(text)
@@ -25,14 +25,14 @@ struct BackupSchedule: Sendable {
 
     /// At once if there is no snapshot, or if a run was missed while the server was down. A snapshot
     /// dated after `now` was made with a wrong clock and does not count.
-    func next(after snapshots: [Int64], now: Int64) -> Int64 {
+    package func next(after snapshots: [Int64], now: Int64) -> Int64 {
         guard let last = snapshots.filter({ $0 <= now }).max() else { return now }
         guard let cron else { return last + intervalMilliseconds }
         return cron.next(after: last / 1_000).map { $0 * 1_000 } ?? .max
     }
 
     /// After so many failures in a row: 1 s, 2 s, 4 s, up to a minute or the interval.
-    func retryDelay(failures: Int) -> Int64 {
+    package func retryDelay(failures: Int) -> Int64 {
         min(1_000 << min(failures - 1, 6), Self.retryMilliseconds, intervalMilliseconds)
     }
 }

@@ -1,0 +1,71 @@
+internal import Primitives
+internal import ResourceModel
+
+/// The machines of a restored cluster: those that it awaits, and agents that it does not know.
+extension ClusterService {
+    /// When `--restore-from` last made this cluster, in milliseconds since 1970.
+    func restoreTime() async throws(APIFailure) -> JSON? {
+        try await store.object(Bytes("/keelson/restore".utf8))
+            .flatMap { try? JSON(parsing: $0.bytes) }["time"]
+    }
+
+    /// `GET /keelson/v1/restore`, from which a server learns that its store is of the old cluster.
+    func restoreReport(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
+        guard let time = try await restoreTime(), let administration = cluster.hooks.administration
+        else { return .emptyObject }
+        let members: [JSON] = try await administration.members().map { .string($0.hexID) }
+        return ["time": time, "members": .array(members)]
+    }
+
+    /// Whether a machine may take this name although it has a Node.
+    func isAwaited(_ name: String, as role: String) async throws(APIFailure) -> Bool {
+        try await store.records(.awaited).get(name)["role"].stringValue == role
+    }
+
+    func noteReturn(of name: String) async throws(APIFailure) {
+        guard try await store.records(.awaited).get(name, isLocal: true) != nil else { return }
+        try await store.records(.awaited).delete(name)
+    }
+
+    /// `POST /keelson/v1/admit/NODE`.
+    func admitWaiting(_ name: String, _ cluster: ClusterState) async throws(APIFailure) {
+        guard let record = try await store.records(.waiting).get(name) else {
+            throw .badRequest("no agent \(GoText.quoted(name)) is waiting to be admitted")
+        }
+        guard try await !servers(cluster).contains(where: { $0["node"].stringValue == name }) else {
+            throw .badRequest("\(name) is a server of this cluster")
+        }
+        try await store.records(.agents).set(name, record)
+        try await store.records(.waiting).delete(name)
+    }
+
+    /// Tells the agents of this name that they were removed, so that they stop their pods.
+    func revokeAgents(named name: String) async throws(APIFailure) {
+        for kind in [ClusterRecords.Kind.agents, .waiting] {
+            guard let record = try await store.records(kind).get(name) else { continue }
+            if let registration = record["registration"].stringValue {
+                try await store.records(.revoked).set(registration, .emptyObject)
+            }
+            try await store.records(kind).delete(name)
+        }
+    }
+
+    /// Each with its remedy.
+    func awaitedMachineProblems() async -> [String] {
+        // A store that cannot be read is a problem of its own.
+        let servers: [String] = ((try? await store.records(.awaited).all(isLocal: true)) ?? [])
+            .filter { $0.record["role"] == "server" }.map(\.name)
+        let agents: [String] = ((try? await store.records(.waiting).all(isLocal: true)) ?? [])
+            .map(\.name)
+        let admissions: [String] = agents.map {
+            "agent \($0) joined after the backup, and keeps its pods running. Run: keelson node "
+                + "admit \($0), or: keelson node remove \($0)"
+        }
+        guard !servers.isEmpty else { return admissions }
+        return [
+            "\(servers.joined(separator: ", ")) \(servers.count == 1 ? "has" : "have") not joined "
+                + "since the restore. Start each with the command of: keelson token create --role "
+                + "server, or run: keelson node remove NAME"
+        ] + admissions
+    }
+}

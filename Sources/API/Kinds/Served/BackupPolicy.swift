@@ -1,0 +1,174 @@
+internal import Primitives
+package import ResourceModel
+
+extension KindDefinition {
+    /// Where and when the cluster is backed up (docs/formats/backup-policy.md).
+    package static let backupPolicy: KindDefinition = KindDefinition(
+        group: "backup.keelson.dev", version: "v1alpha1", kind: "BackupPolicy",
+        resource: "backuppolicies", isNamespaced: false, hasStatus: true, schema: .backupPolicy,
+        columns: [
+            .text("Location", at: "spec.location", "Where backups go."),
+            .flag("Continuous", at: "spec.continuous", "Whether every change is archived."),
+            Column("Last Snapshot", "Age of the newest good snapshot.") { object, now in
+                let time: JSON? = object.value(at: "status.lastSnapshotTime")
+                return .string(time == nil ? "<none>" : time.age(at: now))
+            },
+            .age,
+        ],
+        strategy: Strategy(
+            prepareForCreate: { $0["status"] = nil },
+            validate: { object, _ in Findings.collect { $0.backupPolicy(object) } }))
+}
+
+/// The durations of a BackupPolicy: whole numbers with units, as in `1h30m` or `30d`.
+package enum PolicyDuration {
+    private static let units: [(name: String, milliseconds: Int64)] = [
+        ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1),
+    ]
+
+    /// Nil for other texts, and above a hundred years.
+    package static func milliseconds(_ text: String) -> Int64? {
+        var (rest, total): (Substring, Int64) = (text[...], 0)
+        repeat {
+            let digits: Substring = rest.prefix { $0.isASCII && $0.isNumber }
+            let name: Substring = rest.dropFirst(digits.count).prefix { !$0.isNumber }
+            guard let count = UInt32(digits), let unit = units.first(where: { $0.name == name })
+            else { return nil }
+            total += Int64(count) * unit.milliseconds
+            guard total <= 36_500 * 86_400_000 else { return nil }
+            rest = rest.dropFirst(digits.count + name.count)
+        } while !rest.isEmpty
+        return total
+    }
+
+    package static func text(milliseconds: Int64) -> String {
+        let unit: (name: String, milliseconds: Int64) =
+            units.dropFirst().first { milliseconds % $0.milliseconds == 0 } ?? ("ms", 1)
+        return "\(milliseconds / unit.milliseconds)\(unit.name)"
+    }
+}
+
+extension Findings {
+    fileprivate mutating func backupPolicy(_ object: JSON) {
+        let (name, spec): (JSON?, JSON?) = (object["metadata"]["name"], object["spec"])
+        if name != "default" { invalid("metadata.name", name, "must be \"default\"") }
+        backupLocation(spec["location"])
+        let least: [(path: String, text: String)] = [
+            ("interval", "1s"), ("segmentInterval", "10ms"), ("retention.maxAge", "1s"),
+            ("drill.interval", "1s"), ("volumes.keepDeleted", "0s"),
+        ]
+        for (path, bound) in least {
+            guard let text = spec?.value(at: path).stringValue,
+                PolicyDuration.milliseconds(text) ?? -1 < PolicyDuration.milliseconds(bound) ?? 0
+            else { continue }
+            invalid(
+                "spec." + path, .string(text),
+                "must be a duration such as 90s, 1h30m or 30d, and at least \(bound)")
+        }
+        if let text = spec["schedule"].stringValue, !text.isEmpty {
+            if spec["interval"] != nil {
+                forbidden("spec.schedule", "may not be set with interval")
+            }
+            if CronSchedule(text)?.next(after: 0) == nil {
+                invalid(
+                    "spec.schedule", .string(text),
+                    CronSchedule.problem(in: text) ?? "it never runs")
+            }
+        }
+        range("spec.retention.count", spec["retention"]["count"], 1...1_000_000)
+        for period in ["daily", "weekly", "monthly"] {
+            notNegative("spec.retention." + period, spec["retention"][period])
+        }
+        form("spec.secretName", spec["secretName"], .dns1123Subdomain)
+    }
+
+    private mutating func backupLocation(_ value: JSON?) {
+        guard let text = value.stringValue, !text.isEmpty else { return required("spec.location") }
+        let bucket: Substring.UTF8View = text[...].utf8.dropFirst(5).prefix {
+            $0 != UInt8(ascii: "/")
+        }
+        let isBucket: Bool =
+            text.utf8.starts(with: "s3://".utf8) && bucket.count >= 3
+            && bucket.allSatisfy { (0x21..<0x7F).contains($0) && !"@:?#%".utf8.contains($0) }
+        guard text.utf8.contains(0) || !isBucket && text.utf8.first != UInt8(ascii: "/") else {
+            return
+        }
+        // Not echoed: it may be a URL with a password.
+        forbidden("spec.location", "must be s3://BUCKET/PREFIX or an absolute path")
+    }
+}
+
+extension ObjectSchema {
+    private static let backupNames: String = "dev.keelson.backup.v1alpha1."
+
+    static let backupPolicy: ObjectSchema = resource(
+        backupNames + "BackupPolicy",
+        "Where and when the cluster is backed up. Its name is default.",
+        [
+            Field(2, "spec", .object(backupPolicySpec), "The settings.", isRequired: true),
+            Field(3, "status", .object(backupPolicyStatus), "The observed state."),
+        ])
+
+    private static let backupPolicySpec: ObjectSchema = ObjectSchema(
+        backupNames + "BackupPolicySpec", "The settings of backups.",
+        [
+            Field(
+                1, "location", .text, "s3://BUCKET/PREFIX, or an absolute path on each server.",
+                isRequired: true),
+            Field(2, "interval", .text, "Time between snapshots; 1h without a schedule."),
+            Field(3, "schedule", .text, "Cron schedule in UTC, instead of an interval."),
+            Field(4, "continuous", .boolean, "Archives every change between snapshots."),
+            Field(5, "segmentInterval", .text, "Time between archive segments; 1s if unset."),
+            Field(6, "compression", .oneOf("zstd", "none"), "Of snapshots; zstd if unset."),
+            Field(7, "retention", .object(backupRetention), "Which backups are kept."),
+            Field(
+                8, "secretName", .text,
+                "Secret in kube-system with the encryption key and the S3 credentials."),
+            Field(9, "drill", .object(backupDrill), "Scheduled test restores."),
+            Field(10, "volumes", .object(backupVolumes), "Backups of the contents of claims."),
+        ])
+
+    private static let backupRetention: ObjectSchema = ObjectSchema(
+        backupNames + "Retention", "Which backups are kept. The newest always is.",
+        [
+            Field(1, "count", .int32, "Number of recent snapshots; 24 if unset."),
+            Field(2, "maxAge", .text, "Removes older snapshots, as in 36h or 30d."),
+            Field(3, "daily", .int32, "Also keeps the last snapshot of this many days."),
+            Field(4, "weekly", .int32, "Also keeps the last snapshot of this many weeks."),
+            Field(5, "monthly", .int32, "Also keeps the last snapshot of this many months."),
+        ])
+
+    private static let backupDrill: ObjectSchema = ObjectSchema(
+        backupNames + "Drill", "Restores the newest backup into a scratch directory.",
+        [
+            Field(1, "enabled", .boolean, "True if unset."),
+            Field(2, "interval", .text, "Time between drills; 24h if unset."),
+        ])
+
+    private static let backupVolumes: ObjectSchema = ObjectSchema(
+        backupNames + "Volumes", "Backups of the contents of claims.",
+        [
+            Field(1, "enabled", .boolean, "If unset, true for a bucket and false for a directory."),
+            Field(
+                2, "keepDeleted", .text,
+                "How long the directory of a deleted claim is kept; 24h if unset."),
+        ])
+
+    private static let backupPolicyStatus: ObjectSchema = ObjectSchema(
+        backupNames + "BackupPolicyStatus", "What the store's leader reports.",
+        [
+            Field(1, "member", .text, "The server that reports."),
+            Field(2, "lastSnapshotTime", .text, "When the newest good snapshot was taken."),
+            Field(3, "lastSnapshotRevision", .int64, "The revision of that snapshot."),
+            Field(4, "lastDrill", .object(backupDrillResult), "The result of the last drill."),
+            Field(5, "errors", .list(.text), "What fails now."),
+        ])
+
+    private static let backupDrillResult: ObjectSchema = ObjectSchema(
+        backupNames + "DrillResult", "The result of a drill.",
+        [
+            Field(1, "time", .text, "When it ended."),
+            Field(2, "passed", .boolean, "Whether the backup was restored and its hash matched."),
+            Field(3, "message", .text, "What was restored, or the error."),
+        ])
+}

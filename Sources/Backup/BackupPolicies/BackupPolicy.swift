@@ -1,0 +1,93 @@
+internal import BackupArchive
+package import EtcdServer
+internal import Kinds
+package import ResourceModel
+
+/// The cluster's BackupPolicy, with its defaults (docs/formats/backup-policy.md).
+package struct BackupPolicy: Sendable, Equatable {
+    package static let key: String = "/registry/backup.keelson.dev/backuppolicies/default"
+    package static let path: String = "/apis/backup.keelson.dev/v1alpha1/backuppolicies/default"
+    package static let restoredToAnnotation: String = "backup.keelson.dev/restored-to"
+    /// The Secret that flags seed.
+    package static let seededSecretName: String = "keelson-backup"
+
+    package let object: JSON
+
+    package init(_ object: JSON) { self.object = object }
+
+    private var spec: JSON? { object["spec"] }
+    package var location: String { spec["location"].stringValue ?? "" }
+    package var isRemote: Bool { isBucketLocation(location) }
+    package var secretName: String? {
+        spec["secretName"].stringValue.flatMap { $0.isEmpty ? nil : $0 }
+    }
+    package var backsUpVolumes: Bool { spec["volumes"]["enabled"].boolValue ?? isRemote }
+
+    package var keepDeletedMilliseconds: Int64 {
+        Self.milliseconds(spec["volumes"]["keepDeleted"]) ?? 86_400_000
+    }
+
+    /// Nil if drills are off.
+    package var drillMilliseconds: Int64? {
+        spec["drill"]["enabled"] == false
+            ? nil : Self.milliseconds(spec["drill"]["interval"]) ?? 86_400_000
+    }
+
+    /// The moment that `--restore-from` went back to, since 1970.
+    package var restoredToMilliseconds: Int64? {
+        object["metadata"]["annotations"][Self.restoredToAnnotation].stringValue
+            .flatMap(ArchiveTime.milliseconds)
+    }
+
+    /// Location, schedule and retention.
+    package var settings: BackupSettings {
+        var settings: BackupSettings = BackupSettings()
+        func nanoseconds(_ value: JSON?) -> Int64? {
+            Self.milliseconds(value).map { $0 * 1_000_000 }
+        }
+        func count(_ name: String) -> Int? { spec["retention"][name].integerValue.map { Int($0) } }
+        settings.location = location
+        settings.intervalNanoseconds = nanoseconds(spec["interval"])
+        settings.schedule = spec["schedule"].stringValue ?? ""
+        settings.isContinuous = spec["continuous"] == true
+        settings.segmentNanoseconds =
+            nanoseconds(spec["segmentInterval"]) ?? settings.segmentNanoseconds
+        settings.compresses = spec["compression"] != "none"
+        settings.count = count("count") ?? settings.count
+        settings.ageNanosecondsMax = nanoseconds(spec["retention"]["maxAge"])
+        settings.daily = count("daily") ?? 0
+        settings.weekly = count("weekly") ?? 0
+        settings.monthly = count("monthly") ?? 0
+        return settings
+    }
+
+    /// What an operator has to act on: errors, a failed drill, and a snapshot that is overdue for
+    /// whatever reason.
+    package func problems(nowMilliseconds now: Int64) -> [String] {
+        let status: JSON? = object["status"]
+        var found: [String] = (status["errors"].arrayValue ?? []).compactMap(\.stringValue)
+        if drillMilliseconds != nil, status["lastDrill"]["passed"] == false {
+            found.append("backup drill failed: \(status["lastDrill"]["message"].stringValue ?? "")")
+        }
+        let text: String? = status["lastSnapshotTime"].stringValue
+        let last: Int64? = text.flatMap(ArchiveTime.milliseconds)
+        let created: Int64 =
+            object["metadata"]["creationTimestamp"].stringValue.flatMap(ArchiveTime.milliseconds)
+            ?? 0
+        guard let schedule = try? BackupSchedule(settings) else {
+            return found + ["backups have an invalid schedule: edit backuppolicy/default"]
+        }
+        let due: Int64 = max(created, last.map { schedule.next(after: [$0], now: $0) } ?? 0)
+        // A snapshot takes time, and so does the election of a leader.
+        let grace: Int64 = min(max(schedule.next(after: [due], now: due) - due, 20_000), 600_000)
+        guard now - due > grace else { return found }
+        return found + [
+            "backup is overdue: \(text.map { "the last good one is of \($0)" } ?? "there is none")."
+                + " See the log of the store's leader; with --store-endpoints, servers take none"
+        ]
+    }
+
+    private static func milliseconds(_ value: JSON?) -> Int64? {
+        value.stringValue.flatMap(PolicyDuration.milliseconds)
+    }
+}

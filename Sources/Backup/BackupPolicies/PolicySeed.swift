@@ -1,0 +1,192 @@
+package import BackupArchive
+package import EtcdServer
+internal import FoundationEssentials
+internal import Kinds
+internal import ObjectStorage
+internal import Primitives
+package import ResourceModel
+package import StoreModel
+
+/// What a server's backup flags say, and how that enters the policy.
+///
+/// A flag is written to the policy when it is new to the cluster or has changed on this server, and
+/// at no other start: a restart must not undo what `keelson apply` did. The store remembers the
+/// flags of each server for that.
+package struct PolicySeed: Sendable {
+    package static let recordKey: String = "/keelson/backup-flags"
+    /// Among the remembered flags, the digests of what goes into the Secret.
+    private static let secretFields: [String] = ["key", "s3"]
+
+    private let member: String
+    /// By path in the policy's spec.
+    private var fields: [String: JSON] = [:]
+    /// `--default-backup-dir`, which only creates a policy.
+    private let defaultLocation: String?
+    private let keys: BackupKeys
+    private var s3: [String: String] = [:]
+    package var isNewCluster: Bool = false
+
+    /// - Parameter given: the names of the flags that were given.
+    package init(
+        _ settings: BackupSettings, given: Set<String>, keys: BackupKeys, member: String
+    ) throws {
+        func duration(_ nanoseconds: Int64?) -> JSON? {
+            nanoseconds.map { .string(PolicyDuration.text(milliseconds: $0 / 1_000_000)) }
+        }
+        let location: String? =
+            settings.location.isEmpty
+            ? nil
+            : isBucketLocation(settings.location)
+                ? settings.location : URL(filePath: settings.location).path
+        let flags: [(flag: String, path: String, value: JSON?)] = [
+            ("dir", "location", location.map(JSON.string)),
+            ("interval", "interval", duration(settings.intervalNanoseconds)),
+            ("schedule", "schedule", settings.schedule.isEmpty ? nil : .string(settings.schedule)),
+            ("continuous", "continuous", .bool(settings.isContinuous)),
+            ("segment-interval", "segmentInterval", duration(settings.segmentNanoseconds)),
+            ("compression", "compression", settings.compresses ? "zstd" : "none"),
+            ("keep", "retention.count", .integer(Int64(settings.count))),
+            ("max-age", "retention.maxAge", duration(settings.ageNanosecondsMax)),
+            ("keep-daily", "retention.daily", .integer(Int64(settings.daily))),
+            ("keep-weekly", "retention.weekly", .integer(Int64(settings.weekly))),
+            ("keep-monthly", "retention.monthly", .integer(Int64(settings.monthly))),
+        ]
+        for (flag, path, value) in flags where given.contains("backup-" + flag) {
+            fields[path] = value
+        }
+        self.member = member
+        self.keys = keys
+        defaultLocation = fields["location"] == nil ? location : nil
+        _ = try refreshCredentials()
+    }
+
+    /// Reads the environment's S3 settings again, whose files may have been rotated.
+    /// - Returns: whether they have changed.
+    package mutating func refreshCredentials() throws -> Bool {
+        guard isBucketLocation(fields["location"].stringValue ?? defaultLocation ?? "") else {
+            return false
+        }
+        let before: [String: String] = s3
+        s3 = BackupSecret.values(of: try S3Configuration.fromEnvironment())
+        return s3 != before
+    }
+
+    /// Needs a quorum.
+    /// - Returns: the fields in which the policy overrides the flags.
+    package func plant(in store: any KeyValueClient, nowSeconds: Int64) async throws -> [String] {
+        guard !fields.isEmpty || defaultLocation != nil || !keys.isEmpty else { return [] }
+        while true {
+            var policy: StoredDocument = try await store.document(BackupPolicy.key)
+            var secret: StoredDocument = try await store.document(
+                BackupSecret.key(BackupPolicy.seededSecretName))
+            var record: StoredDocument = try await store.document(Self.recordKey)
+            let overridden: [String] = merge(
+                into: &policy.value, &secret.value, &record.value, nowSeconds: nowSeconds)
+            if try await store.save([policy, secret, record]) { return overridden }
+        }
+    }
+
+    /// Servers may each have a directory of their own, as long as the policy's came from flags too.
+    package func location(under policy: BackupPolicy, record: JSON?) -> String {
+        guard !policy.isRemote else { return policy.location }
+        let named: JSON = .string(policy.location)
+        if let own = fields["location"].stringValue, !isBucketLocation(own),
+            Self.entries(record).contains(where: { $0["location"] == named })
+        {
+            return own
+        }
+        return (record["defaultLocation"] == named ? defaultLocation : nil) ?? policy.location
+    }
+
+    package func merge(
+        into stored: inout JSON?, _ secret: inout JSON?, _ record: inout JSON?, nowSeconds: Int64
+    ) -> [String] {
+        guard stored != nil || fields["location"] != nil || defaultLocation != nil else {
+            return []
+        }
+        var own: [String: JSON] = fields
+        if !keys.isEmpty { own["key"] = Self.digest(keys.text) }
+        if !s3.isEmpty { own["s3"] = Self.digest("\(s3.sorted { $0.key < $1.key })") }
+        let before: JSON? = record["servers"][member]
+        let news: [String] = own.keys.sorted().filter { path in
+            guard stored != nil else { return true }
+            if let before { return before[path] != own[path] }
+            return !Self.entries(record).contains { $0[path] == own[path] }
+        }
+        var policy: JSON =
+            stored
+            ?? Self.object("backup.keelson.dev/v1alpha1", "BackupPolicy", "default", nowSeconds)
+        var notes: JSON = record ?? .emptyObject
+        if stored == nil, let defaultLocation {
+            policy.setValue(.string(defaultLocation), at: "spec.location")
+            notes["defaultLocation"] = .string(defaultLocation)
+        }
+        for path in news where !Self.secretFields.contains(path) {
+            policy.setValue(own[path], at: "spec." + path)
+            if path == "interval" { policy["spec"]["schedule"] = nil }
+            if path == "schedule" { policy["spec"]["interval"] = nil }
+        }
+        if stored == nil, !isNewCluster, BackupPolicy(policy).isRemote {
+            policy.setValue(false, at: "spec.volumes.enabled")
+        }
+        let mayFill: Bool = [nil, BackupPolicy.seededSecretName].contains(
+            BackupPolicy(policy).secretName)
+        if mayFill, news.contains(where: Self.secretFields.contains) {
+            secret = filled(secret, news, nowSeconds)
+            policy["spec"]["secretName"] = .string(BackupPolicy.seededSecretName)
+        }
+        if policy["spec"] != stored["spec"] {
+            policy["metadata"]["generation"] = .integer(
+                (stored["metadata"]["generation"].integerValue ?? 0) + 1)
+        }
+        var entry: JSON = .emptyObject
+        for path in own.keys.sorted() { entry[path] = own[path] }
+        if before != nil || !own.isEmpty { notes["servers", default: .emptyObject][member] = entry }
+        (stored, record) = (policy, notes == .emptyObject ? record : notes)
+        var effective: JSON? = policy["spec"]
+        effective["location"] = .string(location(under: BackupPolicy(policy), record: record))
+        return own.keys.sorted().compactMap { path in
+            guard !Self.secretFields.contains(path) else {
+                return mayFill || path == "s3" ? nil : "secretName"
+            }
+            return effective?.value(at: path) == own[path] ? nil : path
+        }
+    }
+
+    private func filled(_ stored: JSON?, _ news: [String], _ nowSeconds: Int64) -> JSON {
+        var secret: JSON =
+            stored ?? Self.object("v1", "Secret", BackupPolicy.seededSecretName, nowSeconds)
+        secret["metadata"]["namespace"] = "kube-system"
+        secret["type"] = secret["type"] ?? "Opaque"
+        func set(_ name: String, _ text: String?) {
+            secret["data", default: .emptyObject][name] = text.map {
+                .string(Base64.encode(Bytes($0.utf8)))
+            }
+        }
+        if news.contains("key") { set(BackupSecret.encryptionKey, keys.text) }
+        if news.contains("s3") { for name in BackupSecret.s3Keys { set(name, s3[name]) } }
+        return secret
+    }
+
+    private static func entries(_ record: JSON?) -> [JSON] {
+        (record["servers"].objectValue?.members ?? []).map(\.value)
+    }
+
+    private static func digest(_ text: String) -> JSON {
+        var digest: Digest = Digest()
+        digest.update(Bytes("keelson backup flags \(text)".utf8))
+        return .string(String(digest.text.prefix(16)))
+    }
+
+    private static func object(
+        _ version: String, _ kind: String, _ name: String, _ nowSeconds: Int64
+    ) -> JSON {
+        [
+            "apiVersion": .string(version), "kind": .string(kind),
+            "metadata": [
+                "name": .string(name), "uid": .string(UUID().uuidString.lowercased()),
+                "creationTimestamp": .string(Timestamp.text(seconds: nowSeconds)),
+            ],
+        ]
+    }
+}

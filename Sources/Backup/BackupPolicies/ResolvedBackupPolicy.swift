@@ -1,0 +1,89 @@
+package import BackupArchive
+package import ObjectStorage
+internal import Primitives
+package import ResourceModel
+package import StoreModel
+
+/// The policy together with what its Secret holds.
+package struct ResolvedBackupPolicy: Sendable, Equatable {
+    package let policy: BackupPolicy
+    package let keys: BackupKeys
+    /// The Secret's values by key; empty without one.
+    package let secret: [String: String]
+
+    /// - Parameter secret: the Secret that the policy names; nil if it does not exist.
+    package init(_ policy: BackupPolicy, secret object: JSON?) throws(ArchiveError) {
+        self.policy = policy
+        let name: String = "Secret kube-system/\(policy.secretName ?? "")"
+        guard policy.secretName == nil || object != nil else {
+            throw .failed("the \(name) does not exist")
+        }
+        var values: [String: String] = [:]
+        var keys: BackupKeys = BackupKeys()
+        for member in object["data"].objectValue?.members ?? [] {
+            let bytes: Bytes = member.value.stringValue.flatMap(Base64.decode) ?? []
+            if member.name == BackupSecret.encryptionKey {
+                keys = try BackupKeys(parsing: bytes, path: "\(member.name) in the \(name)")
+            } else if BackupSecret.s3Keys.contains(member.name) {
+                values[member.name] = String(decoding: bytes, as: UTF8.self)
+            } else {
+                // A misspelt encryptionKey would leave the backups readable.
+                throw .failed(
+                    "the \(name) has the unknown key \(GoText.quoted(member.name)): expected "
+                        + ([BackupSecret.encryptionKey] + BackupSecret.s3Keys).joined(
+                            separator: ", ")
+                )
+            }
+        }
+        self.keys = keys
+        secret = values
+    }
+
+    /// Nil if the cluster has no policy. Reads what the local member has, which needs no quorum.
+    /// - Parameter store: must decrypt what is encrypted at rest.
+    package static func read(from store: any KeyValueClient) async throws -> ResolvedBackupPolicy? {
+        guard let object = try await store.document(BackupPolicy.key, isLocal: true).value else {
+            return nil
+        }
+        let policy: BackupPolicy = BackupPolicy(object)
+        guard let name = policy.secretName else {
+            return try ResolvedBackupPolicy(policy, secret: nil)
+        }
+        return try ResolvedBackupPolicy(
+            policy, secret: try await store.document(BackupSecret.key(name), isLocal: true).value)
+    }
+
+    /// From the Secret; from this process's environment if that says nothing of S3.
+    package func s3Configuration() throws(S3Error) -> S3Configuration {
+        guard !secret.isEmpty else { return try S3Configuration.fromEnvironment() }
+        var result: S3Configuration = try S3Configuration.resolve { secret[$0] }
+        result.usesPathStyle = secret[BackupSecret.addressingStyle].map { !$0.hasPrefix("virtual") }
+        result.identity.authorities = secret[BackupSecret.authorities].map { Bytes($0.utf8) }
+        return result
+    }
+}
+
+/// The layout of the policy's Secret.
+package enum BackupSecret {
+    package static let encryptionKey: String = "encryptionKey"
+    package static let addressingStyle: String = "AWS_S3_ADDRESSING_STYLE"
+    package static let authorities: String = "ca.crt"
+    package static let s3Keys: [String] = [
+        "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL",
+        "AWS_REGION", addressingStyle, authorities,
+    ]
+
+    static func key(_ name: String) -> String { "/registry/core/secrets/kube-system/" + name }
+
+    /// Empty for a configuration with neither credentials nor an endpoint.
+    static func values(of s3: S3Configuration) -> [String: String] {
+        guard s3.credentials != nil || s3.endpoint != nil else { return [:] }
+        let all: [String?] = [
+            s3.credentials?.accessKeyID, s3.credentials?.secretAccessKey,
+            s3.credentials?.sessionToken, s3.endpoint, s3.region,
+            s3.usesPathStyle.map { $0 ? "path" : "virtual" },
+            s3.identity.authorities.map { String(decoding: $0, as: UTF8.self) },
+        ]
+        return Dictionary(uniqueKeysWithValues: zip(s3Keys, all)).compactMapValues(\.self)
+    }
+}

@@ -1,0 +1,216 @@
+internal import BackupArchive
+package import BackupPolicies
+internal import Dispatch
+package import EtcdServer
+package import Logging
+internal import ObjectStorage
+internal import Primitives
+internal import ResourceModel
+package import StoreModel
+internal import Synchronization
+
+/// Runs a server's `BackupService` as the cluster's policy says, and starts it anew when that
+/// changes. On the store's leader it also runs the drills and writes the policy's status.
+package actor BackupSupervisor {
+    /// Restores the newest backup of a cluster; returns a summary.
+    package typealias Drill =
+        @Sendable (ResolvedBackupPolicy, _ location: String, _ cluster: String) async throws ->
+        String
+
+    private struct Running {
+        let service: BackupService
+        var resolved: ResolvedBackupPolicy
+    }
+
+    /// The first drill leaves a new cluster time to get some content.
+    private static let firstDrillMilliseconds: Int64 = 60_000
+    private static let drillRetryMilliseconds: Int64 = 600_000
+
+    private let node: StoreNode
+    private let store: any KeyValueClient
+    private let member: String
+    private let formerMember: String?
+    private let drill: Drill
+    private let log: Logger
+    private var seed: PolicySeed
+    private var isPlanted: Bool = false
+    private var running: Running?
+    /// Why the policy cannot be followed. What ran before goes on meanwhile.
+    private var problem: (text: String, logged: ContinuousClock.Instant)?
+    /// Until it is in the status.
+    private var drillResult: JSON?
+
+    /// - Parameters:
+    ///   - store: must decrypt what is encrypted at rest.
+    ///   - formerMember: a name under which this member's older snapshots may be.
+    package init(
+        _ node: StoreNode, store: any KeyValueClient, seed: PolicySeed, member: String,
+        formerMember: String?, log: Logger, drill: @escaping Drill
+    ) {
+        self.node = node
+        self.store = store
+        self.seed = seed
+        self.member = member
+        self.formerMember = formerMember
+        self.log = log
+        self.drill = drill
+    }
+
+    /// Runs until the task is cancelled, and then archives the last changes.
+    package func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.runDrills() }
+            repeat {
+                await follow()
+                // Without a quorum or free space there is another problem, which is reported.
+                try? await publish()
+            } while (try? await Task.sleep(for: .seconds(1))) != nil
+        }
+        await stopService()
+    }
+
+    private func follow() async {
+        do {
+            // A file that is being replaced is read again in the next round.
+            if (try? seed.refreshCredentials()) == true { isPlanted = false }
+            // A store that takes no writes is still backed up, by the policy that it has.
+            if !isPlanted { isPlanted = (try? await plant()) != nil }
+            try await adopt(try await ResolvedBackupPolicy.read(from: store))
+            problem = nil
+        } catch {
+            guard !Task.isCancelled else { return }
+            let text: String = "\(error)"
+            if let problem, problem.text == text, .now - problem.logged < .seconds(60) { return }
+            problem = (text, .now)
+            log.error("cannot follow the backup policy", metadata: ["error": "\(text)"])
+        }
+    }
+
+    private func plant() async throws {
+        let overridden: [String] = try await seed.plant(
+            in: store, nowSeconds: BackupService.now / 1_000)
+        guard !overridden.isEmpty else { return }
+        log.warning(
+            "backuppolicy/default overrides backup flags of this server",
+            metadata: ["fields": "\(overridden.joined(separator: ","))"])
+    }
+
+    private func adopt(_ resolved: ResolvedBackupPolicy?) async throws {
+        guard let resolved else {
+            if running != nil { log.warning("backups stop: backuppolicy/default was deleted") }
+            return await stopService()
+        }
+        var settings: BackupSettings = resolved.policy.settings
+        settings.location = seed.location(
+            under: resolved.policy,
+            record: try await store.document(PolicySeed.recordKey, isLocal: true).value)
+        if let old = running, old.service.settings == settings, old.resolved.keys == resolved.keys,
+            old.resolved.secret == resolved.secret
+        {
+            running?.resolved = resolved
+            return
+        }
+        let (location, member, former, log): (String, String, String?, Logger) =
+            (settings.location, member, formerMember, log)
+        let service: BackupService = try await Self.offload { [settings] in
+            try BackupService(
+                settings, keys: resolved.keys, member: member, formerMember: former,
+                isShared: settings.isContinuous || resolved.policy.isRemote, log: log
+            ) { isStopped in
+                try openBackupStore(location, isPersistent: true, isStopped: isStopped) {
+                    try resolved.s3Configuration()
+                }
+            }
+        }
+        await stopService()
+        try await Self.offload { [node] in try service.start(node, publishes: true) }
+        running = Running(service: service, resolved: resolved)
+    }
+
+    private func stopService() async {
+        guard let service = running?.service else { return }
+        running = nil
+        // Fails only if the member has stopped.
+        try? await Self.offload { [node] in
+            service.stop()
+            try BackupSource(node).unfollow()
+        }
+    }
+
+    private func publish() async throws {
+        guard running != nil || problem != nil, try await state().isLeader else { return }
+        var policy: StoredDocument = try await store.document(BackupPolicy.key, isLocal: true)
+        guard policy.value != nil else { return }
+        let report: BackupReport? = running?.service.report.withLock { $0 }
+        var status: JSON = policy.value["status"] ?? .emptyObject
+        status["member"] = .string(member)
+        if let report, report.isActive, let time = report.snapshotMilliseconds {
+            status["lastSnapshotTime"] = .string(Timestamp.text(seconds: time / 1_000))
+            status["lastSnapshotRevision"] = .integer(report.snapshotRevision.rawValue)
+        }
+        var errors: [String] = BackupReport.Job.allCases.compactMap { job in
+            report?.problems[job].map { "backup of member \(member): \(job) failed: \($0)" }
+        }
+        if let problem { errors.append("backuppolicy/default is not in effect: \(problem.text)") }
+        status["errors"] = errors.isEmpty ? nil : .array(errors.map(JSON.string))
+        let result: JSON? = drillResult
+        if let result { status["lastDrill"] = result }
+        policy.value["status"] = status
+        if try await store.save([policy]), drillResult == result { drillResult = nil }
+    }
+
+    private func runDrills() async {
+        let began: Int64 = BackupService.now
+        var ended: Int64 = 0
+        while (try? await Task.sleep(for: .seconds(1))) != nil {
+            guard drillResult == nil, let running,
+                let due = Self.drillDue(running.resolved.policy, began: began, ended: ended),
+                BackupService.now >= due,
+                running.service.report.withLock({ $0.snapshotMilliseconds != nil }),
+                let state = try? await state(), state.isLeader, let cluster = state.identity
+            else { continue }
+            let location: String = running.service.settings.location
+            var result: JSON = .emptyObject
+            // Retention may remove a snapshot while it is being read.
+            for _ in 0..<2 where result["passed"] != true {
+                do {
+                    let summary: String = try await drill(running.resolved, location, cluster)
+                    result = ["passed": true, "message": .string(summary)]
+                } catch {
+                    guard !Task.isCancelled else { return }
+                    result = [
+                        "passed": false, "message": .string(String("\(error)".prefix(1_000))),
+                    ]
+                }
+            }
+            ended = BackupService.now
+            result["time"] = .string(Timestamp.text(seconds: ended / 1_000))
+            log.log(
+                level: result["passed"] == true ? .info : .warning, "backup drill ended",
+                metadata: ["result": "\(result["message"].stringValue ?? "")"])
+            drillResult = result
+        }
+    }
+
+    /// Nil if drills are off.
+    private static func drillDue(_ policy: BackupPolicy, began: Int64, ended: Int64) -> Int64? {
+        guard let interval = policy.drillMilliseconds else { return nil }
+        let last: JSON? = policy.object["status"]["lastDrill"]
+        let time: Int64? = last["time"].stringValue.flatMap(ArchiveTime.milliseconds)
+        let pause: Int64 = last["passed"] == true ? interval : min(interval, drillRetryMilliseconds)
+        let earliest: Int64 = max(began, ended) + min(interval, firstDrillMilliseconds)
+        return max(earliest, time.map { $0 + pause } ?? 0)
+    }
+
+    private func state() async throws -> BackupSource.State {
+        try await Self.offload { [node] in try BackupSource(node).state() }
+    }
+
+    private static func offload<Value: Sendable>(
+        _ work: @escaping @Sendable () throws -> Value
+    ) async throws -> Value {
+        try await withCheckedThrowingContinuation { continuation in
+            DispatchQueue.global().async { continuation.resume(with: Result { try work() }) }
+        }
+    }
+}

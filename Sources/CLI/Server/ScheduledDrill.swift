@@ -1,0 +1,86 @@
+internal import BackupArchive
+internal import BackupPolicies
+internal import FoundationEssentials
+internal import Glibc
+internal import HostNetwork
+internal import HostSystem
+internal import Primitives
+
+/// Runs `keelson snapshot drill` for the backup policy. It is a process of its own, so that neither
+/// its memory nor a full scratch disk can end the server.
+struct ScheduledDrill: Sendable {
+    /// Exists only during a drill.
+    let directory: String
+
+    /// - Returns: what was restored, and how long that took.
+    func run(_ resolved: ResolvedBackupPolicy, location: String, cluster: String) async throws
+        -> String
+    {
+        try await removeDirectory()
+        try HostFiles.makeFolder(directory)
+        let process: pid_t = try start(resolved, location, cluster)
+        setpriority(Int32(PRIO_PROCESS.rawValue), id_t(process), 10)
+        // It would inherit the server's protection; where that fails, the server has none.
+        try? HostFiles.append("0", to: "/proc/\(process)/oom_score_adj")
+        let code: Int32 = try await withTaskCancellationHandler {
+            try await HostCommand.offload { Spawn.wait(for: process) }
+        } onCancel: {
+            kill(process, SIGKILL)
+        }
+        let lines: [Substring] = (HostFiles.text(directory + "/output") ?? "").split(
+            separator: "\n")
+        try await removeDirectory()
+        let passed: Substring? = lines.first { $0.hasPrefix("drill passed: ") }
+        guard code == 0, let passed else {
+            throw LifecycleError(
+                lines.last { $0.hasPrefix("Error: ") }.map { String($0.dropFirst(7)) }
+                    ?? "the drill ended with exit code \(code)")
+        }
+        let took: [Substring] = lines.filter { $0.hasPrefix("took ") }
+        return
+            (passed.dropFirst(14).split(separator: ", ").prefix(2)
+            + took.map { $0.prefix { $0 != ":" } }).joined(separator: ", ")
+    }
+
+    private func removeDirectory() async throws {
+        try await HostCommand.offload { try HostFiles.removeTree(directory) }
+    }
+
+    private func start(
+        _ resolved: ResolvedBackupPolicy, _ location: String, _ cluster: String
+    ) throws -> pid_t {
+        var arguments: [String] = ["keelson", "snapshot", "drill", location, "--cluster", cluster]
+        arguments += ["--scratch-dir", directory]
+        if !resolved.keys.isEmpty { arguments += ["--encryption-key-file", "/dev/stdin"] }
+        let output: Int32 = try DataDirectory.append(to: directory + "/output")
+        defer { close(output) }
+        let pipe: Pipe = try Pipe()
+        defer { withExtendedLifetime(pipe) {} }
+        // Keys that overflow the pipe are an error, not a deadlock.
+        try pipe.writer.makeNonBlocking()
+        try HostFiles.write(
+            Bytes(resolved.keys.text.utf8), to: pipe.writer.number, path: "the key's pipe")
+        var spawn: Spawn = Spawn(
+            path: "/proc/self/exe", arguments: arguments,
+            standard: [pipe.reader.number, output, output])
+        spawn.environment = try environment(resolved.secret).map { "\($0.key)=\($0.value)" }
+        return try spawn.start()
+    }
+
+    private func environment(_ secret: [String: String]) throws -> [String: String] {
+        var variables: [String: String] = ProcessInfo.processInfo.environment
+        guard !secret.isEmpty else { return variables }
+        variables = variables.filter { !$0.key.hasPrefix("AWS_") }.merging(secret) { $1 }
+        let style: String? = variables.removeValue(forKey: BackupSecret.addressingStyle)
+        let config: String =
+            "[default]\n" + (style.map { "s3 =\n  addressing_style = \($0)\n" } ?? "")
+        try HostFiles.write(Bytes(config.utf8), at: directory + "/config", mode: 0o600)
+        variables["AWS_CONFIG_FILE"] = directory + "/config"
+        variables["AWS_SHARED_CREDENTIALS_FILE"] = directory + "/config"
+        if let bundle = variables.removeValue(forKey: BackupSecret.authorities) {
+            try HostFiles.write(Bytes(bundle.utf8), at: directory + "/ca.crt", mode: 0o600)
+            variables["AWS_CA_BUNDLE"] = directory + "/ca.crt"
+        }
+        return variables
+    }
+}

@@ -1,0 +1,65 @@
+internal import ArgumentParser
+package import BackupArchive
+package import EtcdServer
+internal import ReplicatedStore
+
+/// `--restore-from` and the flags that choose its moment.
+package struct RestoreRequest: Sendable {
+    package struct Failure: Error, CustomStringConvertible {
+        package let description: String
+    }
+
+    package static let momentFlags: [String] = ["to-time", "to-revision", "cluster"]
+
+    package let location: String
+    /// The flags as they were given, which tell one request from another.
+    package let text: String
+    private let target: RestoreTarget
+    private let cluster: String?
+
+    /// - Parameter flags: the values of `momentFlags`.
+    package init(location: String, flags: [String: String]) throws(Failure) {
+        let given: [String] = Self.momentFlags.compactMap { name in
+            flags[name].map { "--\(name)=\($0)" }
+        }
+        guard !location.isEmpty else { throw Failure(description: "--restore-from is empty") }
+        self.location = location
+        text = ([location] + given).joined(separator: " ")
+        cluster = flags["cluster"]
+        do {
+            target = try MomentOptions.parse(given).target()
+        } catch {
+            throw Failure(
+                description: (error as? CommandFailure)?.message
+                    ?? MomentOptions.message(for: error))
+        }
+    }
+
+    /// Builds a store in the data directory of the settings. Blocks.
+    /// - Returns: the moment that it has, in milliseconds since 1970.
+    package func perform(keys: BackupKeys, settings: StoreSettings) throws(Failure) -> Int64 {
+        do {
+            let local: LocalSnapshot = try BackupOpener(keys: keys, isOnePass: true)
+                .snapshot(location, at: target, cluster: cluster)
+            do {
+                _ = try StoreRestore(
+                    Restoration(path: local.path), settings: settings, disk: local.disk,
+                    onFault: endOnFault()
+                ).run()
+            } catch {
+                throw local.pack?.failure ?? error
+            }
+            return local.moment(asked: target)
+        } catch {
+            throw Failure(description: "cannot restore: " + CommandFailure(any: error).message)
+        }
+    }
+}
+
+extension LocalSnapshot {
+    /// The time as of which volumes are restored with it, in milliseconds since 1970.
+    func moment(asked target: RestoreTarget) -> Int64 {
+        if case .time(let time) = target { return time }
+        return milliseconds ?? nowMilliseconds
+    }
+}

@@ -1,0 +1,132 @@
+import BackupArchive
+import BackupPolicies
+import EtcdServer
+import Kinds
+import Primitives
+import ResourceModel
+import Testing
+
+@Suite struct BackupPolicyTests {
+    /// What a store has, and servers that start on it.
+    private struct Cluster {
+        var policy: JSON?
+        var secret: JSON?
+        var record: JSON?
+
+        /// - Returns: the server's location, and the flags that the policy overrides.
+        @discardableResult
+        mutating func start(
+            _ member: String, _ flags: String, default path: String = "", key: UInt8? = nil
+        )
+            throws -> (location: String, overridden: [String])
+        {
+            guard
+                case .run(var settings) = try StoreFlags.parse(
+                    flags.split(separator: " ").map(String.init))
+            else { throw ArchiveError.failed("no flags") }
+            if settings.backups.location.isEmpty { settings.backups.location = path }
+            let keys = try key.map {
+                try BackupKeys(parsing: Bytes(repeating: $0, count: 32), path: "")
+            }
+            let seed = try PolicySeed(
+                settings.backups, given: settings.givenFlags, keys: keys ?? BackupKeys(),
+                member: member)
+            let overridden = seed.merge(into: &policy, &secret, &record, nowSeconds: 0)
+            return (
+                policy.map { seed.location(under: BackupPolicy($0), record: record) } ?? "",
+                overridden
+            )
+        }
+    }
+
+    @Test func `flags come back from the policy as they were given, and pass its validation`()
+        throws
+    {
+        let flags =
+            "--backup-dir=/b --backup-interval=90s --backup-keep=3 --backup-max-age=2d --backup-keep-daily=4"
+            + " --backup-keep-weekly=5 --backup-keep-monthly=6 --backup-continuous"
+            + " --backup-segment-interval=250ms --backup-compression=none"
+        var cluster = Cluster()
+        try cluster.start("a", flags, key: 1)
+        let policy = try #require(cluster.policy)
+        guard
+            case .run(let given) = try StoreFlags.parse(
+                flags.split(separator: " ").map(String.init))
+        else { throw ArchiveError.failed("no flags") }
+        #expect(BackupPolicy(policy).settings == given.backups)
+        #expect(KindDefinition.backupPolicy.strategy.validate(policy, nil).isEmpty)
+        let keys = try ResolvedBackupPolicy(BackupPolicy(policy), secret: cluster.secret).keys
+        #expect(keys == (try BackupKeys(parsing: Bytes(repeating: 1, count: 32), path: "")))
+    }
+
+    @Test func `only a flag that is new or has changed overwrites the policy`() throws {
+        var cluster = Cluster()
+        #expect(try cluster.start("a", "--backup-interval=5m").location == "")
+        try cluster.start("a", "--backup-dir=/b --backup-keep=3", key: 1)
+        cluster.policy["spec"]["retention"]["count"] = 8
+        let before = (cluster.policy, cluster.secret)
+        for member in ["a", "b"] {
+            let started = try cluster.start(member, "--backup-dir=/b --backup-keep=3", key: 1)
+            #expect(started.overridden == ["retention.count"])
+        }
+        try cluster.start("a", "", default: "/default")
+        #expect((cluster.policy, cluster.secret) == before)
+        try cluster.start("b", "--backup-dir=/b --backup-keep=4", key: 2)
+        #expect(cluster.policy["spec"]["retention"]["count"] == 4 && cluster.secret != before.1)
+    }
+
+    @Test func `servers keep their own directories until the policy is given another`() throws {
+        var cluster = Cluster()
+        #expect(try cluster.start("a", "", default: "/a").location == "/a")
+        #expect(try cluster.start("b", "", default: "/b").location == "/b")
+        #expect(try cluster.start("c", "--backup-dir=/c").location == "/c")
+        #expect(try cluster.start("d", "--backup-dir=/d").location == "/d")
+        #expect(try cluster.start("c", "--backup-dir=/c").location == "/c")
+        #expect(try cluster.start("a", "", default: "/a").location == "/d")
+        cluster.policy["spec"]["location"] = "/applied"
+        #expect(try cluster.start("c", "--backup-dir=/c") == ("/applied", ["location"]))
+    }
+
+    @Test(
+        arguments: [
+            (["interval": "1h"], "00:30:00", "01:39:00", false),
+            (["interval": "1h"], "00:30:00", "01:41:00", true),
+            (["interval": "2s"], "00:30:00", "00:30:21", false),
+            (["interval": "2s"], "00:30:00", "00:30:23", true),
+            (["schedule": "0 3 * * *"], "00:30:00", "03:09:00", false),
+            (["schedule": "0 3 * * *"], "00:30:00", "03:11:00", true),
+            ([:], nil, "00:09:00", false), ([:], nil, "00:11:00", true),
+        ] as [(JSON, String?, String, Bool)])
+    func `a late backup is a problem`(spec: JSON, last: String?, now: String, isLate: Bool) throws {
+        var object: JSON = [
+            "metadata": ["creationTimestamp": "2026-01-01T00:00:00Z"], "spec": spec,
+        ]
+        if let last { object["status"] = ["lastSnapshotTime": .string("2026-01-01T\(last)Z")] }
+        let time = try #require(ArchiveTime.milliseconds("2026-01-01T\(now)Z"))
+        let problems = BackupPolicy(object).problems(nowMilliseconds: time)
+        #expect(problems.map { $0.hasPrefix("backup is overdue") } == (isLate ? [true] : []))
+    }
+
+    @Test(
+        arguments: [
+            ["location": "relative"], ["location": "https://user:password@host/b"],
+            ["location": "s3://a"],
+            ["interval": "0s"], ["interval": "soon"], ["interval": "4294967295d"],
+            ["interval": "5"],
+            ["schedule": "0 0 30 2 *"], ["schedule": "@daily", "interval": "1h"],
+            ["retention": ["count": 0]], ["volumes": ["keepDeleted": "-1h"]], ["secretName": "a/b"],
+        ] as [JSON])
+    func `a wrong field is refused`(fields: JSON) {
+        var spec = fields
+        spec["location"] = spec["location"] ?? "/b"
+        let object: JSON = ["metadata": ["name": "default"], "spec": spec]
+        #expect(KindDefinition.backupPolicy.strategy.validate(object, nil).count == 1)
+    }
+
+    @Test func `a misspelt key of the Secret does not turn encryption off`() {
+        let policy = BackupPolicy(["spec": ["location": "/b", "secretName": "s"]])
+        #expect(throws: ArchiveError.self) {
+            try ResolvedBackupPolicy(policy, secret: ["data": ["encryptionkey": "YQ=="]])
+        }
+    }
+}
