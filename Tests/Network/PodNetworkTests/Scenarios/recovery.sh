@@ -21,7 +21,9 @@ systemctl() {
     command=$(sed -n '/^ExecStart=/,/KEELSON_FLAGS/p' "$ROOT/manifests/system/$2.service" | tr -d '\\\n')
     command=${command#*/keelson }
     (
-        set -a; . "$T/$HOST.etc/default/$2"; JOURNAL_STREAM=0:0
+        set -a
+        # shellcheck source=/dev/null
+        . "$T/$HOST.etc/default/$2"; JOURNAL_STREAM=0:0
         eval "launch $HOST ${command//\/var\/lib\/keelson/$T/$HOST.lib}"; echo "${PIDS[$HOST]}" > "$pid"
     )
     PIDS[$HOST]=$(cat "$pid"); await "$HOST"
