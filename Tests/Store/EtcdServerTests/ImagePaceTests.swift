@@ -35,17 +35,18 @@ import Testing
         #expect(pause == .microseconds(example.pauseMicroseconds))
     }
 
-    @Test(.timeLimit(.minutes(15)))
-    func `who is in a hurry is not held up`() {
+    @Test func `who is in a hurry is not held up`() {
         let pace = ImagePace()
-        pace.hurry()
         var index: UInt64 = 0
-        for _ in 0..<10_000 {
+        func rest() -> Duration {
             index += 1_000_000
             pace.note(applied: index)
-            // Twenty minutes of rest otherwise.
-            pace.rest(after: 1 << 20)
+            return pace.rest(after: 1 << 20)
         }
+        // A piece for which this thread had to wait long gets no rest either.
+        #expect((0..<1_000).contains { _ in rest() > .zero })
+        pace.hurry()
+        #expect((0..<1_000).allSatisfy { _ in rest() == .zero })
     }
 
     // `etcdctl snapshot save` said nothing for as long as the disk was full.

@@ -32,7 +32,9 @@ final class ImagePace: Sendable {
     }
 
     /// Rests after a piece of an image, on the thread that makes it.
-    func rest(after bytes: Int) {
+    /// - Returns: how long it has rested.
+    @discardableResult
+    func rest(after bytes: Int) -> Duration {
         let index = applied.load(ordering: .relaxed)
         let pause = last.withLock { last in
             let now = ContinuousClock().now
@@ -42,8 +44,9 @@ final class ImagePace: Sendable {
             last = Last(instant: now.advanced(by: pause), applied: index)
             return pause
         }
-        guard pause > .zero, !isHurried.load(ordering: .relaxed) else { return }
+        guard pause > .zero, !isHurried.load(ordering: .relaxed) else { return .zero }
         usleep(UInt32(pause / .microseconds(1)))
+        return pause
     }
 
     /// How long to rest after a piece of so many bytes, during which so much was changed.
