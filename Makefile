@@ -96,7 +96,7 @@ RATE ?=
 CONSENSUS ?= raft
 # Test modules with real clocks, sockets and processes. They run by themselves, a few tests at a
 # time, since a processor that is busy with a thousand others makes them late.
-LIVE_TESTS := ^($(shell sed -n 's/.*"\(.*\)", \.liveTests.*/\1/p' Package.swift | paste -sd '|'))\.
+LIVE_TESTS := ^($(shell sed -n 's/.*"\(.*\)", \.\(live\|endToEnd\)Tests.*/\1/p' Package.swift | paste -sd '|'))\.
 LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # Suites with heavy peers or long runs are named Full..., and left to `make test-full`.
 # FullDiskTests is about full disks.
@@ -105,14 +105,10 @@ FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade drill faults mutants
 # The subjects or test modules of `make check`.
 AREA ?=
-# The end-to-end suites that are about the command line.
-CLI_SUITES := Completion|Create|Exec|Help|Keelson|LastingWatch|Logs|Prune|ReleasedInterface|$\
-	Transcript|Verb|Version|Watch
-# These drive all subjects at once. `make check` runs them only if AREA names a test module.
-CLUSTER_TESTS := ^(ModelServingTests\.|PodNetworkTests\.ClusterScenario|$\
-	EndToEndTests\.(?!($(CLI_SUITES))Tests)|EndToEndTests\.TranscriptTests/.kubectl says)
-# Those whose tests start the keelson binary.
-BINARY_USERS := ModelServingTests ContainerTests PodNetworkTests network store node backup cli HostileTests EtcdClientTests RuntimesTests BackupsTests
+END_TO_END := ^[A-Za-z]*EndToEndTests\.
+END_TO_END_MODULES := $(notdir $(wildcard Tests/*/*EndToEndTests))
+# A pattern for the suites with a tag of Tests/Base/TestThreads/Tags.swift.
+tagged = ($(shell grep -rlE --include='*.swift' '\.tags.*\.$(1)' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
 
 # Times that a store is saved, wiped and restored.
 DRILLS ?= 100
@@ -248,10 +244,9 @@ test-build: test-deps ## Builds the tests of `make test`
 
 check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|models|backup|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
-	@$(call build_only,$(AREA) $(if $(filter $(BINARY_USERS) EndToEndTests,$(AREA)),keelson) \
-	    $(if $(filter cli EndToEndTests,$(AREA)),copier websites KeelsonOperatorTesting))
+	@$(call build_only,$(AREA))
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
-	    $(if $(filter %Tests,$(AREA)),,--skip '$(CLUSTER_TESTS)'))
+	    $(if $(filter %Tests,$(AREA)),,--skip '\.$(call tagged,allSubjects)'))
 
 test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/STYLE.md included
 
@@ -261,22 +256,19 @@ test-cores: test-deps ## Runs those that need nothing but the processor (FILTER=
 
 test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
 	@$(call build_only,tests keelson)
-	$(TEST) $(LIVE_WIDTH) --filter '$(LIVE_TESTS)$(FILTER)' --skip '^EndToEndTests\.' \
+	$(TEST) $(LIVE_WIDTH) --filter '$(LIVE_TESTS)$(FILTER)' --skip '$(END_TO_END)' \
 	    --skip '$(FULL_TESTS)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
-	@$(call build_only,EndToEndTests keelson copier websites KeelsonOperatorTesting)
-	$(TEST) $(LIVE_WIDTH) --filter '^EndToEndTests\.$(FILTER)' --skip '$(FULL_TESTS)'
+	@$(call build_only,$(END_TO_END_MODULES))
+	$(TEST) $(LIVE_WIDTH) --filter '$(END_TO_END)$(FILTER)' --skip '$(FULL_TESTS)'
 
-# The suites of the API and the controllers; the others are about the embedded store or the CLI.
-# So is the test that applies a backup: an external etcd is backed up with etcd's tools.
-ETCD_SUITES := Watch|LastingWatch|Version|Rights|Transcript|Python|Example|Prune|Roles|Workload|$\
-	CronJob|DaemonSet|StatefulSet|Volume|Lifecycle|NodeLoss|Elsewhere|Model|OwnController
+# It leaves out the test that applies a backup: an external etcd is backed up with etcd's tools.
 KILL_SECONDS ?= 20
 test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is killed (KILL_SECONDS=period)
-	@$(call build_only,EndToEndTests keelson copier)
+	@$(call build_only,$(END_TO_END_MODULES))
 	KEELSON_TEST_ETCD=$(KILL_SECONDS) $(TEST) --experimental-maximum-parallelization-width 4 \
-	    --filter '^EndToEndTests\.($(ETCD_SUITES))Tests/$(if $(FILTER),.*$(FILTER))' --skip 'from a backup'
+	    --filter '$(END_TO_END)$(call tagged,externalEtcd)$(if $(FILTER),.*$(FILTER))' --skip 'from a backup'
 
 test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
@@ -289,8 +281,8 @@ application-tools: tools ## Fetches nginx, Redis and helm for the container scen
 	@$(call conda,helm,kubernetes-helm)
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
-	@$(call build_only,EndToEndTests keelson)
-	KEELSON_DRILLS=$(DRILLS) $(TEST) --filter '^EndToEndTests\.(RestoreCycle|Drill)Tests'
+	@$(call build_only,BackupEndToEndTests)
+	KEELSON_DRILLS=$(DRILLS) $(TEST) --filter '^BackupEndToEndTests\.(RestoreCycle|Drill)Tests'
 
 MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
@@ -330,13 +322,13 @@ test-containerd2: tools ## Runs the container scenarios on containerd 2; as root
 	@$(call install,debian-archive-keyring)
 	@[ -d $(CONTAINERD2) ] || $(MACHINE)/debian.py sid containerd $(CONTAINERD2)
 	@$(CONTAINERD2)/usr/bin/containerd --version | grep ' v\?2\.'
-	@$(call build_only,ContainerTests PodNetworkTests keelson)
+	@$(call build_only,ContainerTests PodNetworkTests)
 	PATH=$(CONTAINERD2)/usr/bin:$$PATH KEELSON_TEST_PATH=$(CONTAINERD2)/usr/bin $(TEST) $(LIVE_WIDTH) \
 	    --filter '^(ContainerTests|PodNetworkTests\.PodNetworkTests)[./]$(if $(FILTER),.*$(FILTER))'
 
 newcomer: tools ## Follows README.md from an empty directory, with the real build (some 10 minutes)
-	@$(call build_only,EndToEndTests keelson)
-	KEELSON_NEWCOMER_BUILDS=1 $(TEST) --filter '^EndToEndTests\.NewcomerTests'
+	@$(call build_only,PackagingEndToEndTests)
+	KEELSON_NEWCOMER_BUILDS=1 $(TEST) --filter '^PackagingEndToEndTests\.NewcomerTests'
 
 tidy: ## Checks imports, purity, unsafe code and docs; builds nothing of the product
 	@$(call build_only,TidyTests)
@@ -391,7 +383,7 @@ benchmark-etcd: tools ## Measures keelson against a real etcd (ONLY=name ETCD=/p
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark etcd $(FLAGS) $(if $(ONLY),--only '$(ONLY)')
 
-CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/CLI/EndToEndTests/Python/conformance
+CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndToEndTests/Python/conformance
 
 conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000)
 	$(CONFORMANCE)/conformance.py '$(PROGRAM)' $(if $(CORPUS),--corpus '$(CORPUS)') \

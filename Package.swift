@@ -46,8 +46,12 @@ enum Kind {
     case tests
     /// Tests with real clocks, sockets or processes, which run a few at a time.
     case liveTests
+    /// Tests that drive the binary with stock clients. Only the CLI's count as part of their subject.
+    case endToEndTests
     case testSupport
     case testC
+
+    var hasTests: Bool { [.tests, .liveTests, .endToEndTests].contains(self) }
 }
 
 let base: [Module] = [
@@ -99,6 +103,7 @@ let base: [Module] = [
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
     module(.base, "TestSupport", .testSupport, exclude: ["Harness"]),
+    module(.base, "EndToEndSupport", .testSupport, "TestSupport"),
 ]
 
 let store: [Module] = [
@@ -157,9 +162,14 @@ let store: [Module] = [
         """
         Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
         StoreCommands StoreModel Transport Wire
-        """),
-    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"]),
-    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire"),
+        """,
+        needs: "keelson"),
+    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"], needs: "keelson"),
+    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire", needs: "keelson"),
+    module(
+        .store, "StoreEndToEndTests", .endToEndTests,
+        "CNGHTTP2 EndToEndSupport EtcdAPI Primitives StoreModel Verification Wire",
+        needs: "keelson"),
 ]
 
 let api: [Module] = [
@@ -214,6 +224,11 @@ let api: [Module] = [
         ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
+    module(
+        .api, "APIEndToEndTests", .endToEndTests,
+        "EndToEndSupport ResourceModel",
+        exclude: ["Python"],
+        needs: "keelson"),
 ]
 
 let controllers: [Module] = [
@@ -271,6 +286,10 @@ let controllers: [Module] = [
         ModelKinds ModelPlanning NIOCore NIOPosix Planning Primitives Reconciliation ResourceModel
         Storage StoreModel Transport
         """),
+    module(
+        .controllers, "ControllersEndToEndTests", .endToEndTests,
+        "EndToEndSupport",
+        needs: "keelson copier websites KeelsonOperatorTesting"),
 ]
 
 let node: [Module] = [
@@ -302,18 +321,24 @@ let node: [Module] = [
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
-    module(.node, "RuntimesTests", .liveTests, "HostSystem PodModel ResourceModel Runtimes"),
+    module(
+        .node, "RuntimesTests", .liveTests,
+        "HostSystem PodModel ResourceModel Runtimes",
+        needs: "keelson"),
     module(
         .node, "NodeAgentTests", .liveTests,
         """
         APIClient Environment Logging NodeAgent Planning Reconciliation ResourceModel ServiceModel
         """),
     module(
-        .node, "ContainerTests", .liveTests, "Containerd Logging PodModel ResourceModel Runtimes",
-        exclude: ["Machine", "Support/proto_peer.py"]),
+        .node, "ContainerTests", .liveTests,
+        "Containerd Logging PodModel ResourceModel Runtimes",
+        exclude: ["Machine", "Support/proto_peer.py"],
+        needs: "keelson"),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
     module(.node, "OpenFilesTests", .tests, "HostSystem NIOCore NIOPosix Runtimes Transport"),
+    module(.node, "NodeEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
 let network: [Module] = [
@@ -328,7 +353,11 @@ let network: [Module] = [
         "HostSystem ServiceModel ServiceRules",
         release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
-    module(.network, "PodNetworkTests", .liveTests, "Primitives history", exclude: ["Scenarios"]),
+    module(
+        .network, "PodNetworkTests", .liveTests,
+        "Primitives history",
+        exclude: ["Scenarios"],
+        needs: "keelson"),
     module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
@@ -345,7 +374,7 @@ let network: [Module] = [
         """,
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
+    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"], needs: "keelson"),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
@@ -386,7 +415,13 @@ let backup: [Module] = [
         BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
         MockS3 ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
         StoreModel
-        """),
+        """,
+        needs: "keelson"),
+    module(
+        .backup, "BackupEndToEndTests", .endToEndTests,
+        "EndToEndSupport MockS3 ResourceModel",
+        exclude: ["Python"],
+        needs: "keelson"),
 ]
 
 let models: [Module] = [
@@ -435,7 +470,8 @@ let models: [Module] = [
         Primitives Reconciliation ResourceModel Runtimes
         """,
         exclude: ["Support/server.py"]),
-    module(.models, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
+    module(.models, "ModelServingTests", .liveTests, exclude: ["Scenarios"], needs: "keelson"),
+    module(.models, "ModelsEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
 let cli: [Module] = [
@@ -485,12 +521,13 @@ let cli: [Module] = [
     module(.cli, "DraftingTests", .tests, "Drafting ResourceModel"),
     module(.cli, "ClusterAccessTests", .tests, "ClusterAccess HTTPClient Primitives ResourceModel"),
     module(
-        .cli, "EndToEndTests", .liveTests,
-        "CNGHTTP2 EtcdAPI MockS3 Primitives ResourceModel StoreModel Verification Wire",
+        .cli, "EndToEndTests", .endToEndTests,
+        "EndToEndSupport ResourceModel",
         exclude: [
             "Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a",
             "Released/959ea89",
-        ]),
+        ],
+        needs: "keelson"),
 ]
 
 let tools: [Module] = [
@@ -534,6 +571,7 @@ let tools: [Module] = [
         "Paxos Primitives Raft ReplicatedStore Simulator StoreModel Verification"),
     module(.tools, "BenchmarkTests", .liveTests, "EtcdAPI Primitives StoreModel Wire benchmark"),
     module(.tools, "TidyTests", .tests),
+    module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
 // How the table becomes targets.
@@ -543,6 +581,7 @@ struct Module {
     let name: String
     let kind: Kind
     let dependencies: [String]
+    let needs: [String]
     let target: Target
 }
 
@@ -551,15 +590,16 @@ struct Module {
 ///   - release: Its optimisation level, if not `-O` (docs/decisions/0015-what-is-optimised.md).
 ///   - hot: Whether the simulator or the tests spend their time in it. `make test` optimises such
 ///     modules, with all checks of a debug build.
+///   - needs: The programs that its tests run, which are built when it or its subject is named.
 func module(
     _ subject: Subject, _ name: String, _ kind: Kind, _ imports: String = "",
     pkgConfig: String? = nil, release: String? = nil, hot: Bool = false, exclude: [String] = [],
-    packageAccess: Bool = true
+    needs: String = "", packageAccess: Bool = true
 ) -> Module {
-    let isTest: Bool = [.tests, .liveTests, .testSupport, .testC].contains(kind)
+    let isTest: Bool = kind.hasTests || kind == .testSupport || kind == .testC
     let path: String = "\(isTest ? "Tests" : "Sources")/\(subject.rawValue)/\(name)"
     var names: [String] = imports.split(whereSeparator: \.isWhitespace).map(String.init)
-    if kind == .tests || kind == .liveTests {
+    if kind.hasTests {
         names += ["CDescriptors", "TestSupport", "TestThreads"]
     }
     let dependencies: [Target.Dependency] = names.map(dependency)
@@ -594,12 +634,14 @@ func module(
             .target(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []))
-        case .tests, .liveTests:
+        case .tests, .liveTests, .endToEndTests:
             .testTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 swiftSettings: settings)
         }
-    return Module(subject: subject, name: name, kind: kind, dependencies: names, target: target)
+    return Module(
+        subject: subject, name: name, kind: kind, dependencies: names,
+        needs: needs.split(separator: " ").map(String.init), target: target)
 }
 
 func dependency(_ name: String) -> Target.Dependency {
@@ -617,11 +659,13 @@ func selected(from modules: [Module]) -> [Module] {
     guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else { return modules }
     var pending: [String] = only.split(separator: " ").flatMap { word -> [String] in
         let named: [Module] = modules.filter {
-            $0.name == word || $0.subject.rawValue.lowercased() == word
-                || (word == "tests" && [.tests, .liveTests].contains($0.kind))
+            let isOfSubject: Bool = $0.kind != .endToEndTests || $0.subject == .cli
+            return $0.name == word || (isOfSubject && $0.subject.rawValue.lowercased() == word)
+                || (word == "tests" && $0.kind.hasTests)
         }
         guard !named.isEmpty else { fatalError("KEELSON_ONLY: no module or subject \(word)") }
-        return named.map(\.name)
+        // `make test` runs all tests on the release binary.
+        return named.map(\.name) + (word == "tests" ? [] : named.flatMap(\.needs))
     }
     var names: Set<String> = []
     while let name = pending.popLast() {

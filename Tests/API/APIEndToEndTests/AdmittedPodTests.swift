@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// A running pod that admission has added to, as the clients see it.
 @Suite(.ownThreads) struct AdmittedPodTests {
     private static let manifest = """

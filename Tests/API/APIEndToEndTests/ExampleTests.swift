@@ -2,9 +2,11 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// The manifests that users begin with: all of them apply, change nothing when they are applied
 /// again, and run as far as their comments say.
-@Suite(.ownThreads) struct ExampleTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct ExampleTests {
     private static let folder = Programs.root + "/manifests"
 
     /// The quickstart, which some examples build on, and the examples in their order.

@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
-/// The same server through the stock Python client (`Tests/CLI/EndToEndTests/Python/client.py`).
-@Suite(.ownThreads) struct PythonTests {
+@testable import EndToEndSupport
+
+/// The same server through the stock Python client (`Python/client.py`).
+@Suite(.ownThreads, .tags(.externalEtcd)) struct PythonTests {
     private static let stories = [
         "objects", "workloads", "watching", "applying", "custom", "electing",
     ]
@@ -28,7 +30,7 @@ import Testing
 
     private func tell(_ story: String, to plane: ControlPlane) throws {
         let script = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../Python/client.py").standardizedFileURL.path()
+            .appending(path: "Python/client.py").standardizedFileURL.path()
         let answer = try ChildProcess.run(
             ["/usr/bin/python3", "-B", script, plane.kubeconfig, story],
             variables: ["PYTHONPATH": Programs.pythonPackages, "HOME": plane.scratch.path],

@@ -3,6 +3,8 @@ import ResourceModel
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 @Suite(.ownThreads) struct ReleasedServerTests {
     @Test func `a released server comes back with its workloads, volumes and models`() throws {
         let scratch = try Scratch()

@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// People with certificates, and what roles let them do.
-@Suite(.ownThreads) struct RightsTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct RightsTests {
     /// The commands of docs/OPERATIONS.md that give a person rights.
     private static func commands(in folder: String) throws -> String {
         let text = try String(

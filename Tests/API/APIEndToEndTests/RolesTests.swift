@@ -1,8 +1,10 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// The flags of `keelson server`: which parts of the control plane a process runs, and how.
-@Suite(.ownThreads) struct RolesTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct RolesTests {
     @Test(arguments: [
         (
             "--roles=store,api,cook",

@@ -4,6 +4,8 @@ import MockS3
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Backups in a bucket, as an operator meets them.
 @Suite(.ownThreads) struct BucketTests {
     @Test func `a deleted namespace is found in the log and comes back`() throws {
@@ -97,7 +99,7 @@ import Testing
 /// Runs Python/restore_points.py against a bucket.
 func checkRestorePoints(_ count: Int, _ bucket: [String: String]) throws {
     let scratch = try Scratch()
-    let script = Programs.root + "/Tests/CLI/EndToEndTests/Python/restore_points.py"
+    let script = Programs.root + "/Tests/Backup/BackupEndToEndTests/Python/restore_points.py"
     let python = try ChildProcess(
         [
             "/usr/bin/env", "-C", scratch.path, "python3", "-B", script, Programs.keelson,

@@ -3,6 +3,8 @@ import Glibc
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// docs/RECOVERY.md, command by command: three loopback addresses stand for the machines, three
 /// folders for `/srv/keelson`, and `scp` copies between them. Nothing else is replaced.
 @Suite(.ownThreads) struct DrillTests {

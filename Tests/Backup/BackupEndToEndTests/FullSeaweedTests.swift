@@ -4,6 +4,8 @@ import TestSupport
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 private let weed = BuiltPrograms.tools + "/seaweedfs/bin/weed"
 
 /// Backups against SeaweedFS, which checks signatures and part sizes.

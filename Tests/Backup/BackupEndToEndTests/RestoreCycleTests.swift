@@ -4,6 +4,8 @@ import ResourceModel
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// A store is saved while clients write, wiped and restored, again and again.
 @Suite(.ownThreads) struct RestoreCycleTests {
     /// `make drill` asks for more.

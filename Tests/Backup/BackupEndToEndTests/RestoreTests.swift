@@ -3,6 +3,8 @@ import ResourceModel
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Clients of the API across a restore of its store.
 @Suite(.ownThreads) struct RestoreTests {
     /// RELIABILITY B52: `kubectl rollout status` is an informer, which goes on from the version

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// The programs that take part: ours, which the same build made, and stock ones, from PATH and
 /// from the folder that `make tools` fills.
@@ -32,8 +33,7 @@ enum Programs {
     static let openssl = "/usr/bin/openssl"
 
     /// The folder of the project.
-    static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("../../../..").standardizedFileURL.path
+    static let root = BuiltPrograms.root
     /// What `make tools` fetched.
     private static let fetched = root + "/.build/tools"
     /// The packages of Python that it fetched.

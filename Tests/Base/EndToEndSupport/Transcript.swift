@@ -42,6 +42,16 @@ struct Transcript {
         step = Step(preface: rest)
     }
 
+    /// The lines that are missing, and those that are new.
+    static func difference(_ recorded: [String], _ said: [String]) -> String {
+        said.difference(from: recorded).map { change in
+            switch change {
+            case .insert(_, let line, _): "+ " + line
+            case .remove(_, let line, _): "- " + line
+            }
+        }.joined(separator: "\n")
+    }
+
     /// The text again, with the present outputs.
     var text: String {
         var lines: [String] = []
@@ -55,7 +65,7 @@ struct Transcript {
     }
 }
 
-/// A folder of transcripts, found from this file.
+/// A folder of transcripts.
 struct TranscriptFolder {
     /// What kubectl says.
     static let kubectls = TranscriptFolder("Transcripts")
@@ -65,7 +75,7 @@ struct TranscriptFolder {
     private let url: URL
 
     private init(_ name: String) {
-        url = URL(filePath: #filePath).deletingLastPathComponent().appending(path: name)
+        url = URL(filePath: Programs.root + "/Tests/CLI/EndToEndTests/Kubectl/" + name)
     }
 
     /// The names of all transcripts, sorted.

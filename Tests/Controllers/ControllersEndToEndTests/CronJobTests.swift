@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Jobs that begin by the clock.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct CronJobTests {
     /// Held, so that nothing begins by itself at first.
     private static let manifest = """

@@ -1,8 +1,10 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// A daemon set as processes of this machine.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct DaemonSetTests {
     private static func manifest(_ seconds: String) -> String {
         """

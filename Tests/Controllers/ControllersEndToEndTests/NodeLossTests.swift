@@ -1,8 +1,10 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Three servers of one machine stand for three machines.
-@Suite(.ownThreads) struct NodeLossTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct NodeLossTests {
     private static let manifest = """
         apiVersion: apps/v1
         kind: Deployment

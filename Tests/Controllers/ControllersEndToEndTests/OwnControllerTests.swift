@@ -1,8 +1,10 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// The example of docs/PLANNERS.md, as its users run it.
-@Suite(.ownThreads) struct OwnControllerTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct OwnControllerTests {
     @Test func `a controller of one's own works through kubectl proxy`() throws {
         let plane = try ControlPlane(roles: "store,api")
         let proxy = try plane.start("proxy", "--port=0")

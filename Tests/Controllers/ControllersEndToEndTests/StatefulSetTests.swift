@@ -1,8 +1,10 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Pods that keep their names.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct StatefulSetTests {
     private static let manifest = """
         apiVersion: v1

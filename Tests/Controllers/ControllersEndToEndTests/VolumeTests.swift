@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Storage that outlives the pods that use it.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct VolumeTests {
     /// Each pod writes its name into its volume, and says all that is there.
     private static let manifest = """

@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Pods as processes of this machine, from the manifests that a newcomer gets.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct WorkloadTests {
     private static let quickstart = Programs.root + "/manifests/quickstart"
 

@@ -26,7 +26,9 @@ private func areInstalled(_ tools: String...) -> Bool {
     tools.allSatisfy { FileManager.default.fileExists(atPath: "\(BuiltPrograms.tools)/\($0)/bin") }
 }
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(
+    .serialized, .ownThreads, .tags(.allSubjects),
+    .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ModelServingTests {
     @Test func `models are served, rolled out and scaled on the pod network`() throws {
         try passes("run.sh", "containerd", "cases")

@@ -1,6 +1,8 @@
 import Foundation
 import Testing
 
+@testable import EndToEndSupport
+
 /// A whole server, a web server with models beside it, and what tests do with versions of iris.
 final class IrisCluster {
     let plane: ControlPlane

@@ -1,5 +1,7 @@
 import Foundation
 
+@testable import EndToEndSupport
+
 /// Files of models, and a web server that has them.
 final class ModelSite {
     let scratch: Scratch

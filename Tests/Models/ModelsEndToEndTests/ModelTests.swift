@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Models that nodes fetch, and the server of the quickstart that serves them.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct ModelTests {
     @Test func `a model from the web is fetched once for all copies`() throws {
         let iris = try IrisCluster()

@@ -6,7 +6,9 @@ import Testing
 @testable import history
 
 /// Clusters of several machines, each a network namespace.
-@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(
+    .ownThreads, .serialized, .tags(.allSubjects),
+    .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",

@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What a pod's containers are given, are asked, and leave behind.
 @Suite(.serialized, .ownThreads)
 struct ContainerTests {

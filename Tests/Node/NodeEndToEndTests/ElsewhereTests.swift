@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Pods of other nodes, reached through any server.
-@Suite(.ownThreads) struct ElsewhereTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct ElsewhereTests {
     private static let manifest = """
         apiVersion: v1
         kind: Pod

@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What becomes of pods when somebody changes his mind, or was wrong.
-@Suite(.serialized, .ownThreads)
+@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
 struct LifecycleTests {
     /// A deployment whose one container runs a line of shell.
     private static func deployment(_ line: String, _ spec: String = "") -> String {

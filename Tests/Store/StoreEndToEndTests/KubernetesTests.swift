@@ -1,6 +1,8 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What etcd is best known for, on the store alone.
 @Suite(.ownThreads) struct KubernetesTests {
     private static let workload = """

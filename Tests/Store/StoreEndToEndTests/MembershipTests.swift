@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Members that come and go, with real processes.
 @Suite(.ownThreads) struct MembershipTests {
     private static let kinds = Setup.all.filter { $0.memberCount == 3 }

@@ -1,6 +1,8 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What an operator does to a member that is in trouble, with real processes.
 @Suite(.ownThreads) struct RecoveryTests {
     @Test func `one of three members goes on alone with all that the cluster had`() throws {

@@ -2,25 +2,7 @@ import Foundation
 import TestThreads
 import Testing
 
-/// A release, and the directory of the files that it wrote.
-enum Released: String, CaseIterable {
-    case first = "495e27a"
-    case second = "959ea89"
-
-    func path(_ name: String) -> String {
-        Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name
-    }
-
-    func unpack(_ names: String..., into scratch: Scratch) throws {
-        for name in names {
-            let answer = try ChildProcess.run([
-                "/usr/bin/tar", "--extract", "--no-same-owner", "--same-permissions",
-                "--file", path(name + ".tar.xz"), "--directory", scratch.path,
-            ])
-            try #require(answer.exitCode == 0, "\(answer.errors)")
-        }
-    }
-}
+@testable import EndToEndSupport
 
 @Suite(.ownThreads) struct ReleasedStoreTests {
     @Test(arguments: Released.allCases, ["clean", "killed"])

@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// `snapshot save`, `check perf` and `make-mirror`: what etcdctl does with a whole store.
 @Suite(.ownThreads) struct WholeStoreTests {
     @Test(arguments: Setup.all)

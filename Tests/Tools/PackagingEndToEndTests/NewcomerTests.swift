@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// README.md, command by command, from an empty folder: what it shows must come, line by line, but
 /// for numbers, times and names that differ from run to run.
 @Suite(.ownThreads) struct NewcomerTests {

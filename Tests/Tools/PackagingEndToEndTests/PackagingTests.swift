@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What users install works without the checkout.
 @Suite(.ownThreads) struct PackagingTests {
     /// Starts a server with the `keelson` of PATH, runs a workload, and restores it from a backup.

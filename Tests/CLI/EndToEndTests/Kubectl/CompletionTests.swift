@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What a shell offers while a command is typed, in a real bash with a real server behind it.
 @Suite(.ownThreads) struct CompletionTests {
     /// Lines as bash takes them apart, and what is offered for the last word, sorted.

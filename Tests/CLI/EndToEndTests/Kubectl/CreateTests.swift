@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What `keelson create KIND` makes, held against what the newest kubectl makes.
 @Suite(.ownThreads) struct CreateTests {
     /// Lines that make objects; `DRY` is `--dry-run=client -o yaml`.

@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Commands that stock kubectls run in containers, over WebSockets, and keelson as they do.
 @Suite(.serialized, .ownThreads)
 struct ExecTests {

@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 @Suite(.ownThreads) struct HelpTests {
     private struct Command: Decodable {
         var commandName: String

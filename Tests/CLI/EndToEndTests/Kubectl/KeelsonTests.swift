@@ -1,6 +1,8 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What keelson says, verb by verb, on a pipe and on a terminal, and to wrong invocations: a
 /// transcript like those of kubectl (`make golden` records it anew).
 @Suite(.ownThreads) struct KeelsonTests {

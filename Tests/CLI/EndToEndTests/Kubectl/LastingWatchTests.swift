@@ -2,8 +2,10 @@ import Glibc
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// keelson's watches outlast connections and servers.
-@Suite(.ownThreads) struct LastingWatchTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct LastingWatchTests {
     private static let map = ["get", "configmaps", "--no-headers", "--output-watch-events"]
 
     private func expect(_ line: String, from process: ChildProcess) throws {

@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// `keelson logs` of several pods at once.
 @Suite(.ownThreads) struct LogsTests {
     /// A server with two pods, one of which says half a line and the rest once it is told to. Says

@@ -2,8 +2,10 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// `keelson apply --prune` where somebody steps in between.
-@Suite(.ownThreads) struct PruneTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct PruneTests {
     /// A server that lists an object which has been replaced by the time that it is deleted. Says
     /// its port first.
     private static let server = """

@@ -1,46 +1,14 @@
 import TestThreads
 import Testing
 
-/// What stock kubectl says to its user on Keelson; `make golden` records it anew, with the oldest
-/// kubectl. Read the diff.
-@Suite(.ownThreads) struct TranscriptTests {
-    struct Reading: Sendable, CustomTestStringConvertible {
-        var name: String
-        var tool: Programs.Tool
+@testable import EndToEndSupport
 
-        var testDescription: String { "\(name) with kubectl \(tool)" }
-    }
-
-    private static let readings = TranscriptFolder.kubectls.names.flatMap { name in
-        Programs.kubectls.prefix(TranscriptFolder.isRecording ? 1 : Int.max)
-            .map { Reading(name: name, tool: $0) }
-    }
-
+/// Keelson's verbs against the transcripts of kubectl, which `KubectlTranscriptTests` records.
+@Suite(.ownThreads, .tags(.externalEtcd)) struct TranscriptTests {
     @Test func `there are transcripts and a kubectl`() {
         #expect(TranscriptFolder.kubectls.names.count >= 10)
         #expect(TranscriptFolder.keelsons.names.count >= 2)
         #expect(!Programs.kubectls.isEmpty, "no kubectl: run `make tools`")
-    }
-
-    @Test(arguments: readings)
-    func `kubectl says what is recorded`(_ reading: Reading) throws {
-        let isRecording = TranscriptFolder.isRecording
-        var transcript = Transcript(parsing: try TranscriptFolder.kubectls.read(reading.name))
-        let plane = try ControlPlane(reading.tool)
-        for position in transcript.steps.indices {
-            let step = transcript.steps[position]
-            let answer = try plane.shell(step.line)
-            var output = TranscriptNames.normalize(
-                answer.output, port: plane.apiPort, scratch: plane.scratch.path)
-            if answer.exitCode != 0 { output.append("[exit \(answer.exitCode)]") }
-            if isRecording {
-                transcript.steps[position].output = output
-            } else {
-                let isSame = TranscriptNames.areSame(step.output, output)
-                #expect(isSame, "$ \(step.line)\n\(Self.difference(step.output, output))")
-            }
-        }
-        if isRecording { try TranscriptFolder.kubectls.write(transcript.text, to: reading.name) }
     }
 
     /// The verbs that keelson has, and the flags and messages in which it differs on purpose
@@ -71,18 +39,8 @@ import Testing
                 scratch: plane.scratch.path)
             if answer.exitCode != 0 { output.append("[exit \(answer.exitCode)]") }
             let isSame = TranscriptNames.areSame(step.output, output)
-            #expect(isSame, "$ \(step.line)\n\(Self.difference(step.output, output))")
+            #expect(isSame, "$ \(step.line)\n\(Transcript.difference(step.output, output))")
         }
-    }
-
-    /// The lines that are missing, and those that are new.
-    private static func difference(_ recorded: [String], _ said: [String]) -> String {
-        said.difference(from: recorded).map { change in
-            switch change {
-            case .insert(_, let line, _): "+ " + line
-            case .remove(_, let line, _): "- " + line
-            }
-        }.joined(separator: "\n")
     }
 
     @Test func `only ages of minutes may move the columns behind them`() {

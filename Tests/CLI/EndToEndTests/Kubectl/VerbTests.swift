@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Every verb of the program is recorded on a pipe and on a terminal, and is told of in
 /// docs/compatibility/kubectl.md, beside every verb of kubectl.
 @Suite(.ownThreads) struct VerbTests {

@@ -2,9 +2,11 @@ import ResourceModel
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// What clients rely on of resourceVersions: optimistic concurrency, lists at a version, pages,
 /// and what is left of them after a compaction.
-@Suite(.ownThreads) struct VersionTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct VersionTests {
     private static let maps = "/api/v1/namespaces/default/configmaps"
 
     private func get(_ plane: ControlPlane, _ query: String) throws -> JSON {

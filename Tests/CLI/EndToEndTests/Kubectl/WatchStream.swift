@@ -1,5 +1,7 @@
 import ResourceModel
 
+@testable import EndToEndSupport
+
 /// A watch as clients see it: an event a line.
 final class WatchStream {
     /// What they look at first in an event.

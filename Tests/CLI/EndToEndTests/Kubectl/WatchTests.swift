@@ -2,8 +2,10 @@ import ResourceModel
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Watches by `kubectl get --watch` and as clients of other languages open them.
-@Suite(.ownThreads) struct WatchTests {
+@Suite(.ownThreads, .tags(.externalEtcd)) struct WatchTests {
     private static let maps = "/api/v1/namespaces/default/configmaps"
 
     private func text(_ events: [JSON]) -> [String] {

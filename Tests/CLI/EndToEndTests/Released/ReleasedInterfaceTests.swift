@@ -3,6 +3,8 @@ import TestSupport
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Programs written against a release keep working.
 @Suite(.ownThreads) struct ReleasedInterfaceTests {
     @Test func `every released subcommand and flag is still there`() throws {

@@ -3,6 +3,8 @@ import TestSupport
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// The client that the command line and the library share.
 @Suite(.ownThreads) struct ConnectingTests {
     private func write(_ text: String, to path: String) throws {

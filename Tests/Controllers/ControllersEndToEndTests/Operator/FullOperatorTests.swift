@@ -3,6 +3,8 @@ import TestSupport
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 @Suite(.ownThreads, .enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes from micromamba"))
 struct FullOperatorTests {
     @Test func `the example works on kube-apiserver across restarts and a compaction`() throws {

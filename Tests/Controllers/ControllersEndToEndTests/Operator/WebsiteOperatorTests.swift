@@ -3,6 +3,8 @@ import TestSupport
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 @Suite(.ownThreads) struct WebsiteOperatorTests {
     @Test func `the example works on Keelson across restarts and a compaction`() throws {
         try WebsiteStory.run(on: try ControlPlane())

@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 /// The example operator's life on any API server.
 struct WebsiteStory {
     var program = BuiltPrograms.besideTests("websites")

@@ -2,6 +2,8 @@ import CNGHTTP2
 import Glibc
 import Wire
 
+@testable import EndToEndSupport
+
 /// How a call ended other than well.
 enum CallFailure: Error {
     /// The server said so.

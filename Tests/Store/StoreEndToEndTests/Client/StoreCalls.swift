@@ -3,6 +3,8 @@ import Primitives
 import StoreModel
 import Wire
 
+@testable import EndToEndSupport
+
 /// Calls of the store's API.
 extension GRPCConnection {
     /// Puts a key; answers the revision and the version before, if asked for.

@@ -4,6 +4,8 @@ import StoreModel
 import Synchronization
 import Verification
 
+@testable import EndToEndSupport
+
 /// A client that watches without end: when its member dies it goes on at another one, behind the
 /// last revision that it has seen.
 final class HistoryWatcher: Sendable {

@@ -4,6 +4,8 @@ import StoreModel
 import Synchronization
 import Verification
 
+@testable import EndToEndSupport
+
 /// A client that puts and gets without end and remembers what it was told. Each value is put
 /// once, so that what became of a put can always be seen.
 final class HistoryWriter: Sendable {

@@ -9,6 +9,8 @@ import TestThreads
 import Testing
 import Verification
 
+@testable import EndToEndSupport
+
 /// A cluster of three whose leader dies again and again, at etcd's default pace of elections.
 @Suite(.ownThreads) struct LeaderKillTests {
     private static let kills = 20

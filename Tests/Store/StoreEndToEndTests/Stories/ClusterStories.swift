@@ -1,3 +1,5 @@
+@testable import EndToEndSupport
+
 /// member, as far as it needs no new processes.
 enum ClusterStories {
     static let all = [members]

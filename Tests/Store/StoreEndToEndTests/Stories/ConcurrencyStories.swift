@@ -1,5 +1,7 @@
 import Glibc
 
+@testable import EndToEndSupport
+
 /// lock and elect.
 enum ConcurrencyStories {
     static let all = [locks, elections]

@@ -1,3 +1,5 @@
+@testable import EndToEndSupport
+
 /// put, get and del with their flags.
 enum KeyValueStories {
     static let all = [reading, printing, writing, deleting]

@@ -1,3 +1,5 @@
+@testable import EndToEndSupport
+
 /// lease and the keys that hang on them.
 enum LeaseStories {
     static let all = [leases, keepingAlive]

@@ -1,3 +1,5 @@
+@testable import EndToEndSupport
+
 /// compaction, defrag, endpoint, alarm and auth.
 enum MaintenanceStories {
     static let all = [compaction, maintenance, space]

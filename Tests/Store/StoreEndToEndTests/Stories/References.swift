@@ -1,5 +1,7 @@
 import Synchronization
 
+@testable import EndToEndSupport
+
 /// What a real etcd says in each story, found out when first asked for. TLS makes no difference.
 final class References: Sendable {
     private let known = Mutex<[String: [String]]>([:])

@@ -1,6 +1,8 @@
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Something that a user does, told once and played on keelson and on etcd.
 struct Story: Sendable, CustomTestStringConvertible {
     let name: String
@@ -26,9 +28,10 @@ struct Performance: Sendable, CustomTestStringConvertible {
 
 /// Stock etcdctl, of every version there is, says and does the same on keelson as on etcd.
 @Suite(.ownThreads) struct ComparisonTests {
-    private static let stories: [Story] =
-        KeyValueStories.all + TransactionStories.all + WatchStories.all + LeaseStories.all
-        + ConcurrencyStories.all + ClusterStories.all + MaintenanceStories.all
+    private static let stories: [Story] = [
+        KeyValueStories.all, TransactionStories.all, WatchStories.all, LeaseStories.all,
+        ConcurrencyStories.all, ClusterStories.all, MaintenanceStories.all,
+    ].flatMap { $0 }
 
     /// Every story on every kind of cluster: the smallest and the largest with the newest etcdctl,
     /// the others with older ones, or with it if there is no other.

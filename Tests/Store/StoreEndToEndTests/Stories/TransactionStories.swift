@@ -1,3 +1,5 @@
+@testable import EndToEndSupport
+
 /// txn, whose comparisons and operations come from standard input.
 enum TransactionStories {
     static let all = [transactions]

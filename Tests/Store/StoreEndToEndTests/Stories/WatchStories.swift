@@ -1,5 +1,7 @@
 import Testing
 
+@testable import EndToEndSupport
+
 /// watch: of keys, prefixes and ranges, from now on and from the past, alone and interactive.
 enum WatchStories {
     static let all = [watching, interactive]

@@ -6,7 +6,9 @@ struct Manifest: Sendable {
         var kind: String
         var dependencies: Set<String>
 
-        var isTest: Bool { ["tests", "liveTests", "testSupport", "testC"].contains(kind) }
+        var isTest: Bool {
+            ["tests", "liveTests", "endToEndTests", "testSupport", "testC"].contains(kind)
+        }
         /// The subject is in lower case.
         var directory: String { "\(isTest ? "Tests" : "Sources")/\(subject)/\(name)" }
     }
