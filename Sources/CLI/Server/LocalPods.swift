@@ -47,7 +47,7 @@ final class LocalPods: PodStreams {
                     try await way.runtime.stopSandbox(sandbox.id)
                 }
             }
-            await way.daemon?.stop()
+            try await way.daemon?.stopWithContainers()
         } catch {
             log.warning("failed to stop pods", metadata: ["reason": "\(error)"])
         }

@@ -23,6 +23,7 @@ extension CRIRuntime {
             guard daemon != nil else { return }
             group.addTask { await self.collectImages() }
             group.addTask { await self.library.run() }
+            group.addTask { await self.collectShims() }
         }
     }
 
@@ -134,6 +135,20 @@ extension CRIRuntime {
             // It fails for a container that has just ended; else it is tried again.
             try? await client.dispose(CRI.ReopenContainerLogRequest.self, id) {
                 $0.containerID = id
+            }
+        }
+    }
+
+    /// Early at first, since the last server's exit is what leaves them.
+    private nonisolated func collectShims() async {
+        for round in 0... {
+            guard (try? await Task.sleep(for: .seconds(round < 3 ? 3 : 60))) != nil else { return }
+            do {
+                for shim in try await daemon?.endAbandonedShims() ?? [] {
+                    log.info("killed abandoned containerd shim", metadata: ["pid": "\(shim)"])
+                }
+            } catch {
+                log.warning("container runtime upkeep failed", metadata: ["reason": "\(error)"])
             }
         }
     }

@@ -33,7 +33,7 @@ struct PodNetworkTests {
     @Test(arguments: ["services", "lifecycle", "policies", "workloads", "doctor"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
-    @Test(arguments: ["resources", "power-cuts", "shutdown"])
+    @Test(arguments: ["resources", "power-cuts", "shutdown", "shims"])
     func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
 
     @Test(arguments: ["process", "containerd"])

@@ -19,6 +19,7 @@ package actor ContainerdDaemon {
     private var child: (process: Int32, startedAt: ContinuousClock.Instant)?
     /// Starts in a row after which it ended soon.
     private var failedStarts: Int = 0
+    private var suspectShims: Set<Int32> = []
 
     /// SAFETY: the actor keeps its executor.
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -188,6 +189,23 @@ package actor ContainerdDaemon {
         // A child that has just been started has no arguments yet.
         if let child, waitpid(child.process, nil, WNOHANG) == 0 { return child.process }
         return HostFiles.names(in: "/proc").compactMap { Int32($0) }.first(where: isOurs)
+    }
+
+    /// Ends containerd, and the shims and containers that it leaves.
+    package func stopWithContainers() throws(RuntimeFailure) {
+        stop()
+        try ContainerdShims(paths: paths).endAll()
+    }
+
+    /// Ends the shims that are abandoned now and were so at the last call.
+    /// - Returns: their processes.
+    func endAbandonedShims() throws(RuntimeFailure) -> [Int32] {
+        let shims: ContainerdShims = ContainerdShims(paths: paths)
+        let found: Set<Int32> = shims.abandoned()
+        let confirmed: [Int32] = Array(found.intersection(suspectShims))
+        suspectShims = found
+        try shims.end(confirmed)
+        return confirmed
     }
 
     /// Ends containerd; containers go on.

@@ -111,7 +111,7 @@ package enum ContainerdHost {
             }
         }
         if isOwn {
-            await daemon.stop()
+            try await daemon.stopWithContainers()
             try PodFolders.remove(daemon.paths.run)
             try HostMounts.detachAll(below: daemon.paths.root)
         }

@@ -6,8 +6,6 @@ package import Runtimes
 /// Pods outlive their server, and so a data directory that is deleted or moved while they run. The
 /// next node on that path would not know them, and would give their addresses to new pods.
 package enum OrphanedPods {
-    private static let runcRoot: String = "/run/containerd/runc/k8s.io"
-
     /// Removes what an earlier node on this path left running, unless its records are still there.
     /// - Returns: whether anything was running.
     package static func remove(nodeDirectory: String) async throws(RuntimeFailure) -> Bool {
@@ -34,15 +32,10 @@ package enum OrphanedPods {
             $0.dropFirst().elementsEqual(["--config", paths.configuration])
         }
         OrphanedProcesses.end(daemons)
-        let bundles: String = paths.run + "/state/io.containerd.runtime.v2.task/k8s.io"
+        let shims: ContainerdShims = ContainerdShims(paths: paths)
+        let bundles: String = shims.bundles
         let ids: [String] = HostFiles.names(in: bundles)
-        for id in ids {
-            _ = try HostProgram("runc")?.run(["--root", runcRoot, "delete", "--force", id])
-        }
-        OrphanedProcesses.end(
-            OrphanedProcesses.find {
-                $0.first?.hasSuffix("containerd-shim-runc-v2") == true && $0.contains(paths.socket)
-            })
+        try shims.endAll()
         for id in ids {
             try removeNetwork(of: id, bundle: bundles + "/" + id)
             if let address = HostFiles.text("\(bundles)/\(id)/address"),

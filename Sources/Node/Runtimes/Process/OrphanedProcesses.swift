@@ -11,6 +11,10 @@ package enum OrphanedProcesses {
         return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     }
 
+    package static func children(of process: Int32) -> [Int32] {
+        (ProcessTable.families()[process] ?? []).filter { !$0.isZombie }.map(\.identity.process)
+    }
+
     /// The matching processes of our mount namespace. In another, an equal path is another file.
     package static func find(where matches: ([String]) -> Bool) -> [Int32] {
         let namespace: String? = HostFiles.link("/proc/self/ns/mnt")
