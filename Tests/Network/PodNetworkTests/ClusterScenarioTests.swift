@@ -6,11 +6,13 @@ import Testing
 @testable import history
 
 /// Clusters of several machines, each a network namespace.
-@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(
+    .ownThreads, .serialized, .tags(.allSubjects),
+    .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity", "harness-checks",
+        "identity", "harness-checks", "recovery",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
@@ -30,6 +32,6 @@ struct ClusterScenarioTests {
 
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterScenarioTests {
-    @Test(arguments: ["external-store", "pressure"])
+    @Test(arguments: ["external-store", "pressure", "backup-policy"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 }

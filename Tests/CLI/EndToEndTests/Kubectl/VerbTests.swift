@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Every verb of the program is recorded on a pipe and on a terminal, and is told of in
 /// docs/compatibility/kubectl.md, beside every verb of kubectl.
 @Suite(.ownThreads) struct VerbTests {
@@ -13,6 +15,7 @@ import Testing
         "token create": "prints random tokens; ClusterScenarioTests run it",
         "token list": "prints random tokens; ClusterScenarioTests run it",
         "token delete": "needs a random token; ClusterScenarioTests run it",
+        "node admit": "needs several machines; ClusterScenarioTests run it",
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",
