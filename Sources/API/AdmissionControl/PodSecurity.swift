@@ -58,7 +58,8 @@ package struct PodSecurity: Sendable, Equatable {
         guard level != .privileged else { return [] }
         var checks: PodSecurityChecks = PodSecurityChecks(pod, minor: Self.minor(version) ?? .max)
         checks.run(isRestricted: level == .restricted)
-        return checks.violations + HostAccessChecks.violations(of: pod["spec"]) + added.hostAccess(pod["spec"])
+        return checks.violations + HostAccessChecks.violations(of: pod["spec"])
+            + added.hostAccess(pod["spec"])
     }
 
     /// `PodSecurity "level:version": ...`; nil if the pod complies.

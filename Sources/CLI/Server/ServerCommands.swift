@@ -7,7 +7,10 @@ internal import Runtimes
 /// The commands that run a machine's part of a cluster.
 package enum ServerCommands {
     package static var cluster: [any ParsableCommand.Type] {
-        [UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self, ImageCommand.self]
+        [
+            UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self,
+            ImageCommand.self,
+        ]
     }
 
     package static var store: any ParsableCommand.Type { StoreCommand.self }

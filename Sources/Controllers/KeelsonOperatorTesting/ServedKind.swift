@@ -4,15 +4,18 @@ internal import Planning
 internal import ResourceModel
 
 struct ServedKind: Sendable {
-    static let builtIn: [ServedKind] = BuiltInKinds.all.map { definition in
-        ServedKind(
-            kind: definition.groupVersionKind, plural: definition.resource,
-            isNamespaced: definition.isNamespaced, hasStatus: definition.hasStatus,
-            shape: { ObjectShape(definition.schema) })
-    } + ReleasedNames.resources.sorted { $0.value < $1.value }.map { kind, plural in
-        ServedKind(
-            kind: kind, plural: plural, isNamespaced: true, hasStatus: true, shape: { customShape })
-    }
+    static let builtIn: [ServedKind] =
+        BuiltInKinds.all.map { definition in
+            ServedKind(
+                kind: definition.groupVersionKind, plural: definition.resource,
+                isNamespaced: definition.isNamespaced, hasStatus: definition.hasStatus,
+                shape: { ObjectShape(definition.schema) })
+        }
+        + ReleasedNames.resources.sorted { $0.value < $1.value }.map { kind, plural in
+            ServedKind(
+                kind: kind, plural: plural, isNamespaced: true, hasStatus: true,
+                shape: { customShape })
+        }
 
     var kind: GroupVersionKind
     var plural: String

@@ -42,7 +42,8 @@ struct OpenAIEndpoint {
     private func describe(_ path: Substring, to client: any MessageStream) {
         func entry(_ live: LiveRoute) -> String {
             let route: Route = live.balancer.route
-            return "{\"id\":\(JSON.string(route.deployment).encodedText),\"object\":\"model\",\"created\":0,"
+            return
+                "{\"id\":\(JSON.string(route.deployment).encodedText),\"object\":\"model\",\"created\":0,"
                 + "\"owned_by\":\(JSON.string(route.namespace).encodedText)}"
         }
         let prefix: String = "/v1/models/"

@@ -33,14 +33,17 @@ struct RolloutChecks {
         }
         SideRequest(route, to: choice) { response in
             guard response.isConnected else { return done(.postponed) }
-            guard let fault = Self.fault(in: response, check) else { return run(checks.dropFirst()) }
+            guard let fault = Self.fault(in: response, check) else {
+                return run(checks.dropFirst())
+            }
             done(.failed("check \(checks.startIndex + 1) (\(method) \(path)) failed: \(fault)"))
         }.send(head, body: body.map { [ByteBuffer(string: $0)] } ?? [], port: port)
     }
 
     private static func fault(in response: SideRequest.Result, _ check: JSON) -> String? {
         guard response.isComplete else { return "no complete response" }
-        let start: String = JSON.string(String(decoding: response.body.prefix(200), as: UTF8.self)).encodedText
+        let start: String = JSON.string(String(decoding: response.body.prefix(200), as: UTF8.self))
+            .encodedText
         let expected: Int64 = check["status"].integerValue ?? 200
         if response.status != expected {
             return "expected status \(expected), got \(response.status) with \(start)"

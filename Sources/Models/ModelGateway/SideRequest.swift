@@ -29,10 +29,14 @@ final class SideRequest {
     }
 
     /// - Parameter headWithin: if given, only the response's head is waited for, and for so long.
-    func send(_ request: MessageHead, body: [ByteBuffer], port: String, headWithin: TimeAmount? = nil) {
+    func send(
+        _ request: MessageHead, body: [ByteBuffer], port: String, headWithin: TimeAmount? = nil
+    ) {
         let settings: Route = route.balancer.route
-        let seconds: Int = settings.timeoutSeconds.flatMap { $0 > 0 ? $0 : nil } ?? Self.defaultTimeoutSeconds
-        timer = route.loop.assumeIsolated().scheduleTask(in: headWithin ?? .seconds(Int64(seconds))) {
+        let seconds: Int =
+            settings.timeoutSeconds.flatMap { $0 > 0 ? $0 : nil } ?? Self.defaultTimeoutSeconds
+        timer = route.loop.assumeIsolated().scheduleTask(in: headWithin ?? .seconds(Int64(seconds)))
+        {
             self.end()
         }
         var copy: MessageHead = request

@@ -44,9 +44,13 @@ final class TrialObserver: RouteObserver {
         guard !trial.checks.isEmpty, !hasBegunChecks else { return }
         hasBegunChecks = true
         RolloutChecks(route: route, candidate: trial.candidate) { result in
-            guard self.judge?.trial.id == trial.id, self.judge?.trial.checks == trial.checks else { return }
+            guard self.judge?.trial.id == trial.id, self.judge?.trial.checks == trial.checks else {
+                return
+            }
             switch result {
-            case .postponed: return self.hasBegunChecks = false
+            case .postponed:
+                self.hasBegunChecks = false
+                return
             case .passed: self.judge?.finishChecks(failure: nil)
             case .failed(let reason): self.judge?.finishChecks(failure: reason)
             }
@@ -77,7 +81,8 @@ final class TrialObserver: RouteObserver {
             let kind = Self.kind(of: request), !request.isOpaque
         else { return nil }
         return tracks[stable]?.usualMicroseconds(kind)
-            .map { max(Self.patienceMin, .microseconds(Int64(10 * $0))) } ?? Self.patienceWithoutBaseline
+            .map { max(Self.patienceMin, .microseconds(Int64(10 * $0))) }
+            ?? Self.patienceWithoutBaseline
     }
 
     var wantsResponses: Bool { judge?.trial.shadows == true }
@@ -112,7 +117,8 @@ final class TrialObserver: RouteObserver {
         guard request.revision == trial.candidate else { return }
         if request.hasEjected { judge?.forgive(kind) }
         guard !request.isOutlier else { return }
-        let isRepeatable: Bool = request.body != nil && !request.head.isOpaque && request.head.upgrade == nil
+        let isRepeatable: Bool =
+            request.body != nil && !request.head.isOpaque && request.head.upgrade == nil
         judge?.recordCandidate(
             kind, isFailure: isFailure, microseconds: request.microseconds,
             request: isRepeatable ? request : nil)
@@ -131,7 +137,8 @@ final class TrialObserver: RouteObserver {
                 result.status == status
                 && JSONMembers.prediction(in: result.body) == JSONMembers.prediction(in: expected)
             self.judge?.recordShadow(
-                kind, isFailure: result.outcome != .success, stableFailed: request.outcome != .success,
+                kind, isFailure: result.outcome != .success,
+                stableFailed: request.outcome != .success,
                 agrees: result.isComplete ? agrees : nil, microseconds: result.microseconds)
             self.proceed()
         }.send(request.head, body: body, port: request.port)
@@ -149,7 +156,8 @@ final class TrialObserver: RouteObserver {
             let wasSlow: Bool = request.outcome == .abandoned || request.outcome == .overdue
             SideRequest(route, to: choice) { result in
                 guard self.judge?.trial.id == trial.id else { return }
-                self.judge?.finish(replay, stableFailed: result.isConnected ? result.outcome != .success : nil)
+                self.judge?.finish(
+                    replay, stableFailed: result.isConnected ? result.outcome != .success : nil)
                 if result.isConnected { self.proceed() }
             }.send(
                 request.head, body: request.body ?? [], port: port,

@@ -48,7 +48,8 @@ extension Findings {
 
 extension Findings {
     fileprivate static func isToken(_ text: String) -> Bool {
-        !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
+        !text.isEmpty
+            && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
     }
 
     fileprivate mutating func rolloutChecks(_ rollout: JSON?) {
@@ -66,7 +67,9 @@ extension Findings {
             if path.utf8.first != 0x2F || !path.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) {
                 invalid(place + ".path", .string(path), "must begin with / and be percent-encoded")
             }
-            if let type = check["contentType"].stringValue, !type.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) {
+            if let type = check["contentType"].stringValue,
+                !type.utf8.allSatisfy({ (0x20...0x7E).contains($0) })
+            {
                 invalid(place + ".contentType", .string(type), "must be printable ASCII")
             }
             range(place + ".status", check["status"], 200...599)
@@ -80,7 +83,8 @@ extension ObjectSchema {
         [
             Field(1, "path", .text, "With its query.", isRequired: true),
             Field(
-                2, "method", .oneOf("GET", "POST", "PUT"), "Defaults to POST with a body, else GET."),
+                2, "method", .oneOf("GET", "POST", "PUT"), "Defaults to POST with a body, else GET."
+            ),
             Field(3, "body", .text, "The request's body."),
             Field(4, "contentType", .text, "Of the body. Defaults to application/json."),
             Field(5, "status", .int32, "The expected status code. Defaults to 200."),
@@ -160,7 +164,9 @@ extension ObjectSchema {
             Field(2, "revision", .text, "The revision that is being tried."),
             Field(
                 3, "phase",
-                .oneOf("Checking", "Loading", "Paused", "Progressing", "RolledBack", "Shadowing", "Verifying"),
+                .oneOf(
+                    "Checking", "Loading", "Paused", "Progressing", "RolledBack", "Shadowing",
+                    "Verifying"),
                 "Paused is a canary that waits for promotion."),
             Field(4, "step", .int32, "The stage, counted from 0.").keepingZero,
             Field(5, "percent", .int32, "The revision's share of requests.").keepingZero,

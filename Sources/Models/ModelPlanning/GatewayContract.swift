@@ -41,7 +41,8 @@ package enum GatewayContract {
     /// The deployment's own name, unless that is none for a Service, as `qwen2.5-7b` is not.
     package static func serviceName(of deployment: String) -> String {
         let isLabel: Bool =
-            deployment.utf8.count <= 63 && !deployment.contains(".") && deployment.first?.isLetter == true
+            deployment.utf8.count <= 63 && !deployment.contains(".")
+            && deployment.first?.isLetter == true
         guard !isLabel else { return deployment }
         let start: String = deployment.first?.isLetter == true ? "" : "m"
         let stem: String = String((start + deployment.map { $0 == "." ? "-" : $0 }).prefix(50))

@@ -8,9 +8,11 @@ package enum ModelAliases {
         let name: String = ModelResolution.sharedName(of: version)
         for alias in (version.json["spec"]["aliases"].arrayValue ?? []).compactMap(\.stringValue) {
             let all: [Resource] = observed[.model].inNamespace(version.namespace)
-            guard let holder = try? ModelResolution.model(name, nil, alias: alias, all), holder.uid != version.uid
+            guard let holder = try? ModelResolution.model(name, nil, alias: alias, all),
+                holder.uid != version.uid
             else { continue }
-            return "alias \(GoText.quoted(alias)) selects the newer Model \(holder.name); to move it "
+            return
+                "alias \(GoText.quoted(alias)) selects the newer Model \(holder.name); to move it "
                 + "here, run: keelson set alias model/\(version.name) \(alias)"
         }
         return nil

@@ -82,7 +82,9 @@ extension ModelRollout {
         settings["trial"]["sessionHeader"] = rollout["sessionHeader"]
         if progress["phase"] == "Checking" { settings["trial"]["checks"] = rollout["checks"] }
         // With Recreate the old revision cannot run beside the new one.
-        if rollout["replay"] == false || deployment.recreates { settings["trial"]["replays"] = false }
+        if rollout["replay"] == false || deployment.recreates {
+            settings["trial"]["replays"] = false
+        }
         return settings
     }
 

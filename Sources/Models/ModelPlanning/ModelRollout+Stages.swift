@@ -72,7 +72,9 @@ extension ModelRollout {
             return rollBack(from: name, to: stable, because: nil)
         }
         let replaying: Int = trialReport?.evidence.contains { $0.pending > 0 } == true ? 1 : 0
-        scale(stable, to: deployment.recreates || scaling.isStopped ? 0 : max(replaying, scaling.replicas))
+        scale(
+            stable,
+            to: deployment.recreates || scaling.isStopped ? 0 : max(replaying, scaling.replicas))
         if deployment.recreates {
             traffic = [name: 100]
             if hasPods(stable) { return scale(name, to: 0) }
@@ -166,7 +168,10 @@ extension ModelRollout {
         var text: String =
             progress["phase"] == "Shadowing"
             ? "gets copies of requests" : "gets \(progressNumber("percent") ?? 0)% of requests"
-        guard progress["phase"] != "Checking" else { return progress["message"] = "is being checked" }
+        guard progress["phase"] != "Checking" else {
+            progress["message"] = "is being checked"
+            return
+        }
         text += "; \(report.main.blamed) of \(report.main.telling) failed"
         if report.main.failures > 0 { text += " (\(RolloutAnalysis.baseline(report.main)))" }
         if let p95 = report.candidate.milliseconds(atQuantile: 0.95) {
@@ -179,7 +184,9 @@ extension ModelRollout {
             text += "; \(report.disagreements) of \(report.compared) shadowed responses differ"
         }
         if stage.requests > 0 { text += "; this step needs \(stage.requests) requests" }
-        if isInDoubt, stage.phase != "Paused" { text += "; more requests must outweigh its failures" }
+        if isInDoubt, stage.phase != "Paused" {
+            text += "; more requests must outweigh its failures"
+        }
         progress["message"] = .string(text)
     }
 

@@ -136,7 +136,8 @@ struct ModelRollout {
     private mutating func settleSupersededTrial() {
         guard progress["phase"] == "Verifying", let name = progress["revision"].stringValue,
             name != targetName, stable != targetName, revisions[name]?.available ?? 0 > 0,
-            objection(to: name) == nil, load.trial.map({ RolloutAnalysis.allowsNextStep($0, margins) }) != false
+            objection(to: name) == nil,
+            load.trial.map({ RolloutAnalysis.allowsNextStep($0, margins) }) != false
         else { return }
         promote(name)
     }

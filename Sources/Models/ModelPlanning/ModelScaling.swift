@@ -28,8 +28,11 @@ struct ModelScaling {
         let current: Int = before["desiredReplicas"].integerValue.map { Int($0) } ?? fixed
         var needed: WallTime = WallTime(before["lastNeededTime"]) ?? now
         let delay: Int64 = Int64(deployment.integer("spec.scaleDownDelaySeconds") ?? 60)
-        let limit: Int? = deployment.integer("spec.containerConcurrency").flatMap { $0 > 0 ? $0 : nil }
-        let perReplica: Double = Double(max(1, deployment.integer("spec.scaleTarget") ?? limit ?? 4))
+        let limit: Int? = deployment.integer("spec.containerConcurrency").flatMap {
+            $0 > 0 ? $0 : nil
+        }
+        let perReplica: Double = Double(
+            max(1, deployment.integer("spec.scaleTarget") ?? limit ?? 4))
         var demand: Int = Int((max(load.inFlight, Double(load.queued)) / perReplica).rounded(.up))
         let idleLeft: Int64 = load.lastActive + delay - now.seconds
         if idleLeft > 0 { demand = max(1, demand) }

@@ -11,11 +11,13 @@ package enum GatewayMetrics {
         .array(
             routes.flatMap { route in
                 route.replicas.compactMap { replica -> JSON? in
-                    guard let port = replica.ports["metrics"] ?? replica.ports[route.mainPort] else {
+                    guard let port = replica.ports["metrics"] ?? replica.ports[route.mainPort]
+                    else {
                         return nil
                     }
                     let labels: JSON = [
-                        "namespace": .string(route.namespace), "revision": .string(replica.revision),
+                        "namespace": .string(route.namespace),
+                        "revision": .string(replica.revision),
                         "deployment": .string(route.deployment),
                     ]
                     return ["targets": [.string("\(replica.address):\(port)")], "labels": labels]
@@ -23,7 +25,9 @@ package enum GatewayMetrics {
             })
     }
 
-    package static func text(_ routes: [(route: Route, report: RouteReport, codes: Codes)]) -> String {
+    package static func text(_ routes: [(route: Route, report: RouteReport, codes: Codes)])
+        -> String
+    {
         var lines: [String] = []
         func family(_ name: String, _ type: String, _ help: String) {
             lines += [
@@ -51,11 +55,14 @@ package enum GatewayMetrics {
         for entry in revisions { sample("requests_total", entry.labels, entry.counts.requests) }
         family("request_errors_total", "counter", "Server errors, timeouts and broken responses.")
         for entry in revisions { sample("request_errors_total", entry.labels, entry.counts.errors) }
-        family("responses_total", "counter", "Requests by status code; 499 if the client left first.")
+        family(
+            "responses_total", "counter", "Requests by status code; 499 if the client left first.")
         for (entry, route) in zip(models, routes) {
             for (name, codes) in route.codes.sorted(by: { $0.key < $1.key }) {
                 for (code, count) in codes.sorted(by: { $0.key < $1.key }) {
-                    sample("responses_total", entry.labels + ",revision=\(quoted(name)),code=\"\(code)\"", count)
+                    sample(
+                        "responses_total",
+                        entry.labels + ",revision=\(quoted(name)),code=\"\(code)\"", count)
                 }
             }
         }

@@ -31,7 +31,8 @@ package enum RolloutAnalysis {
     /// Why the candidate must be rolled back; nil if nothing speaks against it.
     package static func verdict(on trial: TrialReport, _ margins: RolloutMargins) -> String? {
         if let evidence = trial.evidence.first(where: { condemns($0, margins) }) {
-            return "\(evidence.blamed) of \(evidence.telling) requests failed (\(baseline(evidence)))"
+            return
+                "\(evidence.blamed) of \(evidence.telling) requests failed (\(baseline(evidence)))"
         }
         if let margin = margins.disagreementPercent, trial.disagreements >= errorsMin,
             bound(trial.disagreements, of: trial.compared, -deviations) > Double(margin) / 100
@@ -72,7 +73,8 @@ package enum RolloutAnalysis {
         trial.needsStable
             || trial.evidence.contains {
                 $0.pending > 0
-                    && (condemns($0.atWorst, margins) || $0.pending >= errorsMin && !clears($0, margins))
+                    && (condemns($0.atWorst, margins)
+                        || $0.pending >= errorsMin && !clears($0, margins))
             }
     }
 
@@ -123,7 +125,10 @@ package enum RolloutAnalysis {
     private static func stableRate(_ evidence: Evidence) -> (rate: Double, samples: Int) {
         guard evidence.stableRequests >= samplesMin else {
             let samples: Int = evidence.stableRequests + evidence.replays
-            return (Double(evidence.stableFailures + evidence.excused) / Double(max(1, samples)), samples)
+            return (
+                Double(evidence.stableFailures + evidence.excused) / Double(max(1, samples)),
+                samples
+            )
         }
         // It cannot fail all requests more often than those that the candidate fails.
         let rate: Double = Double(evidence.stableFailures) / Double(evidence.stableRequests)
@@ -144,7 +149,8 @@ package enum RolloutAnalysis {
         let rate: Double = Double(evidence.blamed) / Double(evidence.telling)
         guard rate < bad else { return false }
         let divergence: Double =
-            (rate > 0 ? rate * logarithm(rate / bad) : 0) + (1 - rate) * logarithm((1 - rate) / (1 - bad))
+            (rate > 0 ? rate * logarithm(rate / bad) : 0) + (1 - rate)
+            * logarithm((1 - rate) / (1 - bad))
         return Double(evidence.telling) * divergence > logarithm(400)
     }
 

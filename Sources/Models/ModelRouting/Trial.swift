@@ -53,14 +53,14 @@ package struct TrialReport: Equatable, Sendable {
     /// What a step counts: reads only for a model that has never had another request.
     package var main: Evidence {
         let writes: Evidence = evidence[RequestKind.write.rawValue]
-        return writes.requests + writes.stableRequests > 0 ? writes : evidence[RequestKind.read.rawValue]
+        return writes.requests + writes.stableRequests > 0
+            ? writes : evidence[RequestKind.read.rawValue]
     }
 
     package init(id: String) {
         self.id = id
     }
 }
-
 
 // The JSON of the gateway's routes and of its reports (docs/formats/models.md).
 
@@ -148,7 +148,9 @@ extension TrialReport {
         (compared, disagreements) = (json["compared"].count, json["disagreements"].count)
         verdict = json["verdict"].stringValue
         (needsStable, checksPassed) = (json["needsStable"] == true, json["checksPassed"] == true)
-        byKind = json["evidence"].map { all in RequestKind.allCases.map { Evidence(all[$0.rawValue]) } }
+        byKind = json["evidence"].map { all in
+            RequestKind.allCases.map { Evidence(all[$0.rawValue]) }
+        }
     }
 
     package var json: JSON {

@@ -78,7 +78,9 @@ package struct TrialJudge<Request> {
 
     private var hasDoubtfulStreak: Bool {
         trial.margins.errorPercent < 100
-            && streaks.contains { $0.pending > 0 && $0.pending + $0.blamed >= RolloutAnalysis.streakMax }
+            && streaks.contains {
+                $0.pending > 0 && $0.pending + $0.blamed >= RolloutAnalysis.streakMax
+            }
     }
 
     /// Whether the candidate gets no requests for now.
@@ -87,7 +89,8 @@ package struct TrialJudge<Request> {
     }
 
     package func steering(_ balancer: RouteBalancer) -> RouteBalancer.Steering {
-        let isUnproven: Bool = !isProven && balancer.load(of: trial.stable) != nil && isFull(balancer)
+        let isUnproven: Bool =
+            !isProven && balancer.load(of: trial.stable) != nil && isFull(balancer)
         return RouteBalancer.Steering(
             heldBack: holdsBack || isUnproven ? trial.candidate : nil, fallback: trial.stable)
     }
@@ -147,8 +150,12 @@ package struct TrialJudge<Request> {
         zip(RequestKind.allCases, report.evidence).contains { kind, all in
             guard let oldest = waiting.first(where: { $0.kind == kind }) else { return false }
             var recent: Evidence = Evidence()
-            (recent.requests, recent.failures) = (max(all.pending, all.requests - oldest.position), all.pending)
-            (recent.stableRequests, recent.stableFailures) = (all.stableRequests, all.stableFailures)
+            (recent.requests, recent.failures) = (
+                max(all.pending, all.requests - oldest.position), all.pending
+            )
+            (recent.stableRequests, recent.stableFailures) = (
+                all.stableRequests, all.stableFailures
+            )
             return RolloutAnalysis.condemns(recent, trial.margins)
                 || !RolloutAnalysis.clears(all, trial.margins)
         }
@@ -166,7 +173,10 @@ package struct TrialJudge<Request> {
     package mutating func recordShadow(
         _ kind: RequestKind, isFailure: Bool, stableFailed: Bool, agrees: Bool?, microseconds: Int
     ) {
-        if let agrees { counts.compared += 1; counts.disagreements += agrees ? 0 : 1 }
+        if let agrees {
+            counts.compared += 1
+            counts.disagreements += agrees ? 0 : 1
+        }
         guard isFailure else {
             recordCandidate(kind, isFailure: false, microseconds: microseconds)
             counts.verdict = verdict ?? RolloutAnalysis.verdict(on: report, trial.margins)
@@ -191,7 +201,8 @@ package struct TrialJudge<Request> {
 
     /// Whether `nextReplay` has one.
     package var isReplayDue: Bool {
-        !waiting.isEmpty && verdict == nil && budget > 0 && replaysInFlight < Self.replaysInFlightMax
+        !waiting.isEmpty && verdict == nil && budget > 0
+            && replaysInFlight < Self.replaysInFlightMax
     }
 
     package var nextRequest: Request? { waiting.first?.request }

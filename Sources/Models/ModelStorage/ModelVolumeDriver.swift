@@ -57,11 +57,13 @@ package actor ModelVolumeDriver: VolumeDriver {
         }
         let volumes: [ModelVolume] = wanted.map(\.volume)
         let states: [ModelShelf.State] = await cache.look(at: volumes, for: uid, wake: wake)
-        var result: DrivenVolumes = DrivenVolumes(ModelReport(zip(volumes, states).map { ($0, $1) }))
+        var result: DrivenVolumes = DrivenVolumes(
+            ModelReport(zip(volumes, states).map { ($0, $1) }))
         for ((name, volume), state) in zip(wanted, states) {
             switch state {
             case .present(let model): result.directories[name] = cache.folder(of: model)
-            case .fetching: result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
+            case .fetching:
+                result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
             case .failed(_, let retryAt):
                 result.recheck = min(result.recheck ?? retryAt - now, retryAt - now)
             }
@@ -120,8 +122,10 @@ package actor ModelVolumeDriver: VolumeDriver {
             told = "present"
             guard told != before, before != nil || !wasFetched else { return nil }
             let what: String =
-                before == nil ? "Model \(uri) is already cached on this node" : "Fetched model \(uri)"
-            return .normal("FetchedModel", "\(what): \(model.sizeBytes) bytes, sha256 \(model.sha256)")
+                before == nil
+                ? "Model \(uri) is already cached on this node" : "Fetched model \(uri)"
+            return .normal(
+                "FetchedModel", "\(what): \(model.sizeBytes) bytes, sha256 \(model.sha256)")
         }
     }
 }

@@ -68,7 +68,8 @@ extension FinishedRequest.Outcome {
     private static let grpcErrors: Set<String> = ["2", "4", "12", "13", "14", "15"]
 
     package init(of response: MessageHead) {
-        self = response.status >= 500 ? .serverError : response.status >= 400 ? .clientError : .success
+        self =
+            response.status >= 500 ? .serverError : response.status >= 400 ? .clientError : .success
         take(trailers: response.fields)
     }
 

@@ -32,7 +32,9 @@ package final class GatewayMain: @unchecked Sendable {
     private var termination: (any DispatchSourceSignal)?
 
     /// Runs the gateway if the program's arguments ask for one; then it does not return.
-    package static func runIfAsked(_ arguments: [String], with added: any GatewayExtension & Sendable) {
+    package static func runIfAsked(
+        _ arguments: [String], with added: any GatewayExtension & Sendable
+    ) {
         guard arguments.count == 3, arguments[1] == ReleasedNames.gatewayVerb else { return }
         _ = signal(SIGPIPE, SIG_IGN)
         var limit: rlimit = rlimit()

@@ -104,7 +104,8 @@ extension MessageStream {
         guard !request.isOpaque else { return abort() }
         guard request.isGRPC else {
             return respond(
-                status: status, type: "application/json", "{\"error\":\(JSON.string(message).encodedText)}\n",
+                status: status, type: "application/json",
+                "{\"error\":\(JSON.string(message).encodedText)}\n",
                 fields: status == 503 ? [HeaderField("retry-after", "1")] : [])
         }
         let fields: [HeaderField] =

@@ -46,7 +46,9 @@ package final class ReplicaPool {
         }
         let link: HTTP1Link = HTTP1Link(
             .client { [unowned self] in idle[place, default: []].append($0) }, in: connections)
-        connect(link, to: place, time) { error in opened(error.map { .failure($0) } ?? .success(link)) }
+        connect(link, to: place, time) { error in
+            opened(error.map { .failure($0) } ?? .success(link))
+        }
     }
 
     private func openStream(at place: Place, _ time: TimeAmount, _ opened: @escaping Opened) {
@@ -110,7 +112,9 @@ package final class ReplicaPool {
             }
             // TCP_USER_TIMEOUT would also end requests whose body a busy replica does not read yet.
             (channel as? any SocketOptionProvider)?.getTCPInfo().assumeIsolated().whenSuccess {
-                if $0.tcpi_retransmits >= Self.retransmissions.suspect { self.onUnreachable(address) }
+                if $0.tcpi_retransmits >= Self.retransmissions.suspect {
+                    self.onUnreachable(address)
+                }
                 if $0.tcpi_retransmits >= Self.retransmissions.lost { channel.close(promise: nil) }
             }
         }

@@ -28,7 +28,8 @@ package struct CodableJSON: Codable, Equatable, Sendable {
             (try? .integer(value.decode(Int64.self))) ?? (try? .string(value.decode(String.self)))
             ?? (try? .bool(value.decode(Bool.self))) ?? (try? .number(value.decode(Double.self)))
         json =
-            try scalar ?? (value.decodeNil() ? .null : .array(value.decode([Self].self).map(\.json)))
+            try scalar
+            ?? (value.decodeNil() ? .null : .array(value.decode([Self].self).map(\.json)))
     }
 
     package func encode(to encoder: any Encoder) throws {

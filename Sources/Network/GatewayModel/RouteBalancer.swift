@@ -123,7 +123,9 @@ package struct RouteBalancer: Sendable {
         // An ejected replica is better than none.
         let skipsEjected: Bool =
             !outliers.isEmpty
-            && replicas.contains { !outliers.isEjected($0.address) && !avoiding.contains($0.address) }
+            && replicas.contains {
+                !outliers.isEjected($0.address) && !avoiding.contains($0.address)
+            }
         for offset in replicas.indices {
             let replica: Replica = replicas[(turn + offset) % replicas.count]
             let load: Int = inFlight[replica.address, default: 0]

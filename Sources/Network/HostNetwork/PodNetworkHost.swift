@@ -184,7 +184,10 @@ package struct PodNetworkHost: Sendable {
     /// - Parameter isDirect: any connection counts, as a gateway's does.
     package func hasConnections(to endpoint: IPv4Address, isDirect: Bool = false) -> Bool {
         let listing: String? = try? HostCommand.run(
-            ["conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--reply-src", "\(endpoint)"]
+            [
+                "conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--reply-src",
+                "\(endpoint)",
+            ]
                 + (isDirect ? ["--status", "ASSURED"] : ["--dst-nat"]))
         return listing?.isEmpty == false
     }

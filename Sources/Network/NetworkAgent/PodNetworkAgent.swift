@@ -142,9 +142,12 @@ actor PodNetworkAgent {
     func drainOtherNodes(_ address: IPv4Address, until deadline: MonotonicInstant) async {
         guard !peers.isEmpty else { return }
         // They learn at about the same time as this node that the pod ends.
-        await clockwork.wait(min(deadline, clockwork.monotonic().adding(milliseconds: Self.settleMilliseconds)))
+        await clockwork.wait(
+            min(deadline, clockwork.monotonic().adding(milliseconds: Self.settleMilliseconds)))
         while clockwork.monotonic() < deadline, !Task.isCancelled,
-            (try? await HostCommand.offload { [host] in host.hasConnections(to: address, isDirect: true) }) == true
+            (try? await HostCommand.offload { [host] in
+                host.hasConnections(to: address, isDirect: true)
+            }) == true
         {
             await clockwork.pause(milliseconds: 250)
         }

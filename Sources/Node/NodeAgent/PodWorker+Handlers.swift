@@ -15,7 +15,8 @@ extension PodWorker {
         let runner: ProbeRunner = runner(for: key.id)
         while !Task.isCancelled, let (time, isEarly) = life.nextProbe(key, at: node.now) {
             await node.clockwork.wait(time.instant)
-            guard !Task.isCancelled, let due = life.probe(key, isEarly: isEarly, at: node.now) else {
+            guard !Task.isCancelled, let due = life.probe(key, isEarly: isEarly, at: node.now)
+            else {
                 continue
             }
             var answer: ProbeAnswer = await runner.run(due.action, timeout: due.timeout)
@@ -42,7 +43,8 @@ extension PodWorker {
         guard isForeign == true else { return answer }
         var refusal: ProbeAnswer = ProbeAnswer(
             isGood: false,
-            message: "port \(port) was answered by another program, which listens on all addresses; "
+            message:
+                "port \(port) was answered by another program, which listens on all addresses; "
                 + "on the process runtime a server must listen on its pod's address (status.podIP)")
         refusal.isForeign = true
         return refusal
@@ -94,7 +96,8 @@ extension PodWorker {
             await node.services?.drain(life.podAddress, atMostMilliseconds: services)
         }
         if stop.runsPreStop {
-            _ = await runHook("preStop", stop.name, stop.id, max(.seconds(1), stop.deadline - node.now))
+            _ = await runHook(
+                "preStop", stop.name, stop.id, max(.seconds(1), stop.deadline - node.now))
         }
         do {
             let grace: Duration = max(.seconds(stop.runsPreStop ? 2 : 0), stop.deadline - node.now)

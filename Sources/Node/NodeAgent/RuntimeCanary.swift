@@ -30,7 +30,9 @@ struct RuntimeCanary {
 
     mutating func check(beside workers: [PodWorker]) async {
         var pause: Int64 = Self.idleMilliseconds
-        for worker in workers where await worker.life.failsToCreate { pause = Self.suspectMilliseconds }
+        for worker in workers where await worker.life.failsToCreate {
+            pause = Self.suspectMilliseconds
+        }
         let now: MonotonicInstant = clockwork.monotonic()
         guard hasFailed || lastSuccess.map({ $0.adding(milliseconds: pause) < now }) ?? true,
             // A runtime that is not ready shows in the Node's Ready condition.

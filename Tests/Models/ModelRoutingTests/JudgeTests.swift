@@ -10,7 +10,8 @@ private func endings(of count: UInt64, worse: Double) -> [SeededRollout.Ending: 
 private func expectFigures(of count: UInt64) {
     let (sound, worse) = (endings(of: count, worse: 0), endings(of: count, worse: 0.2))
     print("of \(count) rollouts, sound: \(sound); 20 points worse: \(worse)")
-    #expect(sound[.rolledBack, default: 0] <= count / 100 && worse[.kept, default: 0] <= count / 100)
+    #expect(
+        sound[.rolledBack, default: 0] <= count / 100 && worse[.kept, default: 0] <= count / 100)
     // A judge that never decides would pass the line above.
     #expect(sound[.held, default: 0] <= count / 50 && worse[.held, default: 0] <= count / 50)
 }

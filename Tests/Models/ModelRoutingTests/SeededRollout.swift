@@ -75,7 +75,9 @@ struct SeededRollout {
                 sum.add(nodes[index].reported)
             }
             let margins = RolloutMargins()
-            if sum.verdict ?? RolloutAnalysis.verdict(on: sum, margins) != nil { return .rolledBack }
+            if sum.verdict ?? RolloutAnalysis.verdict(on: sum, margins) != nil {
+                return .rolledBack
+            }
             if stage >= shares.count {
                 hasStable = RolloutAnalysis.needsReplays(sum, margins)
                 if !hasStable, RolloutAnalysis.isCleared(sum, margins) { return .kept }
@@ -93,7 +95,8 @@ struct SeededRollout {
         if chance(share), !nodes[index].judge.holdsBack {
             let fails = isBad || chance(flaky + worse / (1 - noise))
             if fails, !isBad { failedRequests += 1 }
-            nodes[index].judge.recordCandidate(.write, isFailure: fails, microseconds: 1, request: isBad)
+            nodes[index].judge.recordCandidate(
+                .write, isFailure: fails, microseconds: 1, request: isBad)
         } else if hasStable {
             let fails = isBad || chance(flaky)
             nodes[index].judge.recordStable(.write, isFailure: fails, microseconds: 1)

@@ -4,7 +4,8 @@ import Testing
 
 @Suite struct TrialTests {
     private var balancer = RouteBalancer()
-    private var judge = TrialJudge<Int>(Trial(id: "1", candidate: "b", stable: "a"), before: Track())
+    private var judge = TrialJudge<Int>(
+        Trial(id: "1", candidate: "b", stable: "a"), before: Track())
 
     init() {
         var route = Route()
@@ -16,14 +17,20 @@ import Testing
     }
 
     @Test mutating func `a broken candidate fails few requests however many clients there are`() {
-        var open = (0..<500).compactMap { _ in balancer.choose(port: "http", judge.steering(balancer)) }
+        var open = (0..<500).compactMap { _ in
+            balancer.choose(port: "http", judge.steering(balancer))
+        }
         var failed = 0
         for _ in 0..<2_000 {
             let choice = open.removeFirst()
             if choice.revision == "b" { failed += 1 }
-            if choice.revision == "b" { judge.recordCandidate(.write, isFailure: true, microseconds: 1) }
+            if choice.revision == "b" {
+                judge.recordCandidate(.write, isFailure: true, microseconds: 1)
+            }
             _ = balancer.release(choice)
-            if let next = balancer.choose(port: "http", judge.steering(balancer)) { open.append(next) }
+            if let next = balancer.choose(port: "http", judge.steering(balancer)) {
+                open.append(next)
+            }
         }
         #expect((5...20).contains(failed) && open.count == 500)
         #expect(judge.verdict?.hasPrefix("6 of 6 requests failed") == true)
@@ -38,16 +45,22 @@ import Testing
         #expect(needed == RolloutAnalysis.streakMax)
     }
 
-    @Test mutating func `bad input holds requests only until the stable revision has failed it too`() {
+    @Test
+    mutating func `bad input holds requests only until the stable revision has failed it too`() {
         judge.tick(hasStable: false, isTimed: false)
-        for _ in 0..<15 { judge.recordCandidate(.write, isFailure: true, microseconds: 1, request: 0) }
+        for _ in 0..<15 {
+            judge.recordCandidate(.write, isFailure: true, microseconds: 1, request: 0)
+        }
         #expect(judge.holdsBack && judge.report.needsStable && judge.verdict == nil)
         while let replay = judge.nextReplay() { judge.finish(replay, stableFailed: true) }
-        #expect(!judge.holdsBack && judge.report.main.excused == 15 && judge.report.main.telling == 0)
+        #expect(
+            !judge.holdsBack && judge.report.main.excused == 15 && judge.report.main.telling == 0)
     }
 
     @Test mutating func `a stable revision that does not come holds requests for a minute`() {
-        for _ in 0..<15 { judge.recordCandidate(.write, isFailure: true, microseconds: 1, request: 0) }
+        for _ in 0..<15 {
+            judge.recordCandidate(.write, isFailure: true, microseconds: 1, request: 0)
+        }
         let seconds = (1...100).first { _ in
             judge.tick(hasStable: false, isTimed: true)
             return !judge.holdsBack
@@ -73,7 +86,10 @@ import Testing
 
     @Test func `sessions follow the share, and never move back`() {
         let moved = [10, 50].map { share in
-            Set((0..<2_000).filter { judge.trial.revision(ofSession: "u\($0)", share: share) == "b" })
+            Set(
+                (0..<2_000).filter {
+                    judge.trial.revision(ofSession: "u\($0)", share: share) == "b"
+                })
         }
         #expect((140...260).contains(moved[0].count) && (880...1_120).contains(moved[1].count))
         #expect(moved[0].isSubset(of: moved[1]))

@@ -45,12 +45,16 @@ struct PodWorld {
         return life
     }
 
-    private mutating func isUnlucky() -> Bool { Int.random(in: 0..<100, using: &random) < faultRate }
+    private mutating func isUnlucky() -> Bool {
+        Int.random(in: 0..<100, using: &random) < faultRate
+    }
 
     /// Performs one effect, or lets something else happen.
     /// - Parameter crashes: whether the agent dies before it learns the outcome.
     mutating func step(crashes: Bool = false) throws {
-        if isUnlucky(), let run = runtime.containers.filter(\.isRunning).randomElement(using: &random) {
+        if isUnlucky(),
+            let run = runtime.containers.filter(\.isRunning).randomElement(using: &random)
+        {
             end(code: .random(in: 0...1, using: &random)) { $0.id == run.id }
         }
         if isUnlucky(), isUnlucky(), !runtime.sandboxes.isEmpty {
@@ -132,7 +136,9 @@ struct PodWorld {
             runtime.sandboxes.append(made)
             return .sandboxCreated(launch, made)
         case .createContainer(let launch, let sandbox):
-            guard runtime.sandboxes.contains(sandbox) else { return .failed(effect, .other("lost")) }
+            guard runtime.sandboxes.contains(sandbox) else {
+                return .failed(effect, .other("lost"))
+            }
             runtime.containers.append(
                 ContainerRun(
                     id: "c\(lastID)", name: launch.name, attempt: launch.attempt,

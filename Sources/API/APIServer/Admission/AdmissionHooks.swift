@@ -53,7 +53,8 @@ struct AdmissionHooks: Sendable {
             try await admit(.connect, call, object)
         } else if verb == "create" {
             try await admit(
-                .create, call, try decoder.body(of: call.request).json, isDryRun: query["dryRun"] != nil)
+                .create, call, try decoder.body(of: call.request).json,
+                isDryRun: query["dryRun"] != nil)
         }
     }
 

@@ -111,7 +111,8 @@ struct MutatingAdmission: Sendable {
         ])
     }
 
-    private func serviceAccount(_ name: String, in namespace: String, _ call: ResourceCall) async throws(APIFailure)
+    private func serviceAccount(_ name: String, in namespace: String, _ call: ResourceCall)
+        async throws(APIFailure)
         -> JSON?
     {
         let stored: VersionedObject? = try await call.store.object(

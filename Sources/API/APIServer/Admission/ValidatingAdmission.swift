@@ -35,7 +35,9 @@ struct ValidatingAdmission: Sendable {
         try await external.check(request, hooks, call)
     }
 
-    private func checkBuiltIn(_ request: AdmissionRequest, _ call: ResourceCall) async throws(APIFailure) {
+    private func checkBuiltIn(_ request: AdmissionRequest, _ call: ResourceCall)
+        async throws(APIFailure)
+    {
         guard let object = request.object else { return }
         var errors: [FieldError] = []
         switch call.kind.kind {
@@ -58,7 +60,9 @@ struct ValidatingAdmission: Sendable {
             }
             if let text = complaint("enforce") { throw request.forbidden("violates \(text)") }
             if let text = complaint("warn") { call.warnings.add(["would violate \(text)"]) }
-            if let text = complaint("audit") { external.audit("would violate \(text)", request, call) }
+            if let text = complaint("audit") {
+                external.audit("would violate \(text)", request, call)
+            }
         case "PersistentVolumeClaim":
             if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
                 try checkLimits(request) { $0.problems(ofClaim: object) }
@@ -70,7 +74,8 @@ struct ValidatingAdmission: Sendable {
                 try await warnOfExistingPods(request, call)
             }
         case "PriorityClass":
-            try PodPriority.check(class: request, among: external.admission.objects(.priorityClasses))
+            try PodPriority.check(
+                class: request, among: external.admission.objects(.priorityClasses))
         case "ValidatingAdmissionPolicy": errors = ValidatingPolicy(object).problems
         case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
             errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
@@ -137,7 +142,8 @@ struct ValidatingAdmission: Sendable {
             guard seen <= Self.existingPodsMax, let pod = try? JSON(parsing: $0.value) else {
                 return
             }
-            let controls: String = level.violations(of: pod, added).map(\.control).joined(separator: ", ")
+            let controls: String = level.violations(of: pod, added).map(\.control).joined(
+                separator: ", ")
             if !controls.isEmpty {
                 pods[controls, default: []].append(pod["metadata"]["name"].stringValue ?? "")
             }

@@ -16,7 +16,8 @@ extension AggregatedAPIs {
     /// - Parameter clientCA: the CA of the API's client certificates, in PEM.
     func maintainAPIServices(clientCA: String) async {
         let wakeups: Wakeups = admission.aggregationWork
-        await surroundings.serve(wakeups, period: .seconds(10), log: log, tick: { wakeups.send() }) {
+        await surroundings.serve(wakeups, period: .seconds(10), log: log, tick: { wakeups.send() })
+        {
             () async throws(APIFailure) in
             let services: [JSON] = admission.objects(.apiServices)
             if services.contains(where: Self.isRemote) { try await publishAuthentication(clientCA) }
@@ -167,7 +168,8 @@ extension AggregatedAPIs {
         object["apiVersion"] = .string(resource.kind.apiVersion)
         object["kind"] = .string(resource.kind.kind)
         object["metadata"] = ["name": .string(name)]
-        try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: "kube-system"))
+        try ObjectMetadata.prepareForCreate(
+            &object, resource.kind, surroundings.birth(in: "kube-system"))
         _ = try await store.write(
             VersionedObject(object), to: key, expecting: stored?.revision ?? .zero)
     }

@@ -46,34 +46,74 @@ final class APIService: Sendable {
     ) {
         (self.store, self.caches, self.surroundings) = (store, caches, surroundings)
         (self.facts, self.log, webhooks) = (facts, log, caches.value.webhooks)
-        (registry, metrics, settledNetwork) = (.builtIn(adding: added.kinds), APIMetrics(), SettledNetwork())
+        (registry, metrics, settledNetwork) = (
+            .builtIn(adding: added.kinds), APIMetrics(), SettledNetwork()
+        )
         eventLeases = EventLeases(
             client: store.client, ttlSeconds: ObjectCommitter.eventSeconds, now: surroundings.now)
         let loop: any EventLoop = caches.eventLoop
         let authorizer: Authorizer = Authorizer(loop: loop, caches: caches)
-        let (admission, writeQueues): (AdmissionState, WriteQueues) = (AdmissionState(), WriteQueues())
+        let (admission, writeQueues): (AdmissionState, WriteQueues) = (
+            AdmissionState(), WriteQueues()
+        )
         let encoder: ResponseEncoder = ResponseEncoder(surroundings: surroundings)
         let decoder: RequestDecoder = RequestDecoder(registry: registry)
-        authenticator = Authenticator(authentication: authentication, accounts: accounts, authorizer: authorizer, store: store, registry: registry, caches: caches, surroundings: surroundings)
-        access = RequestAuthorizer(authorizer: authorizer, store: store, caches: caches, decoder: decoder, added: added)
-        external = AdmissionHooks(admission: admission, store: store, registry: registry, decoder: decoder, authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
+        authenticator = Authenticator(
+            authentication: authentication, accounts: accounts, authorizer: authorizer,
+            store: store, registry: registry, caches: caches, surroundings: surroundings)
+        access = RequestAuthorizer(
+            authorizer: authorizer, store: store, caches: caches, decoder: decoder, added: added)
+        external = AdmissionHooks(
+            admission: admission, store: store, registry: registry, decoder: decoder,
+            authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
         let mutation: MutatingAdmission = MutatingAdmission(external: external)
-        let validation: ValidatingAdmission = ValidatingAdmission(external: external, settledNetwork: settledNetwork, added: added)
-        committer = ObjectCommitter(admission: admission, registry: registry, store: store, writeQueues: writeQueues, loop: loop, eventLeases: eventLeases, surroundings: surroundings, log: log)
-        observer = WriteObserver(admission: admission, registry: registry, store: store, caches: caches, wakeHousekeeper: wakeHousekeeper)
-        reader = ObjectReader(registry: registry, caches: caches, encoder: encoder, surroundings: surroundings)
-        let allocator: ServiceAllocator = ServiceAllocator(store: store, reader: reader, caches: caches, settledNetwork: settledNetwork, writeQueues: writeQueues)
-        writer = ObjectWriter(decoder: decoder, mutation: mutation, access: access, allocator: allocator, validation: validation, committer: committer, observer: observer, encoder: encoder, registry: registry, surroundings: surroundings)
-        deleter = ObjectDeleter(store: store, registry: registry, decoder: decoder, encoder: encoder, reader: reader, external: external, observer: observer, surroundings: surroundings)
-        let tokens: TokenIssuer = TokenIssuer(accounts: accounts, store: store, registry: registry, decoder: decoder, surroundings: surroundings)
-        usage = ResourceUsage(store: store, registry: registry, reader: reader, decoder: decoder, surroundings: surroundings)
-        subresources = Subresources(store: store, registry: registry, decoder: decoder, access: access, reader: reader, writer: writer, deleter: deleter, tokens: tokens, usage: usage, surroundings: surroundings)
+        let validation: ValidatingAdmission = ValidatingAdmission(
+            external: external, settledNetwork: settledNetwork, added: added)
+        committer = ObjectCommitter(
+            admission: admission, registry: registry, store: store, writeQueues: writeQueues,
+            loop: loop, eventLeases: eventLeases, surroundings: surroundings, log: log)
+        observer = WriteObserver(
+            admission: admission, registry: registry, store: store, caches: caches,
+            wakeHousekeeper: wakeHousekeeper)
+        reader = ObjectReader(
+            registry: registry, caches: caches, encoder: encoder, surroundings: surroundings)
+        let allocator: ServiceAllocator = ServiceAllocator(
+            store: store, reader: reader, caches: caches, settledNetwork: settledNetwork,
+            writeQueues: writeQueues)
+        writer = ObjectWriter(
+            decoder: decoder, mutation: mutation, access: access, allocator: allocator,
+            validation: validation, committer: committer, observer: observer, encoder: encoder,
+            registry: registry, surroundings: surroundings)
+        deleter = ObjectDeleter(
+            store: store, registry: registry, decoder: decoder, encoder: encoder, reader: reader,
+            external: external, observer: observer, surroundings: surroundings)
+        let tokens: TokenIssuer = TokenIssuer(
+            accounts: accounts, store: store, registry: registry, decoder: decoder,
+            surroundings: surroundings)
+        usage = ResourceUsage(
+            store: store, registry: registry, reader: reader, decoder: decoder,
+            surroundings: surroundings)
+        subresources = Subresources(
+            store: store, registry: registry, decoder: decoder, access: access, reader: reader,
+            writer: writer, deleter: deleter, tokens: tokens, usage: usage,
+            surroundings: surroundings)
         reviews = Reviews(decoder: decoder, authorizer: authorizer, authenticator: authenticator)
-        aggregation = AggregatedAPIs(admission: admission, webhooks: webhooks, store: store, registry: registry, surroundings: surroundings, log: log)
-        cluster = ClusterService(facts: facts, store: store, authorizer: authorizer, decoder: decoder, settledNetwork: settledNetwork, surroundings: surroundings, log: log)
-        pages = Pages(registry: registry, facts: facts, metrics: metrics, caches: caches, store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster)
-        connections = PodConnections(store: store, facts: facts, loop: loop, podStreams: podStreams, settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log)
-        bootstrap = Bootstrap(store: store, registry: registry, tokens: tokens, facts: facts, settledNetwork: settledNetwork, added: added, surroundings: surroundings, log: log)
+        aggregation = AggregatedAPIs(
+            admission: admission, webhooks: webhooks, store: store, registry: registry,
+            surroundings: surroundings, log: log)
+        cluster = ClusterService(
+            facts: facts, store: store, authorizer: authorizer, decoder: decoder,
+            settledNetwork: settledNetwork, surroundings: surroundings, log: log)
+        pages = Pages(
+            registry: registry, facts: facts, metrics: metrics, caches: caches, store: store,
+            surroundings: surroundings, aggregation: aggregation, cluster: cluster)
+        connections = PodConnections(
+            store: store, facts: facts, loop: loop, podStreams: podStreams,
+            settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log
+        )
+        bootstrap = Bootstrap(
+            store: store, registry: registry, tokens: tokens, facts: facts,
+            settledNetwork: settledNetwork, added: added, surroundings: surroundings, log: log)
         feed = AdmissionFeed(admission: admission, store: store, surroundings: surroundings)
     }
 
@@ -123,7 +163,9 @@ final class APIService: Sendable {
     ) async throws(APIFailure) -> Outcome {
         let request = exchange.request
         let user = try await authenticator.user(of: request, entry)
-        if let answer = try await cluster.clusterAnswer(to: request, from: user) { return .answer(answer) }
+        if let answer = try await cluster.clusterAnswer(to: request, from: user) {
+            return .answer(answer)
+        }
         guard case .resource(let address) = ResourcePath(request.segments) else {
             try await access.authorizer.require(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
@@ -145,7 +187,9 @@ final class APIService: Sendable {
         }
         let resource = registry.contents.resource(
             group: address.group, version: address.version, resource: address.resource)
-        guard let resource, address.remainder.isEmpty || address.isOfProxy else { throw .pageNotFound }
+        guard let resource, address.remainder.isEmpty || address.isOfProxy else {
+            throw .pageNotFound
+        }
         // Also `namespaces/NAME/namespaces`: rights in one namespace are none to all of them.
         guard resource.kind.isNamespaced || address.namespace == nil else { throw .pageNotFound }
         let call = ResourceCall(
@@ -176,7 +220,9 @@ final class APIService: Sendable {
         }
         if call.resource.isVirtual {
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
-            guard call.kind.kind == "Binding" else { return .answer(try await reviews.review(call)) }
+            guard call.kind.kind == "Binding" else {
+                return .answer(try await reviews.review(call))
+            }
             try await external.admit(subresource: "", call, verb)
             return .answer(try await subresources.bind(call))
         }

@@ -147,7 +147,8 @@ struct ObjectCommitter: Sendable {
 
     private func quotas(in namespace: String) async throws(APIFailure) -> [StoredQuota] {
         var found: [StoredQuota] = []
-        try await store.forEachObject(AdmissionState.Source.quotas.keys, in: namespace) { keyValue in
+        try await store.forEachObject(AdmissionState.Source.quotas.keys, in: namespace) {
+            keyValue in
             guard let json = try? JSON(parsing: keyValue.value) else { return }
             found.append((keyValue.key, keyValue.modRevision, ResourceQuota(json)))
         }
@@ -178,7 +179,9 @@ struct ObjectCommitter: Sendable {
                 admission.recount(in: String(place.prefix { $0 != "/" }))
             }
         }
-        await surroundings.serve(admission.quotaWork, period: Self.recountPeriod, log: log, tick: recountAll) {
+        await surroundings.serve(
+            admission.quotaWork, period: Self.recountPeriod, log: log, tick: recountAll
+        ) {
             () async throws(APIFailure) in
             var pending: Set<String> = admission.takeStaleQuotas()
             defer { for namespace in pending { admission.recount(in: namespace) } }

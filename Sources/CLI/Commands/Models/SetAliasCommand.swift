@@ -23,7 +23,9 @@ struct SetAliasCommand: ClusterCommand {
         }
         let chosen: Resource = Resource(try session.get(place))
         func write(_ version: Resource, adding added: [JSON]) throws -> JSON {
-            let others: [JSON] = (version.json["spec"]["aliases"].arrayValue ?? []).filter { $0 != alias }
+            let others: [JSON] = (version.json["spec"]["aliases"].arrayValue ?? []).filter {
+                $0 != alias
+            }
             var target: ObjectPlace = place
             target.name = version.name
             let patch: JSON = [
@@ -35,7 +37,8 @@ struct SetAliasCommand: ClusterCommand {
             ]
             return try change.patch(target, patch, type: .json, verb: "set", session)
         }
-        let all: [Resource] = try session.list(place.kind, namespace: place.namespace).items.map(Resource.init)
+        let all: [Resource] = try session.list(place.kind, namespace: place.namespace).items.map(
+            Resource.init)
         let outcome: JSON = try write(chosen, adding: [alias])
         // The newest loses it last, so that deployments change their version once.
         for holder in ModelAliases.holders(of: alias, besides: chosen, among: all) {

@@ -120,8 +120,12 @@ package actor GatewayAgent {
     package func isReplica(_ address: String) -> Bool {
         caches[.endpointSlice]?.all { slice in
             let service: String = slice.labels["kubernetes.io/service-name"].stringValue ?? ""
-            return configuration.routes["\(slice.namespace)/\(service)"].map { $0.policy != .emptyObject } == true
-                && (slice.json["endpoints"].arrayValue ?? []).contains { $0["addresses"][0].stringValue == address }
+            return configuration.routes["\(slice.namespace)/\(service)"].map {
+                $0.policy != .emptyObject
+            } == true
+                && (slice.json["endpoints"].arrayValue ?? []).contains {
+                    $0["addresses"][0].stringValue == address
+                }
         }.isEmpty == false
     }
 

@@ -8,15 +8,21 @@ internal import Runtimes
 
 /// What containers are made from: their specification, volumes and the node's own files.
 extension ContainerFactory {
-    func spec(of container: JSON, _ attempt: Int, _ image: ImageRecord?, in place: RuntimeView.Sandbox)
+    func spec(
+        of container: JSON, _ attempt: Int, _ image: ImageRecord?, in place: RuntimeView.Sandbox
+    )
         async throws -> ContainerSpec
     {
         try await decideAutomount()
-        let sandbox: (id: String, spec: SandboxSpec) = (place.id, try sandboxSpec(attempt: place.attempt))
+        let sandbox: (id: String, spec: SandboxSpec) = (
+            place.id, try sandboxSpec(attempt: place.attempt)
+        )
         var (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
         surroundings.nodeVariables = try await serviceVariables()
         if let driven, let driver = node.driver {
-            surroundings.nodeVariables.merge(driver.variables(of: container, in: pod, driven)) { $1 }
+            surroundings.nodeVariables.merge(driver.variables(of: container, in: pod, driven)) {
+                $1
+            }
         }
         let grant: DeviceGrant = try await node.devices.grant(to: container, of: pod)
         surroundings.nodeVariables.merge(grant.variables) { $1 }

@@ -31,7 +31,8 @@ actor ContainerFactory: VolumeInputs {
         let object: Resource = Resource(pod)
         (self.pod, self.node, createdAt, uid) = (pod, node, node.now, object.uid)
         folder = "\(node.settings.dataFolder)/pods/\(object.uid)"
-        logFolder = "\(node.settings.dataFolder)/logs/\(object.namespace)_\(object.name)_\(object.uid)"
+        logFolder =
+            "\(node.settings.dataFolder)/logs/\(object.namespace)_\(object.name)_\(object.uid)"
     }
 
     var settings: NodeSettings { node.settings }
@@ -43,7 +44,9 @@ actor ContainerFactory: VolumeInputs {
         (pod, podAddress, driven) = (life.pod, life.podAddress, life.volumes)
     }
 
-    func warnOnce(_ reason: String, _ message: String) { warnings.append(.warning(reason, message)) }
+    func warnOnce(_ reason: String, _ message: String) {
+        warnings.append(.warning(reason, message))
+    }
 
     func takeWarnings() -> [PodNote] { exchange(&warnings, with: []) }
 

@@ -42,7 +42,8 @@ extension PodLife {
         for run in running where self[run.name].prober == nil {
             var prober: ContainerProber = ContainerProber(containerID: run.id, since: now)
             for purpose in ProbePurpose.allCases {
-                guard let container = spec(of: run.name), let probe = container[purpose.field] else {
+                guard let container = spec(of: run.name), let probe = container[purpose.field]
+                else {
                     continue
                 }
                 do throws(ConfigurationFailure) {

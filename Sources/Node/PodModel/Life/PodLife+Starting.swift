@@ -186,7 +186,9 @@ extension PodLife {
     }
 
     private mutating func refuse(_ name: String, _ reason: String, _ message: String) {
-        if self[name].waiting?.message != message { record(.warning("Failed", "Error: \(message)")) }
+        if self[name].waiting?.message != message {
+            record(.warning("Failed", "Error: \(message)"))
+        }
         self[name].waiting = (reason, message)
         self[name].refusedUntil = now + Self.refreshInterval
     }
@@ -201,7 +203,8 @@ extension PodLife {
             record(.normal("Pulled", "Successfully pulled image \(quoted) in \(milliseconds)ms"))
         case .imported(let reason):
             record(
-                .warning("Failed", "Failed to pull image \(quoted), using the imported one: \(reason)"))
+                .warning(
+                    "Failed", "Failed to pull image \(quoted), using the imported one: \(reason)"))
         case .failed(let reason):
             let failures: Int = self[name].pullFailures
             self[name].pullFailures = failures + 1

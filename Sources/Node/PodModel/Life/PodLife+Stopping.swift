@@ -35,7 +35,9 @@ extension PodLife {
     ///
     /// A pod that always restarts does so at the next boot. Another fails, as in Kubernetes: its
     /// exit code would not tell that its work was cut short.
-    package mutating func shutdownStops(of view: RuntimeView, by deadline: Duration, at now: Duration)
+    package mutating func shutdownStops(
+        of view: RuntimeView, by deadline: Duration, at now: Duration
+    )
         -> [ContainerStop]
     {
         self.now = now

@@ -55,11 +55,11 @@ package struct PodLife: Sendable {
     private var warnings: Set<String> = []
 
     #if SIMULATION
-        /// For the seeded test, which must notice each.
-        package enum Bug: CaseIterable, Sendable {
-            case takesOutageForEmptyList, deletesBeforeStopping, assumesStatusStored
-        }
-        package var bug: Bug?
+    /// For the seeded test, which must notice each.
+    package enum Bug: CaseIterable, Sendable {
+        case takesOutageForEmptyList, deletesBeforeStopping, assumesStatusStored
+    }
+    package var bug: Bug?
     #endif
 
     package init(
@@ -188,7 +188,8 @@ package struct PodLife: Sendable {
     private mutating func observed(_ new: RuntimeView) {
         let current: RuntimeView.Sandbox? = new.sandboxes.last(where: \.isReady)
         if current == nil, let lost = sandbox.current, !sandbox.stopped.contains(lost.id) {
-            record(.normal("SandboxChanged", "Pod sandbox changed, it will be killed and re-created."))
+            record(
+                .normal("SandboxChanged", "Pod sandbox changed, it will be killed and re-created."))
         }
         (view, sandbox.current, isStale) = (new, current, false)
         adoptAddress()
@@ -211,7 +212,7 @@ package struct PodLife: Sendable {
         var isIdle: Bool = !view.containers.contains(where: \.isRunning)
         var isStopping: Bool = containers.values.contains { $0.stopsBy != nil }
         #if SIMULATION
-            if bug == .deletesBeforeStopping, isTerminating { (isIdle, isStopping) = (true, false) }
+        if bug == .deletesBeforeStopping, isTerminating { (isIdle, isStopping) = (true, false) }
         #endif
         if isTerminating, isIdle, !isStopping {
             return next([.report, .effect(.deletePod), .effect(.cleanUp)])
@@ -237,7 +238,8 @@ package struct PodLife: Sendable {
             let left: Int64 = seconds - (wallSeconds - min(wallSeconds, start ?? wallSeconds))
             guard left > 0 else {
                 return reject(
-                    "DeadlineExceeded", "Pod was active on the node longer than the specified deadline")
+                    "DeadlineExceeded",
+                    "Pod was active on the node longer than the specified deadline")
             }
             lookAgain(in: .seconds(min(left, 3_600)))
         }
@@ -304,7 +306,8 @@ package struct PodLife: Sendable {
         let time: String = Timestamp.text(seconds: wallSeconds)
         let facts: PodStatusReport.Facts = PodStatusReport.Facts(
             now: time, startTime: pod["status"]["startTime"].stringValue ?? time,
-            hostAddress: hostAddress, podAddress: podAddress, rejection: rejection, volumes: volumes)
+            hostAddress: hostAddress, podAddress: podAddress, rejection: rejection, volumes: volumes
+        )
         var next: JSON = pod
         next["status"] = PodStatusReport.status(of: pod, observations(of: view), facts)
         return next["status"] == pod["status"] ? nil : next
@@ -322,8 +325,8 @@ package struct PodLife: Sendable {
 
     private mutating func failed(_ effect: PodEffect, _ failure: PodFailure) {
         #if SIMULATION
-            if bug == .takesOutageForEmptyList, effect == .observe { return observed(RuntimeView()) }
-            if bug == .assumesStatusStored, case .updateStatus(let next) = effect { pod = next }
+        if bug == .takesOutageForEmptyList, effect == .observe { return observed(RuntimeView()) }
+        if bug == .assumesStatusStored, case .updateStatus(let next) = effect { pod = next }
         #endif
         switch effect {
         case .admit(let launch, _, _), .createSandbox(let launch, _),
