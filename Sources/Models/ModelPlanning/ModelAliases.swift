@@ -1,4 +1,4 @@
-internal import Planning
+package import Planning
 package import ResourceModel
 
 /// Of several versions with one alias, the newest is meant.

@@ -122,7 +122,7 @@ package actor ServiceAgent {
     /// Waits until no gateway, on this node or another, has a request at a pod or sends it one.
     /// Those of other nodes show that by closing their connections.
     package func drainGateways(_ address: String, atMostMilliseconds: Int64) async {
-        let deadline: MonotonicInstant = clockwork.monotonic().adding(milliseconds: atMostMilliseconds)
+        let deadline = clockwork.monotonic().adding(milliseconds: atMostMilliseconds)
         let isReplica: Bool = await gateway?.isReplica(address) == true
         await gateway?.drain(address, atMostMilliseconds: atMostMilliseconds)
         guard isReplica, let replica = IPv4Address(address) else { return }

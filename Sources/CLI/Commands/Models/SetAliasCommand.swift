@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import ModelPlanning
+internal import Planning
 internal import ResourceModel
 
 struct SetAliasCommand: ClusterCommand {
