@@ -102,7 +102,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade drill faults mutants
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade drill faults mutants fuzz
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -373,6 +373,18 @@ determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
 
 mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
 	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
+
+TARGETS ?= yaml protobuf http1 dns
+FUZZ_SECONDS ?= 600
+# The corpus grows from run to run. An input that fails is kept beside it.
+fuzz: deps ## Runs libFuzzer on the parsers (TARGETS=yaml protobuf http1 dns; FUZZ_SECONDS=each)
+	KEELSON_FUZZ=yes KEELSON_ONLY=fuzz $(BUILD) --scratch-path .build-fuzz $(LOOP) --product fuzz
+	@for target in $(TARGETS); do \
+	    echo "== $$target"; mkdir -p .build-fuzz/corpus/$$target; \
+	    .build-fuzz/debug/fuzz $$target .build-fuzz/corpus/$$target -max_total_time=$(FUZZ_SECONDS) \
+	        -max_len=4096 -timeout=60 -verbosity=0 -print_funcs=0 -print_final_stats=1 \
+	        -artifact_prefix=.build-fuzz/$$target- || exit; \
+	done
 
 benchmark: ## Measures the store core on this machine (ONLY=name)
 	$(BUILD) $(RELEASE) --product benchmark

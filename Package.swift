@@ -54,6 +54,11 @@ enum Kind {
     var hasTests: Bool { [.tests, .liveTests, .endToEndTests].contains(self) }
 }
 
+/// The modules whose coverage guides libFuzzer in `make fuzz`.
+let fuzzed: [String] =
+    Context.environment["KEELSON_FUZZ"] == nil
+    ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
+
 let base: [Module] = [
     module(.base, "CLMDB", .system, pkgConfig: "lmdb"),
     module(.base, "CNGHTTP2", .system, pkgConfig: "libnghttp2"),
@@ -361,9 +366,7 @@ let network: [Module] = [
     module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        """
-        Console GatewayModel JSONModel NIOCore NIOHTTP1 NIOPosix Primitives ResourceModel Transport
-        """,
+        "Console GatewayModel JSONModel NIOCore NIOHTTP1 NIOPosix ResourceModel Transport",
         release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "NetworkAgent", .library,
@@ -373,8 +376,12 @@ let network: [Module] = [
         ServiceRules
         """,
         release: "-Osize"),
-    module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"], needs: "keelson"),
+    module(.network, "GatewayModelTests", .tests, "GatewayModel Primitives"),
+    module(
+        .network, "GatewayTests", .liveTests,
+        "Gateway NIOCore",
+        exclude: ["Support/gateway.py"],
+        needs: "keelson"),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
@@ -441,8 +448,8 @@ let models: [Module] = [
     module(
         .models, "ModelStorage", .library,
         """
-        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NodeAgent ObjectStorage
-        PodModel Primitives Reconciliation ResourceModel Runtimes
+        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NetworkAgent NodeAgent
+        ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
         """,
         release: "-Osize"),
     module(
@@ -462,7 +469,7 @@ let models: [Module] = [
         """),
     module(
         .models, "ModelSourcesTests", .tests,
-        "ModelKinds ModelSources PodModel Primitives ResourceModel"),
+        "HTTPClient ModelKinds ModelSources ModelStorage PodModel Primitives ResourceModel"),
     module(
         .models, "ModelStorageTests", .liveTests,
         """
@@ -487,7 +494,7 @@ let cli: [Module] = [
         Runtimes ServiceModel Storage StoreCommands StoreModel Transport Wire
         """,
         release: "-Onone"),
-    module(.cli, "ServerTests", .tests, "Server"),
+    module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
     module(
         .cli, "keelson", .executable,
         "ArgumentParser Commands Console EtcdServer Server StoreCommands",
@@ -570,6 +577,13 @@ let tools: [Module] = [
         .tools, "SimulatorTests", .tests,
         "Paxos Primitives Raft ReplicatedStore Simulator StoreModel Verification"),
     module(.tools, "BenchmarkTests", .liveTests, "EtcdAPI Primitives StoreModel Wire benchmark"),
+    module(
+        .tools, "fuzz", .executable,
+        """
+        EtcdAPI Gateway GatewayModel Kinds Manifests NameService ObjectCoding Primitives
+        ResourceModel ServiceModel StoreModel Wire
+        """),
+    module(.tools, "FuzzTests", .tests, "Primitives fuzz"),
     module(.tools, "TidyTests", .tests),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
@@ -617,6 +631,8 @@ func module(
         settings.append(
             .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
     }
+    let isFuzzed: Bool = fuzzed.contains(name)
+    if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
     let commit: CSetting = .define(
         "KEELSON_COMMIT", to: "\"\(Context.environment["KEELSON_COMMIT"] ?? "unknown")\"")
     let target: Target =
@@ -628,7 +644,9 @@ func module(
         case .executable:
             .executableTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
-                packageAccess: packageAccess, swiftSettings: settings)
+                packageAccess: packageAccess, swiftSettings: settings,
+                linkerSettings: isFuzzed
+                    ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])] : [])
         case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
         case .c, .testC:
             .target(

@@ -27,6 +27,19 @@ static inline CURLcode keelson_curl_set_receiver(
     return curl_easy_setopt(curl, option, receiver);
 }
 
+static inline CURLcode keelson_curl_set_opener(
+    CURL *curl, curl_opensocket_callback opener, void *context) {
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, context);
+    return curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, opener);
+}
+
+/* The URL of the request under way, after the redirects so far. */
+static inline const char *keelson_curl_get_url(CURL *curl) {
+    char *url = NULL;
+    curl_easy_getinfo(curl, CURLINFO_EFFECTIVE_URL, &url);
+    return url;
+}
+
 /* Copies the bytes. */
 static inline CURLcode keelson_curl_set_blob(
     CURL *curl, CURLoption option, const void *bytes, size_t count) {

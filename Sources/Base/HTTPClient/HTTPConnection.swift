@@ -26,6 +26,7 @@ package final class HTTPConnection: @unchecked Sendable {
     private let identity: HTTPIdentity
     /// Where connections lead that are to be to another name.
     private var route: UnsafeMutablePointer<curl_slist>?
+    private var gate: SocketGate?
     private let isBusy = Atomic(false)
 
     /// Nothing is sent yet.
@@ -159,6 +160,7 @@ package final class HTTPConnection: @unchecked Sendable {
             guard code == CURLE_OK else { throw .invalid("no memory for the body") }
         }
         prepareTrust()
+        gate = identity.addressFilter.map { unsafe SocketGate($0, on: easy, proxy: request.proxy) }
         let context = unsafe Unmanaged.passUnretained(exchange).toOpaque()
         unsafe keelson_curl_set_pointer(easy, CURLOPT_HEADERDATA, context)
         unsafe keelson_curl_set_pointer(easy, CURLOPT_WRITEDATA, context)
@@ -292,6 +294,7 @@ package final class HTTPConnection: @unchecked Sendable {
             return .invalid("\(RedactedURL(request.address)) is not a valid server URL: \(why)")
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost(place)
         case CURLE_COULDNT_CONNECT:
+            if let refusal = gate?.refusal { return .forbidden(refusal) }
             let number = unsafe keelson_curl_get_long(easy, CURLINFO_OS_ERRNO)
             return number == ECONNREFUSED ? .refused(place) : .unreachable(place, why)
         case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_ISSUER_ERROR: return .untrusted(why)

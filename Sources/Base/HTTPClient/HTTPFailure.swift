@@ -8,6 +8,8 @@ package enum HTTPFailure: Error, Sendable, Equatable {
     case refused(String)
     /// No way to this host and port; why.
     case unreachable(String, String)
+    /// The client's address filter refused the connection; where to and why.
+    case forbidden(String)
     /// The server's certificate is not one to believe; why.
     case untrusted(String)
     /// The time allowed is over.
@@ -26,7 +28,7 @@ extension HTTPFailure: CustomStringConvertible {
     /// The reason as a clause.
     package var description: String {
         switch self {
-        case .invalid(let why): why
+        case .invalid(let why), .forbidden(let why): why
         case .unknownHost(let host): "no such host: \(host)"
         case .refused(let place): "connection to \(place) refused"
         case .unreachable(let place, let why): "cannot connect to \(place): \(why)"

@@ -84,6 +84,8 @@ package struct HTTPIdentity: Sendable {
     package var trustsAnyone: Bool
     /// For which name a server must have its certificate; nil for the host of the address.
     package var serverName: String?
+    /// Where it may connect; nil for anywhere.
+    package var addressFilter: AddressFilter?
 
     /// Describes a client; as it is, it shows nothing and believes whom the system believes.
     package init(

@@ -135,6 +135,13 @@ package final class HTTP2Session {
         }
     }
 
+    /// Sends an interim response, if the stream is still open.
+    package func inform(on id: Int32, status: Int, _ fields: HTTP2Fields) {
+        _ = unsafe fields.withPairs(status: String(status)) {
+            unsafe nghttp2_submit_headers(session, 0, id, nil, $0, $1, nil)
+        }
+    }
+
     /// There is more body after `fill` deferred.
     package func resume(_ id: Int32) { unsafe nghttp2_session_resume_data(session, id) }
 

@@ -109,12 +109,13 @@ struct ControlPlane: Sendable {
             return
         }
         let runtime: any ContainerRuntime = engine?.runtime ?? processes
+        let models: ModelCache = ModelCache(
+            folder: nodeFolder + "/models",
+            bounds: ModelShelf.Bounds(bytesMax: machine.modelBytesMax),
+            web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log)
         let node = NodeService(
             settings, transport, runtime: runtime,
-            driver: ModelVolumeDriver(ModelCache(
-                folder: nodeFolder + "/models",
-                bounds: ModelShelf.Bounds(bytesMax: machine.modelBytesMax),
-                web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log)),
+            driver: ModelVolumeDriver(models, transport, network: services),
             services: services, clockwork: Self.clockwork, log: log)
         pods.serve(node, runtime, engine?.daemon)
         await withDiscardingTaskGroup { [engine] group in

@@ -2,7 +2,8 @@ internal import Planning
 internal import ResourceModel
 
 /// Creates the gateway's IngressClass and Service when an Ingress needs them, and writes the
-/// Service's addresses into its status. The gateways read the rules themselves.
+/// Service's addresses into its status. It records who owns each host; the gateways read the rules
+/// themselves.
 struct IngressPlanner: Planner {
     static let name: String = "ingress-controller"
     static let reads: [GroupVersionKind] = [
@@ -29,15 +30,23 @@ struct IngressPlanner: Planner {
         let service: Resource? = observed.object(Self.entry)
         guard reference != Self.entry else {
             if let missing = Self.missingClass(in: observed) { plan.append(.create(missing)) }
-            let isNeeded: Bool = observed[IngressContract.ingress].all.contains {
+            let ours: [Resource] = observed[IngressContract.ingress].all {
                 IngressContract.isOurs($0, classes: classes)
             }
+            let isNeeded: Bool = !ours.isEmpty
             if isNeeded, service == nil { plan.append(.create(newService)) }
             // It would hold the nodes' ports 80 and 443 against another controller.
             if !isNeeded, let service, !service.isTerminating,
                 service.labels[Self.managerLabel].stringValue == Self.name
             {
                 plan.append(.delete(service.reference, uid: service.uid, .background))
+            } else if let service, IngressContract.isEntry(service) {
+                let record: String = IngressHosts(ours, entry: service).record
+                if service.annotation(IngressHosts.ownersAnnotation) ?? "{}" != record {
+                    let annotations: JSON = [IngressHosts.ownersAnnotation: .string(record)]
+                    plan.append(
+                        .patch(service.reference, ["metadata": ["annotations": annotations]]))
+                }
             }
             return plan
         }

@@ -18,15 +18,34 @@ struct OpenAIEndpoint {
         if request.method == "GET" || request.method == "HEAD" {
             return describe(request.path, to: client)
         }
+        let tooLarge: String = "the body exceeds 64 MiB"
+        guard request["content-length"].flatMap({ Int($0) }) ?? 0 <= Self.bodyBytesMax else {
+            return refuse(client, 413, "request_too_large", tooLarge)
+        }
         var body: ByteBuffer = ByteBuffer()
+        let room: BodyBudget.Share? = request.origin?.body
+        room?.beginReading(at: .now()) { reason in
+            switch reason {
+            case .noRoom: refuse(client, 503, "overloaded", "too many large bodies are under way")
+            case .timedOut:
+                refuse(client, 408, "request_timeout", "the body did not arrive in time")
+            }
+        }
         client.onEvent = { event in
             switch event {
             case .body(let piece):
                 body.writeImmutableBuffer(piece)
-                guard body.readableBytes > Self.bodyBytesMax else { return }
-                refuse(client, 413, "request_too_large", "the body exceeds 64 MiB")
-            case .end: forward(request, body, from: client)
-            case .broken: client.onEvent = nil
+                guard body.readableBytes <= Self.bodyBytesMax else {
+                    room?.endReading()
+                    return refuse(client, 413, "request_too_large", tooLarge)
+                }
+                room?.read(body.readableBytes, at: .now())
+            case .end:
+                room?.endReading()
+                forward(request, body, from: client)
+            case .broken:
+                room?.endReading()
+                client.onEvent = nil
             case .head, .writable: break
             }
         }
@@ -42,7 +61,8 @@ struct OpenAIEndpoint {
     private func describe(_ path: Substring, to client: any MessageStream) {
         func entry(_ live: LiveRoute) -> String {
             let route: Route = live.balancer.route
-            return "{\"id\":\(JSON.string(route.name).encodedText),\"object\":\"model\",\"created\":0,"
+            return
+                "{\"id\":\(JSON.string(route.name).encodedText),\"object\":\"model\",\"created\":0,"
                 + "\"owned_by\":\(JSON.string(route.namespace).encodedText)}"
         }
         let prefix: String = "/v1/models/"
@@ -82,6 +102,7 @@ struct OpenAIEndpoint {
         client.respond(
             status: status, type: "application/json",
             "{\"error\":{\"message\":\(JSON.string(text).encodedText),\"type\":\"invalid_request_error\","
-                + "\"param\":null,\"code\":\"\(code)\"}}\n")
+                + "\"param\":null,\"code\":\"\(code)\"}}\n",
+            fields: status == 503 ? [HeaderField("retry-after", "1")] : [])
     }
 }

@@ -25,7 +25,7 @@ package struct ModelVolume: Sendable, Hashable {
     package var include: [String] = []
     /// Whether the file is an archive to unpack.
     package var unpacks: Bool = false
-    /// The pod's namespace, where the source is known only within it.
+    /// The pod's namespace.
     package var namespace: String = ""
 
     /// Asks for a file.
@@ -64,14 +64,15 @@ package struct ModelVolume: Sendable, Hashable {
         uri.hasPrefix("pvc://") ? BytePath(uri.dropFirst(6)).head : nil
     }
 
-    /// What the cache knows a model by if it has no digest.
+    /// Names the source. It is the same in all namespaces unless the source is known only within one.
     package var cacheKey: String {
+        let isScoped: Bool = !version.isEmpty || !secretName.isEmpty || claimName != nil
         let scope: JSON = [
-            .string(namespace), .string(version), .string(secretName),
+            .string(isScoped ? namespace : ""), .string(version), .string(secretName),
             .string(include.joined(separator: ",")), .bool(unpacks),
         ]
-        // A URI that begins like a scope must not pass for another namespace's key.
-        let isBare: Bool = scope == ["", "", "", "", false] && uri.utf8.first != UInt8(ascii: "[")
+        // A URI that begins unlike a scheme must not pass for another namespace's key.
+        let isBare: Bool = scope == ["", "", "", "", false] && (0x61...0x7A).contains(uri.utf8.first ?? 0)
         return isBare ? uri : scope.encodedText + uri
     }
 
@@ -84,9 +85,7 @@ package struct ModelVolume: Sendable, Hashable {
     package static func all(of pod: JSON) -> [(name: String, volume: ModelVolume)] {
         (pod.value(at: "spec.volumes").arrayValue ?? []).compactMap { volume in
             guard var model = ModelVolume(of: volume) else { return nil }
-            if !model.version.isEmpty || !model.secretName.isEmpty || model.claimName != nil {
-                model.namespace = pod["metadata"]["namespace"].stringValue ?? ""
-            }
+            model.namespace = pod["metadata"]["namespace"].stringValue ?? ""
             return (volume["name"].stringValue ?? "", model)
         }
     }

@@ -84,8 +84,11 @@ package struct ModelShelf: Sendable {
 
     private let bounds: Bounds
     private var entries: [String: Entry] = [:]
-    /// What came from addresses that are asked for without a hash.
+    /// The names of entries, by the keys of `ModelVolume`. A pod gets an entry only through its
+    /// namespace's key, so knowing a digest opens nothing.
     private var hashes: [String: String] = [:]
+    /// Those of `hashes` that are not on the disk yet.
+    private var unsaved: [String: String] = [:]
     private var fetches: [ModelVolume: Fetch] = [:]
     private var queue: [ModelVolume] = []
     private var users: [String: [ModelVolume]] = [:]
@@ -151,13 +154,15 @@ package struct ModelShelf: Sendable {
         users.filter { $0.value.contains(volume) }.keys.sorted()
     }
 
+    /// Nil unless the volume's namespace has it.
+    package func model(of volume: ModelVolume) -> StoredModel? {
+        guard let name = hashes[volume.ownKey], let entry = entries[name] else { return nil }
+        return StoredModel(name: name, sizeBytes: entry.sizeBytes)
+    }
+
     /// How far it is. What is not there, or has waited long enough, is queued.
     package mutating func look(at volume: ModelVolume, now: Duration) -> State {
-        if let name = sha256(of: volume), let entry = entries[name],
-            let model = StoredModel(name: name, sizeBytes: entry.sizeBytes)
-        {
-            return .present(model)
-        }
+        if let model = model(of: volume) { return .present(model) }
         var fetch = fetches[volume] ?? Fetch(backOff: RestartBackOff(bounds.pace))
         if let failedAt = fetch.failedAt, let failure = fetch.lastFailure {
             if let wait = fetch.backOff.remaining(since: failedAt, at: now) {
@@ -228,7 +233,7 @@ package struct ModelShelf: Sendable {
         switch result {
         case .success(let model):
             enter(model)
-            if volume.sha256.isEmpty { hashes[volume.cacheKey] = model.name }
+            give(model, to: volume)
             fetches[volume] = nil
         case .failure(let failure):
             guard failure != .unwanted, isWanted(volume) else { return fetches[volume] = nil }
@@ -242,14 +247,51 @@ package struct ModelShelf: Sendable {
         }
     }
 
+    /// Gives a namespace a model that the node has, without a download, where that reveals nothing.
+    /// - Parameters:
+    ///   - isConfined: whether the pod may reach less than the node does.
+    ///   - digest: of a model that the node has given this pod before.
+    package mutating func adopt(_ volume: ModelVolume, isConfined: Bool, had digest: String?) {
+        guard hashes[volume.ownKey] == nil else { return }
+        var name: String? = hashes[volume.sourceKey]
+        // Earlier releases did not record who fetched a model with a digest.
+        if name == nil, let known = sha256(of: volume),
+            !hashes.contains(where: { $0.value == known && ModelVolume.isOwnKey($0.key) })
+                || volume.sha256 == digest
+        {
+            name = known
+        }
+        guard let name, let entry = entries[name],
+            let model = StoredModel(name: name, sizeBytes: entry.sizeBytes),
+            !isConfined || model.sha256 == digest
+        else { return }
+        give(model, to: volume)
+    }
+
+    private mutating func give(_ model: StoredModel, to volume: ModelVolume) {
+        var pinned: ModelVolume = volume
+        pinned.sha256 = model.sha256
+        for key in [volume.ownKey, volume.sourceKey, pinned.ownKey] where hashes[key] != model.name {
+            (hashes[key], unsaved[key]) = (model.name, model.name)
+        }
+    }
+
+    /// The names of entries that the disk must remember, by their keys.
+    package mutating func takeUnsaved() -> [String: String] {
+        defer { unsaved = [:] }
+        return unsaved
+    }
+
     /// A file has vanished from the disk.
     package mutating func forget(_ sha256: String) {
         entries[sha256] = nil
         hashes = hashes.filter { $0.value != sha256 }
     }
 
+    /// The entry that it has, or may yet adopt.
     private func sha256(of volume: ModelVolume) -> String? {
-        guard !volume.sha256.isEmpty else { return hashes[volume.cacheKey] }
+        if let own = hashes[volume.ownKey] { return own }
+        guard !volume.sha256.isEmpty else { return hashes[volume.sourceKey] }
         let forms: [StoredModel.Form] = volume.unpacks ? [.unpacked] : [.file, .directory]
         return forms.map { volume.sha256 + $0.rawValue }.first { entries[$0] != nil }
     }

@@ -78,7 +78,7 @@ package actor ModelCache {
         let pending: [ModelVolume] = shelf.volumes(usedBy: uid).filter(shelf.isFetching)
         shelf.release(uid)
         for volume in pending where !shelf.isFetching(volume) {
-            folder.removeResumableDraft(volume.sha256 + volume.cacheKey)
+            folder.removeResumableDraft(volume.ownKey + volume.cacheKey)
         }
         accesses = accesses.filter { shelf.isWanted($0.key) }
         wakes[uid] = nil
@@ -87,6 +87,16 @@ package actor ModelCache {
     /// Gives the next attempt at a model what it needs from the API.
     package func grant(_ access: ModelAccess, to volume: ModelVolume) {
         accesses[volume] = access
+        adopt(volume, isConfined: access.isConfined, had: nil)
+    }
+
+    /// Whether `look` would find it without a download.
+    package func has(_ volume: ModelVolume) -> Bool { shelf.model(of: volume).map(folder.has) ?? false }
+
+    /// See `ModelShelf.adopt`.
+    package func adopt(_ volume: ModelVolume, isConfined: Bool, had digest: String?) {
+        shelf.adopt(volume, isConfined: isConfined, had: digest)
+        saveKeys()
     }
 
     /// How far the models of a pod are; what is missing is fetched.
@@ -123,7 +133,7 @@ package actor ModelCache {
         let isRemote: Bool = ["http", "hf:", "s3:"].contains { volume.uri.hasPrefix($0) }
         let draft: ModelDraft =
             isRemote
-            ? folder.resumableDraft(volume.sha256 + volume.cacheKey) : folder.draft(String(draftCount))
+            ? folder.resumableDraft(volume.ownKey + volume.cacheKey) : folder.draft(String(draftCount))
         let result: Result<StoredModel, ModelFailure>
         do throws(ModelFailure) {
             try await transfer(volume, to: draft)
@@ -149,14 +159,14 @@ package actor ModelCache {
                 metadata: ["uri": "\(volume.shortURI)", "reason": "\(error)"])
         }
         shelf.finished(volume, result, now: now)
-        if volume.sha256.isEmpty, case .success(let model) = result { note(model, volume) }
+        saveKeys()
         for uid in shelf.users(of: volume) { wakes[uid]?() }
         begin()
     }
 
-    private func note(_ model: StoredModel, _ volume: ModelVolume) {
+    private func saveKeys() {
         do {
-            try folder.note(model.name, from: volume.cacheKey)
+            for (key, name) in shelf.takeUnsaved() { try folder.note(name, from: key) }
         } catch {
             // After a restart it is fetched again.
             log.warning("failed to record a model's URI", metadata: ["reason": "\(error)"])
@@ -201,9 +211,9 @@ package actor ModelCache {
 
     private func receive(_ volume: ModelVolume, to draft: ModelDraft) async throws(ModelFailure) {
         let access: ModelAccess = accesses[volume] ?? ModelAccess()
-        let pool: HTTPConnectionPool? = access.secret["ca.crt"].map {
-            HTTPConnectionPool(HTTPIdentity(authorities: Bytes($0.utf8)))
-        }
+        // A connection that one filter has allowed must serve no other.
+        let isShared: Bool = access.secret["ca.crt"] == nil && access.addressFilter == nil
+        let pool: HTTPConnectionPool? = isShared ? nil : HTTPConnectionPool(access.identity)
         do {
             try await ModelDownload(
                 volume: volume, access: access, draft: draft, web: pool ?? web, cache: self

@@ -91,7 +91,7 @@ extension ModelDownload {
         if let flag = access["S3_USER_VIRTUAL_BUCKET"] {
             settings.usesPathStyle = ["0", "false"].contains(flag.lowercased())
         }
-        settings.identity.authorities = access.secret["ca.crt"].map { Bytes($0.utf8) }
+        settings.identity = access.identity
         // The cache has its own back-off, and reports each failure meanwhile.
         settings.attemptsMax = 2
         return settings

@@ -1,5 +1,5 @@
 internal import APIClient
-internal import HTTPClient
+package import HTTPClient
 internal import ModelKinds
 internal import ModelSources
 internal import Primitives
@@ -11,8 +11,19 @@ package struct ModelAccess: Sendable {
     package var secret: [String: String] = [:]
     /// Where the volume of a `pvc://` claim is on this node.
     package var claimDirectory: String?
+    /// Where the node may connect for the pod; nil for anywhere.
+    package var addressFilter: AddressFilter?
+    /// Whether the pod must not get what the node has fetched for other namespaces.
+    package var isConfined: Bool = false
 
     package init() {}
+
+    var identity: HTTPIdentity {
+        var identity: HTTPIdentity = HTTPIdentity(
+            authorities: secret["ca.crt"].map { Bytes($0.utf8) })
+        identity.addressFilter = addressFilter
+        return identity
+    }
 
     /// Without the line break that `echo` leaves in many Secrets.
     subscript(key: String) -> String? {

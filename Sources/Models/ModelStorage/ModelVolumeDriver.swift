@@ -1,5 +1,7 @@
+package import APIClient
 package import ModelKinds
 internal import ModelSources
+package import NetworkAgent
 package import NodeAgent
 package import PodModel
 package import ResourceModel
@@ -17,10 +19,15 @@ package actor ModelVolumeDriver: VolumeDriver {
     }
 
     private let cache: ModelCache
+    private let client: ObjectClient
+    private let network: ServiceAgent
     /// By UID.
     private var pods: [String: PodModels] = [:]
 
-    package init(_ cache: ModelCache) { self.cache = cache }
+    package init(_ cache: ModelCache, _ transport: any APITransport, network: ServiceAgent) {
+        (self.cache, self.network) = (cache, network)
+        client = ObjectClient(transport, manager: "kubelet")
+    }
 
     package func open() async { await cache.open() }
 
@@ -45,23 +52,34 @@ package actor ModelVolumeDriver: VolumeDriver {
         defer { pods[uid] = own }
         let wasFetched: Bool = ModelReport(of: pod)?.isFetched == true
         for (name, volume) in wanted where own.directories[name] == nil {
-            do throws(ModelFailure) {
-                await cache.grant(try await access(to: volume, inputs), to: volume)
-            } catch {
-                // A pod that has its model needs no credentials, also after a restart of the agent.
-                guard !wasFetched else { continue }
-                var result: DrivenVolumes = DrivenVolumes(.failed("\(volume.shortURI): \(error)"))
-                result.recheck = Self.progressInterval
-                return result
+            if case .fetched(let digest, _) = ModelReport(of: pod) {
+                await cache.adopt(volume, isConfined: true, had: digest)
             }
+            let report: ModelReport
+            do throws(ModelFailure) {
+                if let access = try await access(to: volume, for: pod, inputs) {
+                    await cache.grant(access, to: volume)
+                    continue
+                }
+                report = .fetching("\(volume.shortURI): waiting for the pod network")
+            } catch {
+                report = .failed("\(volume.shortURI): \(error)")
+            }
+            // A pod that has its model needs no credentials, also after a restart of the agent.
+            if await cache.has(volume), wasFetched { continue }
+            var result: DrivenVolumes = DrivenVolumes(report)
+            result.recheck = Self.progressInterval
+            return result
         }
         let volumes: [ModelVolume] = wanted.map(\.volume)
         let states: [ModelShelf.State] = await cache.look(at: volumes, for: uid, wake: wake)
-        var result: DrivenVolumes = DrivenVolumes(ModelReport(zip(volumes, states).map { ($0, $1) }))
+        var result: DrivenVolumes = DrivenVolumes(
+            ModelReport(zip(volumes, states).map { ($0, $1) }))
         for ((name, volume), state) in zip(wanted, states) {
             switch state {
             case .present(let model): result.directories[name] = cache.folder(of: model)
-            case .fetching: result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
+            case .fetching:
+                result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
             case .failed(_, let retryAt):
                 result.recheck = min(result.recheck ?? retryAt - now, retryAt - now)
             }
@@ -85,12 +103,17 @@ package actor ModelVolumeDriver: VolumeDriver {
 
     private static func uid(of pod: JSON) -> String { pod["metadata"]["uid"].stringValue ?? "" }
 
-    private func access(to volume: ModelVolume, _ inputs: any VolumeInputs)
-        async throws(ModelFailure) -> ModelAccess
+    /// Nil until the node knows the NetworkPolicies.
+    private func access(to volume: ModelVolume, for pod: JSON, _ inputs: any VolumeInputs)
+        async throws(ModelFailure) -> ModelAccess?
     {
+        let (reach, namespace): (PodReach?, JSON)
+        do { reach = try await network.reach(of: pod) } catch { return nil }
         var access: ModelAccess = ModelAccess()
         var secret: [String: String]? = [:]
         do throws(APIFailure) {
+            namespace = try await client.get(
+                ObjectClient.Address(.coreNamespace, name: volume.namespace))
             if !volume.secretName.isEmpty { secret = try await inputs.secret(volume.secretName) }
             if let claim = volume.claimName {
                 access.claimDirectory = try await inputs.directory(ofClaim: claim)
@@ -102,6 +125,7 @@ package actor ModelVolumeDriver: VolumeDriver {
             throw .unavailable("Secret \(GoText.quoted(volume.secretName)) not found")
         }
         access.secret = secret
+        try access.confine(to: namespace, reach)
         return access
     }
 
@@ -120,8 +144,10 @@ package actor ModelVolumeDriver: VolumeDriver {
             told = "present"
             guard told != before, before != nil || !wasFetched else { return nil }
             let what: String =
-                before == nil ? "Model \(uri) is already cached on this node" : "Fetched model \(uri)"
-            return .normal("FetchedModel", "\(what): \(model.sizeBytes) bytes, sha256 \(model.sha256)")
+                before == nil
+                ? "Model \(uri) is already cached on this node" : "Fetched model \(uri)"
+            return .normal(
+                "FetchedModel", "\(what): \(model.sizeBytes) bytes, sha256 \(model.sha256)")
         }
     }
 }

@@ -65,8 +65,11 @@ package final class Exchange {
         isQueued = false
         guard client != nil else { return }
         let steering: RouteBalancer.Steering = route.observer?.steering ?? RouteBalancer.Steering()
-        guard let next = route.balancer.choose(port: port, avoiding: avoided, steering) else {
-            return wait()
+        let denied: [String] =
+            request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
+        guard let next = route.balancer.choose(port: port, avoiding: avoided + denied, steering)
+        else {
+            return denied.isEmpty || !avoided.isEmpty ? wait() : fail(403, RequestOrigin.refusal)
         }
         choice = next
         attempts += 1
@@ -117,6 +120,7 @@ package final class Exchange {
         guard let client else { return stream.abort() }
         upstream = stream
         stream.onEvent = { self.fromReplica($0) }
+        stream.onInterim = { [weak self] in self?.client?.send(interim: $0) }
         // Many small servers cannot read a chunked body.
         if requestTrailers?.isEmpty == true, request.hasBody, !request.isGRPC,
             !request.hasLength
@@ -125,9 +129,16 @@ package final class Exchange {
         }
         stream.send(head: request)
         for piece in kept ?? [] { stream.send(body: piece) }
-        if keptBytes > Self.keptBytesMax { kept = nil }
+        trimKept()
         if let requestTrailers { stream.finish(trailers: requestTrailers) }
         client.setReading(requestTrailers != nil || stream.isWritable)
+    }
+
+    private func trimKept() {
+        guard let count = kept?.count else { return }
+        // However small a piece is, it holds a read buffer.
+        let bytes: Int = keptBytes + max(0, count - 1) * 2_048
+        if keptBytes > Self.keptBytesMax || request.origin?.body.keep(bytes) == false { kept = nil }
     }
 
     private func retry(avoiding avoids: Bool, or message: String) {
@@ -159,7 +170,7 @@ package final class Exchange {
                 if keptBytes > Self.waitingBytesMax { client?.setReading(false) }
                 return
             }
-            if keptBytes > Self.keptBytesMax { kept = nil }
+            trimKept()
             upstream.send(body: piece)
             if !upstream.isWritable { client?.setReading(false) }
         case .end(let trailers):
@@ -181,6 +192,7 @@ package final class Exchange {
                 return fail(502, "the model server switched protocols unasked")
             }
             status = head.status
+            if kept == nil { request.origin?.body.release() }
             isError = head.status >= 500 || Self.isGRPCError(head.fields)
             client.send(head: head)
         case .body(let piece):

@@ -4,7 +4,6 @@ internal import Glibc
 internal import JSONModel
 internal import NIOCore
 internal import NIOPosix
-internal import Primitives
 internal import Transport
 
 /// The gateway's listeners and routes.
@@ -33,6 +32,9 @@ final class GatewayServer: @unchecked Sendable {
     private var leaving: [LiveRoute] = []
     private var ports: [String: Port] = [:]
     private var contexts: [String: TLSContext] = [:]
+    private let clients: ClientGuard = ClientGuard()
+    private let budget: BodyBudget = BodyBudget()
+    private var ingress: IngressMatcher?
     private var isDraining: Bool = false
 
     init(loop: any EventLoop, added: any GatewayExtension) {
@@ -40,11 +42,16 @@ final class GatewayServer: @unchecked Sendable {
         self.loop = loop
         connections = ConnectionSet(loop: loop)
         pool = ReplicaPool(connections)
+        connections.sourceAddress = { [clients] in
+            clients.policy?.isPod($0) == true ? clients.policy?.source : nil
+        }
     }
 
     func apply(_ new: GatewayConfiguration) {
         if new.ingress?.certificates != configuration.ingress?.certificates { contexts = [:] }
+        if new.ingress != configuration.ingress { ingress = new.ingress.map(IngressMatcher.init) }
         configuration = new
+        clients.policy = new.clients
         for (key, live) in routes where new.routes[key] == nil {
             var empty: Route = Route()
             empty.name = live.balancer.route.name
@@ -71,6 +78,8 @@ final class GatewayServer: @unchecked Sendable {
         for live in routes.values { live.tick(at: now) }
         for connection in Array(connections.all.values) { connection.sweep(at: now) }
         pool.forgetClosed()
+        clients.sweep(at: now)
+        budget.sweep(at: now)
         leaving.removeAll { $0.balancer.inFlight.isEmpty }
         for place in ports.keys { bind(place) }
     }
@@ -129,7 +138,10 @@ final class GatewayServer: @unchecked Sendable {
             .childChannelOption(.socketOption(.so_keepalive), value: 1)
             .childChannelOption(.recvAllocator, value: ReplicaPool.allocator)
             .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try self.accept(channel, at: place) }
+                self.clients.whenKnown(
+                    channel.remoteAddress?.ipAddress ?? "", on: channel.eventLoop
+                )
+                .flatMapThrowing { try self.accept(channel, at: place) }
             }
             .bind(to: address).whenComplete { result in
                 self.ports[place]?.isBinding = false
@@ -152,7 +164,8 @@ final class GatewayServer: @unchecked Sendable {
         let peer: String = channel.remoteAddress?.ipAddress ?? ""
         let usesTLS: Bool = target == .ingress(usesTLS: true)
         let http: FirstBytes = FirstBytes { bytes, pipeline in
-            guard let wire = FirstBytes.wire(of: bytes) else { return false }
+            guard var wire = FirstBytes.wire(of: bytes) else { return false }
+            if wire == .other, case .ingress = target { wire = .http1 }
             try self.speak(wire, on: pipeline, usesTLS: usesTLS) {
                 self.serve($1, on: $0, at: target, from: peer)
             }
@@ -204,35 +217,78 @@ final class GatewayServer: @unchecked Sendable {
         from peer: String
     ) {
         var request: MessageHead = head
-        var target: GatewayListener.Target? = entry
-        if case .ingress(let usesTLS) = entry {
-            (request.fields, request.lines) = (request.allFields, nil)
-            // A backend may resolve `..` and so leave the path that the rule has opened.
-            let decoded: Bytes = Bytes(request.path.lowercased().utf8)
-                .replacing("%2e".utf8, with: ".".utf8).replacing("%2f".utf8, with: "/".utf8)
-            let climbs: Bool = BytePath(String(decoding: decoded, as: UTF8.self)).hasDotDot
-            guard !request.isOpaque, !climbs else {
-                return client.refuse(request, status: 400, "the path must not contain ..")
+        do throws(Refusal) {
+            if request.isHTTP2 { try request.checkTarget(needsHost: false) }
+            guard request.decrementMaxForwards() else {
+                guard request.method == "OPTIONS" else {
+                    throw Refusal(status: 405, message: "the gateway does not echo TRACE")
+                }
+                return client.respond(status: 200, type: "text/plain", "")
             }
-            target = configuration.ingress?.target(host: request["host"] ?? "", path: request.path)
-            request.fields.removeAll { $0.name.hasPrefix("x-forwarded-") || $0.name == "forwarded" }
-            request.fields += [
-                HeaderField("x-forwarded-for", peer),
-                HeaderField("x-forwarded-host", request["host"] ?? ""),
-                HeaderField("x-forwarded-proto", usesTLS ? "https" : "http"),
-            ]
+            request.fields.removeAll { $0.name == "x-real-ip" }
+            var (target, ingressPort): (GatewayListener.Target, Int?) = (entry, nil)
+            if case .ingress(let usesTLS) = entry {
+                (target, ingressPort) = (try ingressTarget(of: request), usesTLS ? 443 : 80)
+                request.setForwardedHeaders(client: peer, usesTLS: usesTLS)
+            }
+            if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
+            request.fields.append(.via(request))
+            let origin: RequestOrigin = RequestOrigin(
+                address: peer, ingressPort: ingressPort, clients: clients,
+                body: BodyBudget.Share(of: budget))
+            request.origin = origin
+            try forward(request, of: origin, on: client, to: target)
+        } catch {
+            client.refuse(request, status: error.status, error.message)
         }
-        if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
+    }
+
+    private func ingressTarget(of request: MessageHead) throws(Refusal)
+        -> GatewayListener.Target
+    {
+        let path: RequestPath
+        do {
+            path = try RequestPath(request.target == "*" ? "/" : request.path)
+        } catch {
+            throw Refusal(message: error.rawValue)
+        }
+        guard let rule = ingress?.rule(host: request["host"] ?? "", path: path) else {
+            throw Refusal(status: 404, message: "no Ingress rule matches")
+        }
+        guard rule.refusal == nil else {
+            throw Refusal(
+                status: 403,
+                message: "the Ingress restricts access in a way that cannot be enforced")
+        }
+        return rule.target
+    }
+
+    private func forward(
+        _ request: MessageHead, of origin: RequestOrigin, on client: any MessageStream,
+        to target: GatewayListener.Target
+    ) throws(Refusal) {
+        let denial: Refusal = Refusal(
+            status: 403, message: RequestOrigin.refusal)
         switch target {
         case .route(let key, let port):
             guard let live = routes[key] else {
-                return client.refuse(request, status: 503, "the Service or its port does not exist")
+                throw Refusal(
+                    status: 503, message: "the Service or its port does not exist")
             }
-            if entry == target, added.intercept(request, on: client, at: live) { return }
+            guard origin.mayUse(live.balancer.route, port: port) else { throw denial }
+            if origin.ingressPort == nil, added.intercept(request, on: client, at: live) { return }
             Exchange(request, from: client, to: live, port: port).begin()
         case .namespace(let namespace):
-            added.serve(request, on: client) { self.routes(in: namespace) }
-        case .ingress, nil: client.refuse(request, status: 404, "no Ingress rule matches")
+            let usable: () -> [LiveRoute] = {
+                self.routes(in: namespace).filter {
+                    origin.mayUse($0.balancer.route, port: $0.balancer.route.mainPort)
+                }
+            }
+            if clients.policy != nil, usable().isEmpty, !routes(in: namespace).isEmpty {
+                throw denial
+            }
+            added.serve(request, on: client, routes: usable)
+        case .ingress: throw Refusal(status: 404, message: "no Ingress rule matches")
         }
     }
 

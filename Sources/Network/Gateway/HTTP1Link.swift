@@ -25,10 +25,12 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     /// closing connection cannot be retried safely, so that race must not arise.
     private static let replicaIdleTime: TimeAmount = .seconds(1)
     private static let clientIdleTime: TimeAmount = .minutes(10)
-    private static let headTime: TimeAmount = .seconds(60)
+    /// For a whole head, and for each pause in a body.
+    private static let requestTime: TimeAmount = .seconds(60)
     private static let outputBytesMax: Int = 256 << 10
 
     var onEvent: ((StreamEvent) -> Void)?
+    var onInterim: ((MessageHead) -> Void)?
     /// Whether it has carried a request before the present one.
     private(set) var isReused: Bool = false
 
@@ -52,6 +54,8 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     private var isReading: Bool = true
     private var hasDeferredRead: Bool = false
     private var wasBlocked: Bool = false
+    /// Since when the client has owed the rest of a head or more of a body, as of the last sweep.
+    private var owedSince: NIODeadline?
     /// Nil while a message is under way.
     private var idleSince: NIODeadline? = .now()
 
@@ -90,7 +94,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        self.context = nil
+        (self.context, onInterim) = (nil, nil)
         connections.remove(self)
         let endsMessage: Bool = parser.state == .untilClose && !parser.readsRequests && !isClosing
         tellLast(endsMessage ? .end(trailers: []) : .broken(wasRefused: false))
@@ -103,6 +107,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard !isClosing else { return }
+        if idleSince == nil { owedSince = nil }
         var bytes: ByteBuffer = unwrapInboundIn(data)
         if input.readableBytes == 0 { input = bytes } else { input.writeBuffer(&bytes) }
         // A replica that speaks unasked cannot be trusted with another request.
@@ -127,12 +132,16 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             while !isClosing, mayBeginMessage, let event = try parser.next(&input) { handle(event) }
             if input.readableBytes == 0 { input = ByteBuffer() }
         } catch {
-            let canRespond: Bool = parser.readsRequests && framing == .none && !hasFinishedSending
-            tellLast(.broken(wasRefused: false))
-            closesAfterMessage = true
-            if canRespond { refuse(MessageHead(), status: error.status, error.message) }
-            closeOnceFlushed()
+            giveUp(error)
         }
+    }
+
+    private func giveUp(_ reason: Refusal) {
+        let canRespond: Bool = parser.readsRequests && framing == .none && !hasFinishedSending
+        tellLast(.broken(wasRefused: false))
+        closesAfterMessage = true
+        if canRespond { refuse(MessageHead(), status: reason.status, reason.message) }
+        closeOnceFlushed()
     }
 
     /// A client that pipelines without reading its responses must not fill memory.
@@ -147,14 +156,16 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     private func handle(_ event: StreamEvent) {
         switch (event, role) {
         case (.head(let head), .server(let accept)):
-            idleSince = nil
+            (idleSince, owedSince) = (nil, nil)
             isHeadRequest = head.method == "HEAD"
             if parser.expectsContinue {
                 output.writeStaticString("HTTP/1.1 100 Continue\r\n\r\n")
                 markDirty()
             }
             accept(self, head)
+        case (.head(let head), .client) where head.isInterim: onInterim?(head)
         case (.head(let head), .client):
+            onInterim = nil
             if head.status == 101 { becomeTunnel() }
             onEvent?(event)
         case (.end, .client(let release)):
@@ -195,6 +206,13 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             output.readableBytes < Self.outputBytesMax && channelHasRoom
         if !hasRoom { wasBlocked = true }
         return hasRoom
+    }
+
+    func send(interim head: MessageHead) {
+        guard !parser.isVersion10, isWritable else { return }
+        let reason: String = HTTPResponseStatus(statusCode: head.status).reasonPhrase
+        output.writeString("HTTP/1.1 \(head.status) \(reason)\r\n")
+        write(head.fields)
     }
 
     func send(head: MessageHead) {
@@ -239,22 +257,25 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             output.writeStaticString("Content-Length: 0\r\n")
         }
         head.lines?.write(to: &output)
+        if parser.readsRequests, !head.hasDate { write(connections.date) }
         write(head.fields)
     }
 
     private func write(_ fields: [HeaderField]) {
-        for field in fields {
-            if let spelling = field.spelling {
-                output.writeImmutableBuffer(spelling)
-            } else {
-                output.writeString(field.name)
-            }
-            output.writeStaticString(": ")
-            output.writeImmutableBuffer(field.value)
-            output.writeStaticString("\r\n")
-        }
+        for field in fields { write(field) }
         output.writeStaticString("\r\n")
         markDirty()
+    }
+
+    private func write(_ field: HeaderField) {
+        if let spelling = field.spelling {
+            output.writeImmutableBuffer(spelling)
+        } else {
+            output.writeString(field.name)
+        }
+        output.writeStaticString(": ")
+        output.writeImmutableBuffer(field.value)
+        output.writeStaticString("\r\n")
     }
 
     func send(body: ByteBuffer) {
@@ -282,7 +303,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     }
 
     func abort() {
-        onEvent = nil
+        (onEvent, onInterim) = (nil, nil)
         isClosing = true
         flushOutput()
         context?.close(promise: nil)
@@ -351,13 +372,20 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     }
 
     func sweep(at now: NIODeadline) {
-        guard let idleSince else { return }
+        let idleTime: TimeAmount = parser.readsRequests ? Self.clientIdleTime : Self.replicaIdleTime
         let isSilent: Bool = parser.isBetweenMessages && input.readableBytes == 0
-        if !parser.readsRequests {
-            if now > idleSince + Self.replicaIdleTime { abort() }
-        } else if now > idleSince + Self.clientIdleTime + (isSilent ? .zero : Self.headTime) {
-            abort()
+        if let idleSince, now > idleSince + idleTime + (isSilent ? .zero : Self.requestTime) {
+            return abort()
         }
+        guard parser.readsRequests, !isSilent, isReading, !isClosing, channelHasRoom,
+            parser.state != .done, parser.state != .untilClose
+        else {
+            owedSince = nil
+            return
+        }
+        owedSince = owedSince ?? now
+        guard let owedSince, now > owedSince + Self.requestTime else { return }
+        giveUp(Refusal(status: 408, message: "the request did not arrive in time"))
     }
 
     /// An idle client connection is left open: closing it could race with a request. It is told

@@ -3,11 +3,6 @@ internal import NIOCore
 /// Reads HTTP/1.1 messages (RFC 9112), one at a time. Ambiguous framing is refused, and the
 /// gateway frames again what it forwards, so a replica never sees another boundary than it did.
 struct HTTP1Parser {
-    struct Malformed: Error {
-        var status: Int = 400
-        var message: String
-    }
-
     enum State: Equatable {
         case head
         case body(left: Int)
@@ -43,7 +38,7 @@ struct HTTP1Parser {
     var isBetweenMessages: Bool { state == .head && head == nil }
 
     /// The next event; nil if more input is needed.
-    mutating func next(_ input: inout ByteBuffer) throws(Malformed) -> StreamEvent? {
+    mutating func next(_ input: inout ByteBuffer) throws(Refusal) -> StreamEvent? {
         while true {
             switch state {
             case .done: return nil
@@ -79,37 +74,43 @@ struct HTTP1Parser {
         input.readableBytes > 0 ? input.readSlice(length: min(most, input.readableBytes)) : nil
     }
 
-    private mutating func line(_ input: inout ByteBuffer) throws(Malformed) -> ByteBuffer? {
+    private mutating func line(_ input: inout ByteBuffer) throws(Refusal) -> ByteBuffer? {
         let view: ByteBufferView = input.readableBytesView
         let end: Int? = view.dropFirst(scanned).firstIndex(of: 0x0A)
         let length: Int = (end ?? view.endIndex) - view.startIndex
         guard headBytes + length <= Self.headBytesMax else {
-            throw Malformed(status: 431, message: "headers exceed \(Self.headBytesMax) bytes")
+            throw Refusal(status: 431, message: "headers exceed \(Self.headBytesMax) bytes")
         }
         scanned = end == nil ? length : 0
         guard let end else { return nil }
         headBytes += length + 1
         let hasReturn: Bool = length > 0 && view[end - 1] == 0x0D
+        // RFC 9112 §2.2 allows a bare LF only in a head.
+        guard hasReturn || (state != .chunkSize && state != .chunkEnd) else {
+            throw Refusal(message: "a chunk's lines must end with CRLF")
+        }
         let line: ByteBuffer? = input.readSlice(length: hasReturn ? length - 1 : length)
         input.moveReaderIndex(forwardBy: hasReturn ? 2 : 1)
         guard let line, !line.readableBytesView.contains(where: { $0 == 0x0D || $0 == 0 }) else {
-            throw Malformed(message: "control character in a header")
+            throw Refusal(message: "control character in a header")
         }
         return line
     }
 
-    private mutating func consume(_ line: ByteBuffer) throws(Malformed) -> StreamEvent? {
+    private mutating func consume(_ line: ByteBuffer) throws(Refusal) -> StreamEvent? {
         let isEmpty: Bool = line.readableBytes == 0
         switch state {
         case .chunkSize:
-            let digits: ByteBufferView = line.readableBytesView.prefix { $0 != 0x3B && $0 != 0x20 }
-            guard let size = Self.number(digits, radix: 16) else {
-                throw Malformed(message: "invalid chunk size")
+            let digits: ByteBufferView = line.readableBytesView.prefix { $0 != 0x3B && $0 > 0x20 }
+            let next: UInt8? = line.readableBytesView.dropFirst(digits.count)
+                .first { $0 != 0x20 && $0 != 0x09 }
+            guard next ?? 0x3B == 0x3B, let size = Self.number(digits, radix: 16) else {
+                throw Refusal(message: "invalid chunk size")
             }
             state = size == 0 ? .trailers : .chunk(left: size)
             headBytes = 0
         case .chunkEnd:
-            guard isEmpty else { throw Malformed(message: "chunk longer than its size") }
+            guard isEmpty else { throw Refusal(message: "chunk longer than its size") }
             state = .chunkSize
         case .head where head == nil:
             if !isEmpty { head = try startLine(line) }
@@ -118,40 +119,42 @@ struct HTTP1Parser {
             defer { (head, fields, headBytes) = (nil, [], 0) }
             guard let head else {
                 state = .done
-                return .end(trailers: fields.filter { !Self.isHopByHop($0.name) })
+                return .end(
+                    trailers: fields.filter { $0.mayBeTrailer && !Self.isHopByHop($0.name) })
             }
-            return try complete(head).map(StreamEvent.head)
+            return .head(try complete(head))
         }
         return nil
     }
 
-    private mutating func startLine(_ line: ByteBuffer) throws(Malformed) -> MessageHead {
+    private mutating func startLine(_ line: ByteBuffer) throws(Refusal) -> MessageHead {
         let words: [String] = line.readableBytesView.split(separator: 0x20, maxSplits: 2)
             .map { String(decoding: $0, as: UTF8.self) }
         let version: String? = readsRequests ? words.dropFirst(2).first : words.first
         guard words.count >= 2, version == "HTTP/1.1" || version == "HTTP/1.0" else {
-            throw Malformed(message: "not HTTP/1.1")
+            let isOther: Bool = version?.hasPrefix("HTTP/") == true && version?.utf8.count == 8
+            throw Refusal(status: isOther ? 505 : 400, message: "not HTTP/1.1")
         }
         isVersion10 = version == "HTTP/1.0"
         guard readsRequests else {
             guard let status = Self.number(words[1].utf8, radix: 10), (100...999).contains(status)
-            else { throw Malformed(message: "invalid status") }
+            else { throw Refusal(message: "invalid status") }
             return MessageHead(status: status)
         }
         guard words[0].utf8.allSatisfy(Self.isToken), words[1].utf8.allSatisfy({ $0 > 0x20 }) else {
-            throw Malformed(message: "invalid request line")
+            throw Refusal(message: "invalid request line")
         }
         guard words[0] != "CONNECT" else {
-            throw Malformed(status: 405, message: "CONNECT is not supported")
+            throw Refusal(status: 405, message: "CONNECT is not supported")
         }
-        return MessageHead(method: words[0], target: words[1])
+        return MessageHead(method: words[0], target: words[1], isVersion10: isVersion10)
     }
 
-    static func field(_ line: ByteBuffer) throws(Malformed) -> HeaderField {
+    static func field(_ line: ByteBuffer) throws(Refusal) -> HeaderField {
         let view: ByteBufferView = line.readableBytesView
         guard let colon = view.firstIndex(of: 0x3A), colon > view.startIndex,
             view[..<colon].allSatisfy(isToken)
-        else { throw Malformed(message: "invalid header name") }
+        else { throw Refusal(message: "invalid header name") }
         var value: ByteBufferView = view[(colon + 1)...].drop { $0 == 0x20 || $0 == 0x09 }
         while value.last == 0x20 || value.last == 0x09 { value = value.dropLast() }
         return HeaderField(
@@ -159,10 +162,9 @@ struct HTTP1Parser {
             value: ByteBuffer(value), spelling: ByteBuffer(view[..<colon]))
     }
 
-    /// Decides the framing. Nil for an interim response, which is dropped.
-    private mutating func complete(_ start: MessageHead) throws(Malformed) -> MessageHead? {
+    /// Decides the framing. After an interim response comes another head.
+    private mutating func complete(_ start: MessageHead) throws(Refusal) -> MessageHead {
         var head: MessageHead = start
-        if (100..<200).contains(head.status), head.status != 101 { return nil }
         var length: Int?
         var codings: [String] = []
         var options: [String] = []
@@ -172,23 +174,37 @@ struct HTTP1Parser {
             case "content-length":
                 guard length == nil,
                     let number = Self.number(field.value.readableBytesView, radix: 10)
-                else { throw Malformed(message: "invalid Content-Length") }
+                else { throw Refusal(message: "invalid Content-Length") }
                 length = number
             case "transfer-encoding": codings += field.tokens.isEmpty ? [""] : field.tokens
             case "connection": options += field.tokens
-            case "expect": expectsContinue = !isVersion10 && field.tokens == ["100-continue"]
-            case "upgrade" where field.tokens != ["h2c"]: head.upgrade = field.text
+            case "expect" where readsRequests && !isVersion10:
+                guard field.tokens == ["100-continue"] else {
+                    throw Refusal(status: 417, message: "only 100-continue can be expected")
+                }
+                expectsContinue = true
+            case "upgrade" where field.tokens != ["h2c"] && !isVersion10: head.upgrade = field.text
             default: break
             }
         }
-        guard codings.isEmpty || (codings == ["chunked"] && length == nil) else {
-            throw Malformed(message: "unsupported Transfer-Encoding, or one with Content-Length")
+        // RFC 9112 §6.1 and §6.3.
+        guard codings.isEmpty || (codings.last == "chunked" && length == nil && !isVersion10) else {
+            throw Refusal(message: "unsupported Transfer-Encoding, or one with Content-Length")
+        }
+        guard codings.count <= 1 else {
+            let isRepeated: Bool = codings.dropLast().contains("chunked")
+            throw Refusal(status: isRepeated ? 400 : 501, message: "unsupported Transfer-Encoding")
         }
         keepsAlive = isVersion10 ? options.contains("keep-alive") : !options.contains("close")
         if !options.contains("upgrade") { head.upgrade = nil }
         head.fields = fields.filter {
             !Self.isHopByHop($0.name)
                 && ($0.name == "content-length" || $0.name == "host" || !options.contains($0.name))
+        }
+        if readsRequests { try head.checkTarget(needsHost: !isVersion10) }
+        guard !head.isInterim else {
+            head.fields.removeAll { $0.name == "content-length" }
+            return head
         }
         return framed(head, length: length, isChunked: !codings.isEmpty)
     }

@@ -106,9 +106,14 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection, HTTP2SessionDel
     // MARK: What streams ask for
 
     func submit(_ head: MessageHead, on stream: HTTP2Stream) {
+        if head.isInterim {
+            session.inform(on: stream.id, status: head.status, Self.block(head.allFields))
+            return markDirty()
+        }
         if accept != nil {
+            let date: [HeaderField] = head.hasDate ? [] : [connections.date]
             let isSent: Bool = session.respond(
-                on: stream.id, status: head.status, Self.block(head.allFields),
+                on: stream.id, status: head.status, Self.block(head.allFields + date),
                 hasBody: head.hasBody)
             if !isSent { events.append((stream, .broken(wasRefused: true))) }
             return markDirty()

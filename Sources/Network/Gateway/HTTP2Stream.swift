@@ -2,16 +2,20 @@ internal import NIOCore
 
 /// One stream of an `HTTP2Link`, with the body that waits for the peer's window.
 final class HTTP2Stream: MessageStream {
+    /// Flow control does not bound them.
+    private static let interimsMax: Int = 16
     private static let outputBytesMax: Int = 256 << 10
 
     /// 0 until a request is submitted.
     var id: Int32
     var onEvent: ((StreamEvent) -> Void)?
+    var onInterim: ((MessageHead) -> Void)?
 
     private weak var link: HTTP2Link?
     private var incoming: MessageHead = MessageHead(isHTTP2: true)
     private var incomingBytes: Int = 0
     private var hasHead: Bool = false
+    private var interims: Int = 0
     private var isHeadRequest: Bool = false
     private var output: CircularBuffer<ByteBuffer> = CircularBuffer(initialCapacity: 2)
     private var outputBytes: Int = 0
@@ -29,6 +33,11 @@ final class HTTP2Stream: MessageStream {
     var isWritable: Bool {
         if outputBytes >= Self.outputBytesMax { wasBlocked = true }
         return outputBytes < Self.outputBytesMax
+    }
+
+    func send(interim head: MessageHead) {
+        interims += 1
+        if interims <= Self.interimsMax { link?.submit(head, on: self) }
     }
 
     func send(head: MessageHead) {
@@ -64,6 +73,10 @@ final class HTTP2Stream: MessageStream {
     // MARK: For the link
 
     func deliver(_ event: StreamEvent) {
+        if case .head(let head) = event, head.isInterim {
+            if onEvent != nil { onInterim?(head) }
+            return
+        }
         onEvent?(event)
         guard case .body(let bytes) = event else { return }
         withheldBytes += bytes.readableBytes
@@ -92,19 +105,19 @@ final class HTTP2Stream: MessageStream {
         return incomingBytes <= HTTP1Parser.headBytesMax
     }
 
-    /// Nil for trailers and interim responses.
+    /// Nil for trailers.
     func takeHead(isLast: Bool) -> MessageHead? {
         guard !hasHead else { return nil }
         var head: MessageHead = incoming
         (incoming, incomingBytes) = (MessageHead(isHTTP2: true), 0)
-        guard !(100..<200).contains(head.status) else { return nil }
+        guard !head.isInterim else { return head }
         hasHead = true
         isHeadRequest = head.method == "HEAD"
         head.hasBody = !isLast
         return head
     }
 
-    func takeTrailers() -> [HeaderField] { incoming.fields }
+    func takeTrailers() -> [HeaderField] { incoming.fields.filter(\.mayBeTrailer) }
 
     func nextOutput(atMost count: Int) -> ByteBuffer? {
         guard var piece = output.popFirst() else { return nil }

@@ -2,7 +2,7 @@ internal import JSONModel
 package import NIOCore
 
 /// A header or trailer. Values stay bytes, so that they pass through unchanged.
-package struct HeaderField {
+package struct HeaderField: Sendable {
     /// In lower case.
     var name: String
     var value: ByteBuffer
@@ -34,6 +34,9 @@ package struct MessageHead {
     var lines: HeaderLines?
     var hasBody: Bool = true
     var isHTTP2: Bool = false
+    var isVersion10: Bool = false
+    /// Nil for a response.
+    package var origin: RequestOrigin?
     /// The protocol that an HTTP/1.1 peer asks to switch to, such as `websocket`.
     package var upgrade: String?
     /// The connection does not speak HTTP: all its bytes are the body.
@@ -45,6 +48,11 @@ package struct MessageHead {
 
     var hasHost: Bool { lines?.hasHost == true || fields.contains { $0.name == "host" } }
 
+    var hasDate: Bool { lines?.hasDate == true || fields.contains { $0.name == "date" } }
+
+    /// A response that another follows (RFC 9110 §15.2).
+    var isInterim: Bool { (100..<200).contains(status) && status != 101 }
+
     var hasLength: Bool {
         lines?.hasLength == true || fields.contains { $0.name == "content-length" }
     }
@@ -55,6 +63,12 @@ package struct MessageHead {
         guard isHTTP2, let type = self["content-type"] else { return false }
         return type.hasPrefix("application/grpc") && !type.hasPrefix("application/grpc-web")
     }
+}
+
+/// Why the gateway responds to a request itself, or gives up a message.
+struct Refusal: Error {
+    var status: Int = 400
+    var message: String
 }
 
 package enum StreamEvent {
@@ -71,8 +85,12 @@ package enum StreamEvent {
 /// they return. Like everything in this module it belongs to the gateway's one event loop.
 package protocol MessageStream: AnyObject {
     var onEvent: ((StreamEvent) -> Void)? { get set }
+    /// Takes a replica's interim responses; without it they are dropped.
+    var onInterim: ((MessageHead) -> Void)? { get set }
     /// A sender that sees false pauses its source until `.writable`.
     var isWritable: Bool { get }
+    /// Drops it if the client cannot take it.
+    func send(interim: MessageHead)
     func send(head: MessageHead)
     func send(body: ByteBuffer)
     func finish(trailers: [HeaderField])
@@ -98,7 +116,8 @@ extension MessageStream {
         guard !request.isOpaque else { return abort() }
         guard request.isGRPC else {
             return respond(
-                status: status, type: "application/json", "{\"error\":\(JSON.string(message).encodedText)}\n",
+                status: status, type: "application/json",
+                "{\"error\":\(JSON.string(message).encodedText)}\n",
                 fields: status == 503 ? [HeaderField("retry-after", "1")] : [])
         }
         let fields: [HeaderField] =
@@ -108,11 +127,11 @@ extension MessageStream {
     }
 }
 
-/// DEADLINE_EXCEEDED, UNIMPLEMENTED or UNAVAILABLE.
+/// The gateway's own errors as gRPC's; UNAVAILABLE for those that may pass.
 func grpcStatus(_ status: Int, _ message: String) -> [HeaderField] {
-    [
-        HeaderField("grpc-status", status == 504 ? "4" : status == 404 ? "12" : "14"),
-        HeaderField("grpc-message", message),
+    let codes: [Int: String] = [400: "13", 403: "7", 404: "12", 504: "4"]
+    return [
+        HeaderField("grpc-status", codes[status] ?? "14"), HeaderField("grpc-message", message),
     ]
 }
 
@@ -131,10 +150,20 @@ final class ConnectionSet {
     let loop: any EventLoop
     private(set) var all: [ObjectIdentifier: any GatewayConnection] = [:]
     private var dirty: [any GatewayConnection] = []
+    private var lastDate: (seconds: Int, field: HeaderField) = (0, .date(secondsSince1970: 0))
+    /// The address from which replicas in the pod network are connected to, under NetworkPolicies.
+    var sourceAddress: (_ replica: String) -> String? = { _ in nil }
     private var batch: [any GatewayConnection] = []
 
     init(loop: any EventLoop) {
         self.loop = loop
+    }
+
+    /// For responses that have none (RFC 9110 §6.6.1).
+    var date: HeaderField {
+        let now: Int = HeaderField.secondsSince1970
+        if now != lastDate.seconds { lastDate = (now, .date(secondsSince1970: now)) }
+        return lastDate.field
     }
 
     func add(_ connection: any GatewayConnection) { all[ObjectIdentifier(connection)] = connection }

@@ -8,6 +8,7 @@ struct HeaderLines {
     var gap: Range<Int> = 0..<0
     var hasLength: Bool = false
     var hasHost: Bool = false
+    var hasDate: Bool = false
 
     var fields: [HeaderField] {
         bytes.readableBytesView.split { $0 == 0x0D || $0 == 0x0A }
@@ -37,6 +38,7 @@ struct PlainHead {
     private var head: MessageHead = MessageHead()
     private var length: Int?
     private var hasHost: Bool = false
+    private var hasDate: Bool = false
     private var gap: Range<Int>?
 
     private init(_ bytes: UnsafeRawBufferPointer) {
@@ -55,13 +57,14 @@ struct PlainHead {
                 guard reader.header() else { return nil }
             }
             guard
+                reader.hasHost || !isRequest,
                 let block = all.getSlice(
                     at: all.readerIndex + start, length: reader.index - 2 - start)
             else { return nil }
             let gap: Range<Int> = reader.gap ?? start..<start
             reader.head.lines = HeaderLines(
                 bytes: block, gap: (gap.lowerBound - start)..<(gap.upperBound - start),
-                hasLength: reader.length != nil, hasHost: reader.hasHost)
+                hasLength: reader.length != nil, hasHost: reader.hasHost, hasDate: reader.hasDate)
             input.moveReaderIndex(forwardBy: reader.index)
             return (reader.head, reader.length)
         }
@@ -70,8 +73,8 @@ struct PlainHead {
     private mutating func requestLine() -> Bool {
         let method: Range<Int> = skip { $0 >= 0x41 && $0 <= 0x5A }
         guard !method.isEmpty, !matches(method, "connect"), take(" ") else { return false }
-        let target: Range<Int> = skip { $0 > 0x20 && $0 < 0x7F }
-        guard !target.isEmpty, take(" HTTP/1.1\r\n") else { return false }
+        let target: Range<Int> = skip { $0 > 0x20 && $0 < 0x7F && $0 != 0x23 }
+        guard matches(target.prefix(1), "/"), take(" HTTP/1.1\r\n") else { return false }
         (head.method, head.target) = (text(method), text(target))
         return true
     }
@@ -100,12 +103,16 @@ struct PlainHead {
             guard gap == nil, matches(value, "keep-alive") else { return false }
             gap = name.lowerBound..<index
         }
-        if matches(name, "host") { hasHost = true }
+        if matches(name, "host") {
+            guard !hasHost, unsafe MessageHead.isAuthority(bytes[value]) else { return false }
+            hasHost = true
+        }
+        if matches(name, "date") { hasDate = true }
         return
             !(matches(name, "transfer-encoding") || matches(name, "upgrade") || matches(name, "te")
             || matches(name, "expect") || matches(name, "keep-alive")
             || matches(name, "proxy-connection") || matches(name, "http2-settings")
-            || matches(name, "grpc-status"))
+            || matches(name, "grpc-status") || matches(name, "x-real-ip"))
     }
 
     private mutating func number() -> Int? {

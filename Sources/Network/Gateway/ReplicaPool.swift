@@ -59,7 +59,15 @@ package final class ReplicaPool {
         } catch {
             return done(error)
         }
-        ClientBootstrap(group: connections.loop)
+        var bootstrap: ClientBootstrap = ClientBootstrap(group: connections.loop)
+        if let source = connections.sourceAddress(place.address),
+            let local = try? SocketAddress(ipAddress: source, port: 0)
+        {
+            // IP_BIND_ADDRESS_NO_PORT: a port then serves one connection to each replica.
+            bootstrap = bootstrap.channelOption(.ipOption(.init(rawValue: 24)), value: 1)
+                .bind(to: local)
+        }
+        bootstrap
             .connectTimeout(Self.connectTime)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.socketOption(.so_keepalive), value: 1)

@@ -7,6 +7,8 @@ package struct GatewayConfiguration: Codable, Equatable, Sendable {
     /// By `NAMESPACE/NAME` of the Service.
     package var routes: [String: Route] = [:]
     package var ingress: IngressTable?
+    /// Nil while the cluster has no NetworkPolicy.
+    package var clients: ClientPolicy?
 
     package init() {}
 }

@@ -7,6 +7,10 @@ package struct IngressTable: Codable, Equatable, Sendable {
         package var path: String
         package var isExact: Bool
         package var target: GatewayListener.Target
+        /// That of its Ingress.
+        package var namespace: String?
+        /// Set if the rule's Ingress restricts access in a way that the gateway cannot enforce.
+        package var refusal: Refusal?
 
         package init(host: String, path: String, isExact: Bool, target: GatewayListener.Target) {
             self.host = host
@@ -15,32 +19,46 @@ package struct IngressTable: Codable, Equatable, Sendable {
             self.target = target
         }
 
-        fileprivate func matches(_ requested: Substring) -> Bool {
-            if isExact { return requested.utf8.elementsEqual(path.utf8) }
-            var prefix: Substring.UTF8View = path[...].utf8
-            while prefix.last == UInt8(ascii: "/") { prefix = prefix.dropLast() }
-            guard requested.utf8.starts(with: prefix) else { return false }
-            let next: UInt8? = requested.utf8.dropFirst(prefix.count).first
-            return next == nil || next == UInt8(ascii: "/")
+        /// Makes the rule refuse. A path that another controller could read as a regular
+        /// expression is cut to the text that all its matches begin with.
+        package mutating func withhold(isPattern: Bool) {
+            let text: [UInt8] = Array(path.utf8)
+            let special: String = isPattern ? "^$.*+?()[]{}|\\" : "^$*+?()[]{}|\\"
+            guard !isExact, isPattern || text.contains(where: special.utf8.contains) else {
+                refusal = .path
+                return
+            }
+            var literal: ArraySlice<UInt8> = text.prefix { !"^$.*+?()[]{}|\\".utf8.contains($0) }
+            if let next = text.dropFirst(literal.count).first, "*?{".utf8.contains(next) {
+                literal = literal.dropLast()
+            }
+            // An alternative outside parentheses has a start of its own.
+            var depth: Int = 0
+            for byte in text {
+                depth += byte == UInt8(ascii: "(") ? 1 : byte == UInt8(ascii: ")") ? -1 : 0
+                if byte == UInt8(ascii: "|"), depth == 0 { literal = [] }
+            }
+            (path, refusal) = (
+                literal.isEmpty ? "/" : String(decoding: literal, as: UTF8.self), .pattern
+            )
         }
+    }
+
+    package enum Refusal: String, Codable, Sendable {
+        /// The rule matches by its path type.
+        case path
+        /// The path is the literal start of a pattern, so it matches within a segment too.
+        case pattern
     }
 
     /// Of two equal rules the first wins.
     package var rules: [Rule] = []
     /// Paths of PEM files with a certificate chain and its key, by host pattern.
     package var certificates: [String: String] = [:]
+    /// The namespaces whose rules may serve a host pattern; any, for one that is not listed.
+    package var tenants: [String: [String]]?
 
     package init() {}
-
-    package func target(host: String, path: Substring) -> GatewayListener.Target? {
-        for pattern in Self.patterns(of: host) {
-            let best: Rule? = rules.lazy.filter { $0.host == pattern && $0.matches(path) }.max {
-                ($0.path.utf8.count, $0.isExact ? 1 : 0) < ($1.path.utf8.count, $1.isExact ? 1 : 0)
-            }
-            if let best { return best.target }
-        }
-        return nil
-    }
 
     /// A client that names no known host gets the first certificate.
     package func certificate(for host: String) -> String? {
@@ -49,9 +67,72 @@ package struct IngressTable: Codable, Equatable, Sendable {
     }
 
     /// The most specific first.
-    private static func patterns(of authority: String) -> [String] {
-        let host: String = authority.prefix { $0 != ":" }.lowercased()
+    package static func patterns(of authority: String) -> [String] {
+        var name: Substring.UTF8View = authority[...].utf8.prefix { $0 != UInt8(ascii: ":") }
+        if name.last == UInt8(ascii: ".") { name = name.dropLast() }
+        let host: String = String(decoding: name, as: UTF8.self).lowercased()
         guard let dot = host.firstIndex(of: ".") else { return [host, ""] }
         return [host, "*" + host[dot...], ""]
+    }
+}
+
+/// An `IngressTable` prepared for requests.
+package struct IngressMatcher: Sendable {
+    private struct Entry {
+        var rule: IngressTable.Rule
+        /// Normalised; for a prefix without its last slash.
+        var path: [UInt8]
+        /// The higher wins.
+        var rank: (length: Int, kind: Int)
+
+        init(_ rule: IngressTable.Rule) {
+            self.rule = rule
+            // A rule may hold a % that is no escape.
+            let normal: RequestPath? =
+                (try? RequestPath(rule.path))
+                ?? (try? RequestPath(
+                    rule.path.split(separator: "%", omittingEmptySubsequences: false).joined(
+                        separator: "%25")))
+            path =
+                (rule.refusal == nil ? normal?.bytes : normal?.lenientBytes)
+                ?? Array(rule.path.utf8)
+            rank = (path.count, rule.isExact ? 2 : rule.refusal == .pattern ? 1 : 0)
+            if !rule.isExact, rule.refusal != .pattern, path.last == UInt8(ascii: "/") {
+                path.removeLast()
+            }
+        }
+
+        /// A refusal must hold however the backend of a shorter rule reads the path.
+        func matches(_ request: RequestPath) -> Bool {
+            let given: [UInt8] = rule.refusal == nil ? request.bytes : request.lenientBytes
+            if rule.isExact { return given == path }
+            return given.starts(with: path)
+                && (rule.refusal == .pattern || given.count == path.count
+                    || given[path.count] == UInt8(ascii: "/"))
+        }
+    }
+
+    private let entries: [String: [Entry]]
+    private let tenants: [String: [String]]
+
+    package init(_ table: IngressTable) {
+        // The sort is stable.
+        entries = Dictionary(grouping: table.rules.map(Entry.init), by: \.rule.host)
+            .mapValues { $0.sorted { $0.rank > $1.rank } }
+        tenants = table.tenants ?? [:]
+    }
+
+    /// What a host's own rules leave over goes to wider rules only of the namespaces that may
+    /// serve the host.
+    package func rule(host: String, path: RequestPath) -> IngressTable.Rule? {
+        var allowed: [String]?
+        for pattern in IngressTable.patterns(of: host) {
+            allowed = allowed ?? tenants[pattern]
+            let found: Entry? = entries[pattern]?.first {
+                $0.matches(path) && allowed?.contains($0.rule.namespace ?? "") != false
+            }
+            if let found { return found.rule }
+        }
+        return nil
     }
 }

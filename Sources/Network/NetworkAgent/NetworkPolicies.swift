@@ -5,29 +5,41 @@ internal import ServiceRules
 
 /// The cluster's NetworkPolicies, with the pods and namespaces that their selectors refer to.
 struct NetworkPolicies: Sendable {
+    typealias Subject = (address: IPv4Address, pod: Resource)
+
     var policies: ObjectCache = ObjectCache()
     var pods: ObjectCache = ObjectCache()
     var namespaces: ObjectCache = ObjectCache()
+    /// A pod that selectors find although it is not among `pods` with an address.
+    var newcomer: Subject?
 
     /// What the policies allow the pods of a node; nil if there are no policies.
     func isolation(on node: String) -> PodIsolation? {
         guard policies.count > 0 else { return nil }
+        return isolation(of: subjects { $0.json["spec"]["nodeName"].stringValue == node })
+    }
+
+    /// The pods that have an address of their own and meet a condition.
+    func subjects(where isWanted: (Resource) -> Bool) -> [Subject] {
+        pods.all(where: isWanted).compactMap { pod in Self.address(of: pod).map { ($0, pod) } }
+    }
+
+    static func has(_ type: JSON, _ policy: Resource) -> Bool {
+        (policy.json["spec"]["policyTypes"].arrayValue ?? ["Ingress"]).contains(type)
+    }
+
+    func isolation(of candidates: [Subject]) -> PodIsolation {
         var isolation: PodIsolation = PodIsolation()
-        let local: [Resource] = pods.all { $0.json["spec"]["nodeName"].stringValue == node }
-        isolation.pods = Set(local.compactMap(Self.address))
+        isolation.pods = Set(candidates.map(\.address))
         for policy in policies.all {
             let spec: JSON? = policy.json["spec"]
             guard let selector = try? LabelSelector(object: spec["podSelector"] ?? .emptyObject)
             else { continue }
-            let subjects: [(IPv4Address, Resource)] = local.compactMap { pod in
-                guard pod.namespace == policy.namespace, selector.matches(pod.labels) else {
-                    return nil
-                }
-                return Self.address(of: pod).map { ($0, pod) }
+            let subjects: [Subject] = candidates.filter {
+                $0.pod.namespace == policy.namespace && selector.matches($0.pod.labels)
             }
             guard !subjects.isEmpty else { continue }
-            let types: [JSON] = spec["policyTypes"].arrayValue ?? ["Ingress"]
-            if types.contains("Ingress") {
+            if Self.has("Ingress", policy) {
                 let rules: [(AddressSet?, JSON)] = (spec["ingress"].arrayValue ?? []).map {
                     (peers($0["from"], in: policy.namespace), $0)
                 }
@@ -37,7 +49,7 @@ struct NetworkPolicies: Sendable {
                     }
                 }
             }
-            if types.contains("Egress") {
+            if Self.has("Egress", policy) {
                 let allowances: [PodIsolation.Allowance] = (spec["egress"].arrayValue ?? []).flatMap
                 {
                     egress($0, to: peers($0["to"], in: policy.namespace))
@@ -62,7 +74,7 @@ struct NetworkPolicies: Sendable {
     }
 
     /// The addresses of a rule's `from` or `to`; nil for any.
-    private func peers(_ list: JSON?, in namespace: String) -> AddressSet? {
+    func peers(_ list: JSON?, in namespace: String) -> AddressSet? {
         guard let entries = list.arrayValue, !entries.isEmpty else { return nil }
         var set: AddressSet = AddressSet()
         for entry in entries {
@@ -78,6 +90,16 @@ struct NetworkPolicies: Sendable {
             if let given = entry["namespaceSelector"] {
                 let chosen: LabelSelector? = try? LabelSelector(object: given)
                 names = namespaces.all { chosen?.matches($0.labels) ?? false }.map(\.name)
+            }
+            if names.contains(IngressContract.service.namespace),
+                selector.matches(IngressContract.peerLabels)
+            {
+                set.hasIngress = true
+            }
+            if let (address, pod) = newcomer, names.contains(pod.namespace),
+                selector.matches(pod.labels)
+            {
+                set.insert(address)
             }
             for pod in names.flatMap({ pods.matching(selector, in: $0) }) {
                 if let address = Self.address(of: pod) { set.insert(address) }

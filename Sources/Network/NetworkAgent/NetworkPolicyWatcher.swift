@@ -13,23 +13,32 @@ actor NetworkPolicyWatcher {
     private let client: ObjectClient
     private let node: String
     private let agent: PodNetworkAgent
+    /// Told before `agent`, so that no gateway listens before it knows the policies.
+    private let onChange: @Sendable (NetworkPolicies) async -> Void
     private let clockwork: Clockwork
     private let log: Logger
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
     private var state: NetworkPolicies = NetworkPolicies()
+    private var hasPolicyList: Bool = false
     private var unlisted: Set<GroupVersionKind> = [.pod, .coreNamespace]
 
     init(
         _ client: ObjectClient, node: String, agent: PodNetworkAgent, clockwork: Clockwork,
-        log: Logger
+        log: Logger, onChange: @escaping @Sendable (NetworkPolicies) async -> Void
     ) {
+        self.onChange = onChange
         self.client = client
         self.node = node
         self.agent = agent
         self.clockwork = clockwork
         self.log = log
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
+
+    /// Nil until they are listed, with all that they refer to.
+    var current: NetworkPolicies? {
+        hasPolicyList && (state.policies.count == 0 || unlisted.isEmpty) ? state : nil
     }
 
     /// Runs until the task is cancelled.
@@ -44,7 +53,9 @@ actor NetworkPolicyWatcher {
                     }
                     guard unlisted.isEmpty else { continue }
                 }
-                await agent.enforce(state.isolation(on: node))
+                let listed: NetworkPolicies = state
+                await onChange(listed)
+                await agent.enforce(listed.isolation(on: node))
                 // A burst of changes shares the next round.
                 await clockwork.pause(milliseconds: 50)
             }
@@ -66,6 +77,7 @@ actor NetworkPolicyWatcher {
             }
         if case .list = news {
             unlisted.remove(kind)
+            if kind == Self.policyKind { hasPolicyList = true }
             wake.yield()
         }
         for change in changes {

@@ -60,6 +60,8 @@ actor PodNetworkAgent {
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
+    var network: NodeNetwork? { prepared }
+
     var bridgeAddress: IPv4Address? { prepared?.gateway }
 
     func serve(_ services: [ServiceKey: ServiceRecord], healthCheckPorts: [ServiceKey: UInt16]) {
@@ -177,11 +179,13 @@ actor PodNetworkAgent {
             next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next
-        if isolation != nil, !node.filtersBridge {
+        if self.isolation != nil, !node.filtersBridge {
             report(
                 "NetworkPolicies are not enforced between the pods of this node: load the kernel "
                     + "module br_netfilter and restart the node")
         }
+        var isolation: PodIsolation? = self.isolation
+        isolation?.gateways = Set(peers.keys.map { $0.address(at: 1) })
         try await install(ServiceRules(records(services, node), on: node, isolation: isolation))
         do throws(HostFailure) {
             try await names.publish(on: node.gateway)

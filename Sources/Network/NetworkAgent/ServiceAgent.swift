@@ -6,9 +6,10 @@ internal import NameServer
 internal import NameService
 internal import Planning
 package import Reconciliation
-internal import ResourceModel
+package import ResourceModel
 package import ServiceModel
 internal import ServiceProxy
+internal import ServiceRules
 
 /// Makes services reachable on a machine: nftables rules or, in loopback mode, a proxy serve their
 /// addresses, and a DNS server answers for their names, as the API has it at the moment.
@@ -30,6 +31,7 @@ package actor ServiceAgent {
     private var names: DNSServer?
     /// Nil in loopback mode.
     private var podNetwork: PodNetworkAgent?
+    private var policies: NetworkPolicyWatcher?
     private var nodes: ObjectCache = ObjectCache()
     /// Nothing is served before both parts are listed: it would be served without its endpoints.
     private var listed: Set<Part> = []
@@ -58,6 +60,30 @@ package actor ServiceAgent {
         get async { await podNetwork?.bridgeAddress }
     }
 
+    var nodeNetwork: NodeNetwork? {
+        get async { await podNetwork?.network }
+    }
+
+    /// Where NetworkPolicies let a pod of this node connect; nil if none is enforced.
+    /// - Throws: until the node knows them.
+    package func reach(of pod: JSON) async throws(APIFailure) -> PodReach? {
+        guard settings.network.mode == .pod else { return nil }
+        guard let known = await policies?.current, let network = await nodeNetwork,
+            listed.count == 2
+        else { throw .serviceUnavailable("the node has not set up the pod network yet") }
+        guard known.policies.count > 0 else { return nil }
+        // Without the list of devices, the addresses of the Nodes remain.
+        let own: [String] = ((try? System.enumerateDevices()) ?? []).compactMap {
+            $0.address?.ipAddress
+        }
+        let others: [String] = nodes.all.flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }
+            .compactMap { $0["address"].stringValue }
+        return PodReach(
+            pod: Resource(pod), policies: known, services: services, slices: slices,
+            network: network, nodeAddresses: Set((own + others).compactMap { IPv4Address($0) }),
+            routes: gateway?.policy)
+    }
+
     /// Runs until the task is cancelled; then nothing listens any more.
     package func run() async {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -71,7 +97,9 @@ package actor ServiceAgent {
                 podNetwork = agent
                 let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
                 let policies: NetworkPolicyWatcher = NetworkPolicyWatcher(
-                    client, node: settings.nodeName, agent: agent, clockwork: clockwork, log: log)
+                    client, node: settings.nodeName, agent: agent, clockwork: clockwork, log: log
+                ) { await self.gateway?.enforce($0, beside: self) }
+                self.policies = policies
                 tasks.addTask { await agent.run() }
                 tasks.addTask { await policies.run() }
                 tasks.addTask { await informer.run { await self.learnOfNodes($0) } }

@@ -33,12 +33,17 @@ package struct PodIsolation: Equatable, Sendable {
     /// By pod. One without an entry is not isolated in that direction.
     package var ingress: [IPv4Address: [Allowance]] = [:]
     package var egress: [IPv4Address: [Allowance]] = [:]
+    /// The other nodes' addresses in the pod network. Only their gateways connect from there, and
+    /// those have applied the policies to their clients.
+    package var gateways: Set<IPv4Address> = []
 
     package init() {}
 }
 
 /// IPv4 addresses as disjoint ranges, which is how nftables wants the elements of a set.
 package struct AddressSet: Hashable, Sendable {
+    /// Whether the Ingress, which has no address, is a member too.
+    package var hasIngress: Bool = false
     private var numbers: RangeSet<Int> = RangeSet()
 
     package init() {}
@@ -56,6 +61,10 @@ package struct AddressSet: Hashable, Sendable {
             Int(range.first.bits)..<Int(range.last.bits) + 1
         }
         numbers.formUnion(RangeSet(span(range)).subtracting(RangeSet(holes.map(span))))
+    }
+
+    package var ranges: [ClosedRange<UInt32>] {
+        numbers.ranges.map { UInt32($0.lowerBound)...UInt32($0.upperBound - 1) }
     }
 
     var elements: [String] {
@@ -76,6 +85,11 @@ extension Ruleset {
         collections["known-pods"] = Collection(
             keyword: "set", declaration: "type ipv4_addr",
             elements: isolation.pods.sorted().map { "\($0)" })
+        collections["gateways"] = Collection(
+            keyword: "set", declaration: "type ipv4_addr",
+            elements: isolation.gateways.sorted().map { "\($0)" })
+        rules.append(
+            "ip saddr @gateways iifname != \"\(NodeNetwork.bridge)\" meta l4proto tcp accept")
         for (direction, own, peer, pods) in [
             ("egress", "saddr", "daddr", isolation.egress),
             ("ingress", "daddr", "saddr", isolation.ingress),

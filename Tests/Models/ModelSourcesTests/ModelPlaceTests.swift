@@ -1,5 +1,6 @@
 import ModelKinds
 import ModelSources
+import ModelStorage
 import PodModel
 import Primitives
 import ResourceModel

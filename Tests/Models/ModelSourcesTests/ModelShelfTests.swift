@@ -139,6 +139,7 @@ import Testing
         let stored = ["old", "new"].map { StoredModel(sha256: $0, sizeBytes: 40) }
         var shelf = ModelShelf(
             bounds, stored: stored, hashes: ["http://m/a": "new", "http://m/c": "lost"])
+        shelf.adopt(Self.page, isConfined: false, had: nil)
         #expect(shelf.look(at: Self.page, now: .zero) == .present(stored[1]))
         let lost = ModelVolume(uri: "http://m/c")
         shelf.use([lost], by: "1")

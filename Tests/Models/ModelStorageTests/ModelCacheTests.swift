@@ -1,5 +1,4 @@
 import Foundation
-import HTTPClient
 import ModelKinds
 import ModelSources
 import ResourceModel
@@ -10,13 +9,6 @@ import Testing
     /// SHA-256 of `abc`: FIPS 180-4, appendix B.1.
     private static let abc = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
     private static let stored = StoredModel(sha256: abc, sizeBytes: 3)
-
-    /// How often the server was asked for a path.
-    private static func count(_ path: String, _ server: ModelServer) async throws -> String {
-        let request = HTTPRequest("GET", server.address + "/count/" + path)
-        let answer = try await HTTPConnectionPool().send(request)
-        return String(decoding: try await answer.body(bytesMax: 100), as: UTF8.self)
-    }
 
     @Test func `pods that ask at the same time get what was fetched once`() async throws {
         let server = try ModelServer()
@@ -32,7 +24,7 @@ import Testing
             let file = cache.folder(of: Self.stored) + "/model"
             #expect(FileManager.default.contents(atPath: file) == Data("abc".utf8))
         }
-        #expect(try await Self.count("model", server) == "1")
+        #expect(try await server.count("model") == "1")
         // The next agent on this folder has it.
         try await bench.withCache { cache in
             #expect(await cache.outcome(of: volume, for: "6") == .present(Self.stored))
@@ -40,7 +32,7 @@ import Testing
             try FileManager.default.removeItem(atPath: cache.folder(of: Self.stored))
             #expect(await cache.outcome(of: volume, for: "6") == .present(Self.stored))
         }
-        #expect(try await Self.count("model", server) == "2")
+        #expect(try await server.count("model") == "2")
     }
 
     @Test func `what was asked for without a hash is known by its address`() async throws {
@@ -52,7 +44,7 @@ import Testing
                 #expect(await cache.outcome(of: volume, for: "1") == .present(Self.stored))
             }
         }
-        #expect(try await Self.count("model", server) == "1")
+        #expect(try await server.count("model") == "1")
     }
 
     @Test func `files and addresses are models too`() async throws {

@@ -52,6 +52,9 @@ import Testing
                 host: $0.0, path: $0.1, isExact: $0.2 == "exact",
                 target: .route(key: $0.2, port: ""))
         }
-        #expect(table.target(host: host, path: path[...]) == .route(key: key, port: ""))
+        let rule = (try? RequestPath(path)).flatMap {
+            IngressMatcher(table).rule(host: host, path: $0)
+        }
+        #expect(rule?.target == .route(key: key, port: ""))
     }
 }

@@ -12,7 +12,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity", "harness-checks", "recovery",
+        "identity", "node-powers", "harness-checks", "recovery",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -11,6 +11,8 @@ package enum IngressContract {
     package static let defaultAnnotation: String = "ingressclass.kubernetes.io/is-default-class"
     /// The Service at which it serves them: with TLS on the port named `https`, without on others.
     package static let service: ObjectKey = ObjectKey("kube-system", "ingress")
+    /// NetworkPolicies select the Ingress as if it were a pod with these labels, beside `service`.
+    package static let peerLabels: JSON = ["app.kubernetes.io/name": "keelson-ingress"]
 
     package static func className(of ingress: Resource) -> String? {
         ingress.json["spec"]["ingressClassName"].stringValue

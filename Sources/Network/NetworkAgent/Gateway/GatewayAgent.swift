@@ -8,6 +8,7 @@ internal import Planning
 package import Reconciliation
 internal import ResourceModel
 internal import ServiceModel
+internal import ServiceRules
 internal import Synchronization
 
 /// The node's side of its gateway: keeps the process running while there is something to serve,
@@ -17,7 +18,7 @@ package actor GatewayAgent {
     private static let certificateMilliseconds: Int64 = 5_000
 
     private let client: ObjectClient
-    private nonisolated let policy: any RoutePolicy
+    nonisolated let policy: any RoutePolicy
     private let node: String
     private let directory: String
     private let program: String
@@ -26,6 +27,7 @@ package actor GatewayAgent {
 
     private var caches: [GroupVersionKind: ObjectCache] = [:]
     private var bridge: String?
+    private var networkPolicies: NetworkPolicies = NetworkPolicies()
     private var configuration: GatewayConfiguration
     private var control: GatewayControl?
     private var status: GatewayStatus?
@@ -135,6 +137,11 @@ package actor GatewayAgent {
         if isFirst || changed.contains(where: matters) { await refresh(services) }
     }
 
+    func enforce(_ policies: NetworkPolicies, beside services: ServiceAgent) async {
+        networkPolicies = policies
+        if !configuration.listeners.isEmpty { await refresh(services) }
+    }
+
     /// Most Services and EndpointSlices have nothing to do with the gateway.
     private func matters(_ change: ObjectCache.Change) -> Bool {
         let object: Resource
@@ -212,7 +219,8 @@ package actor GatewayAgent {
         for key in IngressCertificates.secrets(of: ingresses) where certificates[key] == nil {
             if let entry = await secrets.fetch(key) { certificates[key] = entry }
         }
-        bridge = await services.bridgeAddress?.description
+        let network: NodeNetwork? = await services.nodeNetwork
+        bridge = network?.gateway.description
         guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
             return
         }
@@ -237,6 +245,10 @@ package actor GatewayAgent {
         if IngressCertificates.secrets(of: ours).contains(where: { certificates[$0] == nil }) {
             let old: [String: String] = configuration.ingress?.certificates ?? [:]
             routes.configuration.ingress?.certificates.merge(old) { new, _ in new }
+        }
+        if let network, !served.isEmpty {
+            routes.configuration.clients = networkPolicies.clientPolicy(
+                for: Array(routes.configuration.routes.values), on: node, network: network)
         }
         if routes.configuration != configuration {
             configuration = routes.configuration

@@ -11,56 +11,86 @@ struct IngressRules {
         var message: String
     }
 
+    private static let nowhere: GatewayListener.Target = .route(key: "", port: "")
+
     private(set) var table: IngressTable = IngressTable()
     private(set) var problems: Set<Problem> = []
 
-    /// Of two Ingresses with the same rule or host, the older wins.
+    private let hosts: IngressHosts
+
+    /// Of two Ingresses with the same rule, the older wins.
     init(
         _ ingresses: [Resource], services: ObjectCache,
         certificates: [ObjectKey: IngressCertificates.Entry], routes: inout GatewayRoutes
     ) {
+        hosts = IngressHosts(ingresses, entry: services[IngressContract.service])
+        table.tenants = hosts.tenants
         for ingress in ingresses.sorted(by: { ($0.creation, $0.key) < ($1.creation, $1.key) }) {
-            guard checkAnnotations(of: ingress) else { continue }
-            let spec: JSON? = ingress.json["spec"]
-            let rules: [JSON] = spec["rules"].arrayValue ?? []
-            let hosts: [String] = rules.map { $0["host"].stringValue ?? "" }
-            for (rule, host) in zip(rules, hosts) {
-                for path in rule["http"]["paths"].arrayValue ?? [] {
-                    let text: String = path["path"].stringValue ?? ""
-                    add(
-                        IngressTable.Rule(
-                            host: host, path: text.isEmpty ? "/" : text,
-                            isExact: path["pathType"] == "Exact",
-                            target: target(path["backend"], of: ingress, services, &routes)),
-                        of: ingress)
+            addRules(of: ingress, services, &routes)
+            addCertificates(of: ingress, certificates)
+        }
+    }
+
+    /// An Ingress that is withheld keeps its rules, which refuse: its requests must not fall
+    /// through to a shorter path.
+    private mutating func addRules(
+        of ingress: Resource, _ services: ObjectCache, _ routes: inout GatewayRoutes
+    ) {
+        let isServed: Bool = checkAnnotations(of: ingress)
+        let spec: JSON? = ingress.json["spec"]
+        var wanted: [(host: String, path: JSON?, backend: JSON?)] = []
+        for rule in spec["rules"].arrayValue ?? [] {
+            let host: String = rule["host"].stringValue ?? ""
+            guard mayServe(host, ingress) else { continue }
+            wanted += (rule["http"]["paths"].arrayValue ?? []).map { (host, $0, $0["backend"]) }
+            if let backend = spec["defaultBackend"] { wanted.append((host, nil, backend)) }
+        }
+        if let backend = spec["defaultBackend"] { wanted.append(("", nil, backend)) }
+        for (host, path, backend) in wanted {
+            let text: String = path["path"].stringValue ?? ""
+            var rule: IngressTable.Rule = IngressTable.Rule(
+                host: host, path: text.isEmpty && path != nil ? "/" : text,
+                isExact: path["pathType"] == "Exact",
+                target: isServed ? target(backend, of: ingress, services, &routes) : Self.nowhere)
+            rule.namespace = ingress.namespace
+            if !isServed { rule.withhold(isPattern: path["pathType"] == "ImplementationSpecific") }
+            if path == nil { table.rules.append(rule) } else { add(rule, of: ingress) }
+        }
+    }
+
+    private mutating func addCertificates(
+        of ingress: Resource, _ certificates: [ObjectKey: IngressCertificates.Entry]
+    ) {
+        let spec: JSON? = ingress.json["spec"]
+        let served: [String] = (spec["rules"].arrayValue ?? []).map { $0["host"].stringValue ?? "" }
+        for entry in spec["tls"].arrayValue ?? [] {
+            guard let name = entry["secretName"].stringValue, !name.isEmpty else { continue }
+            switch certificates[ObjectKey(ingress.namespace, name)] {
+            case .file(let path):
+                let named: [String] = (entry["hosts"].arrayValue ?? []).compactMap(\.stringValue)
+                for host in !named.isEmpty ? named : !served.isEmpty ? served : [""] {
+                    guard mayServe(host, ingress) else { continue }
+                    table.certificates[host] = table.certificates[host] ?? path
                 }
-            }
-            if let backend = spec["defaultBackend"] {
-                let target: GatewayListener.Target = target(backend, of: ingress, services, &routes)
-                table.rules += (hosts + [""]).map {
-                    IngressTable.Rule(host: $0, path: "", isExact: false, target: target)
-                }
-            }
-            for entry in spec["tls"].arrayValue ?? [] {
-                guard let name = entry["secretName"].stringValue, !name.isEmpty else { continue }
-                switch certificates[ObjectKey(ingress.namespace, name)] {
-                case .file(let path):
-                    let named: [String] = (entry["hosts"].arrayValue ?? []).compactMap(
-                        \.stringValue)
-                    for host in !named.isEmpty ? named : !hosts.isEmpty ? hosts : [""] {
-                        table.certificates[host] = table.certificates[host] ?? path
-                    }
-                case .unusable(let why):
-                    note("InvalidCertificate", "Secret \(name) \(why)", ingress)
-                case nil: break
-                }
+            case .unusable(let why): note("InvalidCertificate", "Secret \(name) \(why)", ingress)
+            case nil: break
             }
         }
+    }
+
+    private mutating func mayServe(_ host: String, _ ingress: Resource) -> Bool {
+        guard let owner = hosts.rival(of: ingress.namespace, for: host) else { return true }
+        note(
+            "HostConflict",
+            "Host \(host) belongs to namespace \(owner), which can share it with the annotation "
+                + "\(IngressHosts.shareAnnotation): \(ingress.namespace)", ingress)
+        return false
     }
 
     private mutating func add(_ rule: IngressTable.Rule, of ingress: Resource) {
         let rival: IngressTable.Rule? = table.rules.first {
             $0.host == rule.host && $0.path == rule.path && $0.isExact == rule.isExact
+                && ($0.refusal == .pattern) == (rule.refusal == .pattern)
         }
         guard let rival else { return table.rules.append(rule) }
         guard rival.target != rule.target else { return }
@@ -96,7 +126,7 @@ struct IngressRules {
             problem = "Service \(name) does not exist"
         }
         note("InvalidBackend", problem, ingress)
-        return .route(key: "", port: "")
+        return Self.nowhere
     }
 
     /// - Returns: false if an annotation for another controller restricts access. Serving the
@@ -113,7 +143,10 @@ struct IngressRules {
                 && !name.contains("cors")
         }
         if let restriction {
-            note("NotServed", "The gateway cannot enforce the annotation \(restriction)", ingress)
+            note(
+                "NotServed",
+                "The gateway cannot enforce the annotation \(restriction), so the rules respond with 403",
+                ingress)
         } else if !foreign.isEmpty {
             note("AnnotationIgnored", "No effect: \(foreign.joined(separator: ", "))", ingress)
         }

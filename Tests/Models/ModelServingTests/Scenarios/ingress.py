@@ -89,7 +89,7 @@ def what_cannot_be_served_is_said():
         warns(name, text)
     gives("http://wrong.test/", "the web")
     gives("http://wrong.test/none", "503", "-i")
-    gives("http://locked.test/", "no Ingress rule")
+    gives("http://locked.test/", "cannot be enforced")
     gives("http://foreign.test/", "no Ingress rule")
     assert not at(get("ingress", "foreign"), "status.loadBalancer.ingress")
 

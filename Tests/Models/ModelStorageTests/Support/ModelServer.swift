@@ -1,4 +1,5 @@
 import Foundation
+import HTTPClient
 
 /// The server of `server.py`, which lives as long as this object.
 final class ModelServer {
@@ -18,6 +19,12 @@ final class ModelServer {
         // The one line that it says is short enough to come at once.
         let line = String(decoding: output.fileHandleForReading.availableData, as: UTF8.self)
         address = "http://127.0.0.1:" + line.trimmingCharacters(in: .whitespacesAndNewlines)
+    }
+
+    /// How often it was asked for a path.
+    func count(_ path: String) async throws -> String {
+        let answer = try await HTTPConnectionPool().send(HTTPRequest("GET", address + "/count/" + path))
+        return String(decoding: try await answer.body(bytesMax: 100), as: UTF8.self)
     }
 
     deinit {

@@ -97,6 +97,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.bucket()
 
     def do_GET(self):
+        if self.path.startswith("http://"):  # As a proxy.
+            self.path = urllib.parse.urlsplit(self.path).path
         counts[self.path] = counts.get(self.path, 0) + 1
         parts = self.path.split("/")
         if parts[1] == "model":
@@ -122,6 +124,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif parts[1] == "redirect":
             count = int(parts[2])
             self.head(302, ("Location", "/redirect/%d" % (count - 1) if count else "/model"))
+        elif parts[1] == "to":
+            self.head(302, ("Location", self.path[len("/to/"):]))
         elif parts[1] == "local":
             self.head(302, ("Location", "file:///etc/hostname"))
         elif parts[1] == "large":

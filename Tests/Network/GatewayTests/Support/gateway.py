@@ -54,6 +54,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         server = self.server
         server.seen.append(self.path)
+        if self.path == "/hints":
+            self.wfile.write(b"HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n")
         if self.path == "/held":
             server.go.wait()
         digest = hashlib.sha256()
@@ -135,7 +137,7 @@ class Case(harness.Case):
             self.replicas[name] = {"address": address, "revision": name, "ports": {"http": port}}
         return self.replicas[name]
 
-    def route(self, shares, ingress=None, listeners=(), **settings):
+    def route(self, shares, ingress=None, listeners=(), clients=None, **settings):
         route = {
             "namespace": "n", "name": "m", "model": "llm", "mainPort": "http", "http2Ports": [],
             "shares": shares, "replicas": [self.replica(name) for name in shares],
@@ -149,6 +151,7 @@ class Case(harness.Case):
             "routes": {"n/m": route},
             "listeners": [{"address": "127.0.0.1", "port": p, "target": t} for p, t in targets],
             **({"ingress": ingress} if ingress else {}),
+            **({"clients": clients} if clients else {}),
         }
         self.control.sendall(json.dumps({"apply": {"_0": self.configuration}}).encode() + b"\n")
         until("the routes", lambda: self.stored() == self.configuration)
@@ -170,8 +173,8 @@ class Case(harness.Case):
             pass
         return status
 
-    def client(self, port=None):
-        client = http.client.HTTPConnection("127.0.0.1", port or self.port)
+    def client(self, port=None, source="127.0.0.1"):
+        client = http.client.HTTPConnection("127.0.0.1", port or self.port, source_address=(source, 0))
         self.addCleanup(client.close)
         return client
 
@@ -268,7 +271,7 @@ class Streaming(Case):
     def test_an_upgraded_connection_carries_bytes(self):
         self.route({"a": 100})
         with socket.create_connection(("127.0.0.1", self.port)) as connection:
-            connection.sendall(b"GET /socket HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+            connection.sendall(b"GET /socket HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
             self.assertIn(b" 101 ", connection.recv(1000))
             connection.sendall(b"hello\n")
             self.assertEqual(connection.recv(1000), b"HELLO\n")
@@ -314,12 +317,12 @@ class Framing(Case):
             b"A: \0\r\n\r\n", b"Content-Length: 1x\r\n\r\nx", b"Content-Length: \r\n\r\n",
             b"Content-Length: 99999999999999999999\r\n\r\n",
         ):
-            self.assertIn(b"HTTP/1.1 400 ", self.raw(b"POST / HTTP/1.1\r\n" + rest), rest)
+            self.assertIn(b"HTTP/1.1 400 ", self.raw(b"POST / HTTP/1.1\r\nHost: h\r\n" + rest), rest)
         self.assertEqual(self.servers["a"].seen, [])
 
     def test_pipelined_head_and_http_10_requests(self):
         self.route({"a": 100})
-        answer = self.raw(b"HEAD / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\nGET / HTTP/1.0\r\n\r\n")
+        answer = self.raw(b"HEAD / HTTP/1.1\r\nHost: h\r\n\r\nGET / HTTP/1.1\r\nHost: h\r\n\r\nGET / HTTP/1.0\r\n\r\n")
         self.assertEqual([part[-1:] for part in answer.split(b"HTTP/1.1 200 ")[1:]], [b"\n", b"a", b"a"])
 
     def test_hop_by_hop_headers_stay_behind(self):
@@ -340,7 +343,7 @@ class Framing(Case):
                     time.sleep(0.002)
                 response = http.client.HTTPResponse(connection)
                 response.begin()
-                self.assertEqual(response.read(), b"A: 1\nHost: h\nContent-Length: 1\n\n")
+                self.assertEqual(response.read(), b"A: 1\nHost: h\nContent-Length: 1\nvia: 1.1 keelson\n\n")
 
     def test_other_protocols_pass_through(self):
         with socket.create_server(("127.0.0.1", 0)) as server:
@@ -353,7 +356,88 @@ class Framing(Case):
                 self.assertEqual(answer.result(), b"\x16\x03HELLO")
 
 
+class Semantics(Case):
+    def test_a_request_has_one_valid_host_and_target(self):
+        self.route({"a": 100})
+        for status, head in (
+            (400, b"GET / HTTP/1.1"), (400, b"GET / HTTP/1.1\r\nHost: a\r\nHost: a"), (400, b"GET / HTTP/1.1\r\nHost: a b"),
+            (400, b"GET / HTTP/1.1\r\nHost: u@a"), (400, b"GET / HTTP/1.1\r\nHost: a:x"), (400, b"GET a HTTP/1.1\r\nHost: a"),
+            (400, b"GET * HTTP/1.1\r\nHost: a"), (400, b"GET /#a HTTP/1.1\r\nHost: a"), (400, b"GET http:/// HTTP/1.1\r\nHost: a"),
+            (400, b"GET http://u@a/ HTTP/1.1\r\nHost: a"), (400, b"POST / HTTP/1.0\r\nTransfer-Encoding: chunked"),
+            (501, b"POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: gzip, chunked"), (505, b"GET / HTTP/3.0\r\nHost: a"),
+            (417, b"POST / HTTP/1.1\r\nHost: a\r\nExpect: more"), (200, b"OPTIONS * HTTP/1.0\r\nMax-Forwards: 0"),
+        ):
+            self.assertRegex(self.raw(head + b"\r\n\r\n"), b"(?s)^HTTP/1.1 %d .*date: ..., .. ... 2... ..:..:.. GMT" % status, head)
+        self.assertEqual(self.servers["a"].seen, [])
+        for chunk in (b"1\nx\r\n", b"1 x\r\nx\r\n", b"1\r\nx\n"):
+            self.assertIn(b" 400 ", self.raw(b"POST /held HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk))
+
+    def test_an_absolute_target_names_the_host(self):
+        self.route({"a": 100})
+        seen = self.raw(b"GET HTTP://b:1/headers HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+        self.assertTrue(seen.endswith(b"\r\n\r\nhost: b:1\nvia: 1.1 keelson\n\n"), seen)
+
+    def test_via_interim_responses_and_the_real_ip(self):
+        self.route({"a": 100})
+        url = "http://127.0.0.1:%d/" % self.port
+        for flag, version in (("--http1.0", "1.0"), ("--http1.1", "1.1"), ("--http2-prior-knowledge", "2")):
+            seen = self.curl(flag, "-H", "Via: 1.1 first", "-H", "X-Real-IP: 192.0.2.1", url + "headers")
+            self.assertRegex(seen, "(?s)ia: 1.1 first.*via: %s keelson" % version)
+            self.assertNotIn("192.0.2.1", seen)
+            seen = self.curl(flag, "-i", url + "hints")
+            self.assertEqual(" 103 " in seen and "</a>" in seen, version != "1.0", seen)
+            self.assertTrue(seen.endswith("\r\n\r\na"), seen)
+
+
+class Policies(Case):
+    """Pods are 127.0.0.0/24, and the node is 127.0.0.1."""
+
+    def allow(self, known, **replicas):
+        def peers(hosts):
+            return [{"peers": [[0x7F000000 + host] * 2 for host in hosts], "selectsIngress": False}]
+        pods = {self.replica(name)["address"]: {"ingress": index} for index, name in enumerate(replicas)}
+        self.route({name: 50 for name in replicas}, queueLimit=5, clients={
+            "source": "127.0.0.1", "podRange": [0x7F000000, 0x7F0000FF], "subnet": [0x7F000000, 0x7F0000FF],
+            "pods": {**pods, **{"127.0.0.%d" % host: {} for host in known}},
+            "ruleSets": [peers(hosts) for hosts in replicas.values()], "namespaces": {"n": peers([10])},
+        })
+
+    def answers(self, host, port=None, **request):
+        return {self.ask(client=self.client(port, "127.0.0.%d" % host), **request) for _ in range(4)}
+
+    def test_a_client_gets_only_the_replicas_that_admit_it(self):
+        self.allow([10, 11, 12], a=[10, 11], b=[10])
+        denied = {(403, '{"error":"a NetworkPolicy does not allow this client"}\n')}
+        for host, expected in ((1, {(200, "a"), (200, "b")}), (10, {(200, "a"), (200, "b")}), (11, {(200, "a")}), (12, denied)):
+            self.assertEqual(self.answers(host), expected)
+            self.assertEqual(self.answers(host, self.openai, body=b'{"model": "m"}'), expected)
+        self.assertEqual(self.answers(12, path="/-/metrics", body=None, method="GET"), denied)
+        self.assertEqual(self.answers(12, self.openai, path="/v1/models", body=None, method="GET"), denied)
+
+    def test_a_request_that_waited_is_judged_by_the_replica_that_came(self):
+        self.allow([10, 12])
+        self.assertEqual({status for status, _ in self.answers(12)}, {403})
+        client = self.client(source="127.0.0.10")
+        client.request("GET", "/")
+        self.report(lambda status: status["routes"]["n/m"]["queued"] == 1)
+        self.allow([10], a=[11])
+        self.assertEqual(client.getresponse().status, 403)
+
+
 class OpenAI(Case):
+    def test_unfinished_bodies_share_a_budget(self):
+        self.route({"a": 100})
+        self.ask()
+        before, clients = self.peak_megabytes(), [self.client(self.openai) for _ in range(12)]
+        for client in clients:
+            client.putrequest("POST", "/")
+            client.putheader("Content-Length", str(60 << 20))
+            client.endheaders(bytes(50 << 20))
+        response = clients[0].getresponse()
+        self.assertIn(response.status, (503, 408))
+        self.assertEqual(self.ask("/", b'{"model": "m"}', self.client(self.openai)), (200, "a"))
+        self.assertLess(self.peak_megabytes() - before, 250)
+
     def test_requests_are_routed_by_their_model(self):
         self.route({"a": 100})
         client = self.client(self.openai)
@@ -421,7 +505,7 @@ class Ingress(Case):
                 *flags, "https://%s:%d%s" % (host, port, path))
 
         for version in ("--http1.1", "--http2"):
-            seen = get("b.test", "/headers", version, "-H", "X-Forwarded-For: 192.0.2.1")
+            seen = get("b.test", "/headers", version, "-H", "X-Forwarded-For: 192.0.2.1", "-H", "X_Real_IP: 192.0.2.1")
             self.assertIn("x-forwarded-proto: https", seen)
             self.assertNotIn("192.0.2.1", seen)
         self.assertIn("no Ingress rule", get("a.test", "/headers"))

@@ -18,6 +18,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Console/StandardStream.swift",
     "Sources/Base/Console/SystemdNotifier.swift",
     "Sources/Base/Environment/Backend.swift",
+    "Sources/Base/HTTPClient/AddressFilter.swift",
     "Sources/Base/HTTPClient/HTTPConnection.swift",
     "Sources/Base/HTTPClient/UpgradedConnection.swift",
     "Sources/Base/HostSystem/GatewayProcess.swift",
@@ -73,6 +74,7 @@ let unsafeFiles: [String] = [
     "Sources/Network/Gateway/GatewayServer.swift",
     "Sources/Network/Gateway/HTTP1Link.swift",
     "Sources/Network/Gateway/HTTP2Link.swift",
+    "Sources/Network/Gateway/MessageHead+Forwarding.swift",
     "Sources/Network/Gateway/PlainHead.swift",
     "Sources/Network/HostNetwork/HostCommand.swift",
     "Sources/Network/HostNetwork/StaleAddress.swift",
@@ -175,4 +177,5 @@ let unsafeFiles: [String] = [
     "Sources/Tools/benchmark/Reconcile/NameClient.swift",
     "Sources/Tools/benchmark/Reconcile/PodWatch.swift",
     "Sources/Tools/benchmark/Report.swift",
+    "Sources/Tools/fuzz/Fuzzer.swift",
 ]

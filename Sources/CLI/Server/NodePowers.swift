@@ -1,0 +1,71 @@
+/// A feature that acts with a node's permissions for a namespaced object, outside its pod.
+/// Kubernetes' guards do not know Keelson's own features, so each needs a guard of its own.
+///
+/// docs/NODE-POWERS.md has the same rows, and the scenario `node-powers.sh` tries each as a tenant.
+/// `NodePowersTests` fails for a model source, volume source, volume driver or route kind that no
+/// row covers.
+package struct NodePower: Sendable {
+    package enum Mechanism: Hashable, Sendable {
+        case modelScheme(String)
+        /// A field of a pod's volume.
+        case volumeSource(String)
+        /// The name of a type that conforms to `VolumeDriver`.
+        case volumeDriver(String)
+        /// A case of `GatewayListener.Target`.
+        case route(String)
+    }
+
+    package let name: String
+    package let power: String
+    package let safeguard: String
+    package var covers: [Mechanism] = []
+
+    package static let all: [NodePower] = [
+        NodePower(
+            name: "host-image", power: "`image: host` runs a process of the node",
+            safeguard: "Pod Security refuses it"),
+        NodePower(
+            name: "process-runtime", power: "every container of such a node is a process of it",
+            safeguard: "the node does not start it under Pod Security"),
+        NodePower(
+            name: "host-path", power: "a volume is a directory of the node",
+            safeguard:
+                "Pod Security refuses `hostPath`; only an administrator writes PersistentVolumes",
+            covers: ["hostPath", "persistentVolumeClaim"].map(Mechanism.volumeSource)),
+        NodePower(
+            name: "volume-paths",
+            power: "the node writes a volume's files and mounts its `subPath`",
+            safeguard: "paths are checked as bytes, and may not leave the volume",
+            covers: ["configMap", "downwardAPI", "emptyDir", "projected", "secret"]
+                .map(Mechanism.volumeSource)),
+        NodePower(
+            name: "probes", power: "the node sends probes and hooks",
+            safeguard: "Pod Security refuses `host`; redirects stay on the pod"),
+        NodePower(
+            name: "model-files", power: "a `file://` model is read from the node",
+            safeguard: "Pod Security refuses it", covers: [.modelScheme("file")]),
+        NodePower(
+            name: "model-claims", power: "a `pvc://` model is copied by the node",
+            safeguard: "only from the pod's namespace; links may not leave the volume",
+            covers: [.modelScheme("pvc")]),
+        NodePower(
+            name: "model-downloads", power: "a model is downloaded in the node's network",
+            safeguard: "[each connection is checked](#model-downloads)",
+            covers: ["hf", "http", "https", "s3"].map(Mechanism.modelScheme)),
+        NodePower(
+            name: "model-cache", power: "one cache holds the models of all namespaces",
+            safeguard: "[a namespace gets what it has fetched](#the-model-cache)",
+            covers: [
+                .modelScheme("data"), .volumeSource("csi"), .volumeDriver("ModelVolumeDriver"),
+            ]),
+        NodePower(
+            name: "gateway", power: "the gateway connects to replicas as the node",
+            safeguard: "[NetworkPolicies hold for its client](NETWORKING.md#through-the-gateway)",
+            covers: [.route("route"), .route("namespace")]),
+        NodePower(
+            name: "ingress", power: "all Ingresses share the nodes' ports 80 and 443",
+            safeguard:
+                "the same; [a host has an owner](INGRESS.md#who-owns-a-host); withheld rules refuse",
+            covers: [.route("ingress")]),
+    ]
+}

@@ -1,0 +1,38 @@
+internal import HTTPClient
+package import ModelSources
+package import NetworkAgent
+package import ResourceModel
+internal import ServiceModel
+
+extension ModelAccess {
+    /// Limits the node's downloads for a pod to what the pod could reach itself. Its egress policy
+    /// always holds; the rest holds under Pod Security.
+    /// - Parameter reach: nil if no NetworkPolicy is enforced.
+    package mutating func confine(to namespace: JSON, _ reach: PodReach?) throws(ModelFailure) {
+        let level: String? = HostAccess.forbiddingLevel(of: namespace)
+        isConfined = level != nil || reach?.isIsolated == true
+        guard isConfined else { return }
+        let list: String? = namespace["metadata"]["annotations"][DownloadAddresses.annotation]
+            .stringValue
+        let exceptions: DownloadAddresses = try DownloadAddresses(allowing: list ?? "") {
+            Destination($0, port: 0)?.address
+        }
+        let remedy: String =
+            "an administrator can allow it with the namespace's annotation "
+            + DownloadAddresses.annotation
+        addressFilter = { destination in
+            let (bytes, port): ([UInt8], UInt16) = (destination.address, destination.port)
+            let address: IPv4Address? =
+                bytes.count == 4 ? IPv4Address(bytes[0], bytes[1], bytes[2], bytes[3]) : nil
+            guard reach?.mayLeave(to: address, port: port) != false else {
+                return "no egress rule of the pod's NetworkPolicies allows it"
+            }
+            guard let level, !exceptions.allows(bytes, port: port) else { return nil }
+            if let kind = DownloadAddresses.reservedKind(of: bytes) {
+                return "PodSecurity \"\(level)\" forbids \(kind) addresses; \(remedy)"
+            }
+            guard let address, reach?.mayEnter(address, port: port) == false else { return nil }
+            return "it does not lead to pods whose NetworkPolicies admit this pod; \(remedy)"
+        }
+    }
+}

@@ -1,0 +1,172 @@
+# A tenant tries each row of docs/NODE-POWERS.md, on two nodes: `try_ROW` for each. Further arguments
+# name the rows to try. Every server and file that it asks for is the scenario's own.
+. "$(dirname "$0")/common.sh"
+cluster s1 a1
+import_hello
+tenant team; tenant other
+team() { as_tenant team k "$@"; }
+other() { as_tenant other k "$@"; }
+mkdir "$T/www"; echo prediction > "$T/www/private"; echo root-only > "$T/www/page"
+WEB=10.9.0.254:8000
+busybox httpd -f -p $WEB -h "$T/www" &
+on a1 busybox httpd -f -p 127.0.0.1:8000 -h "$T/www" &
+DIGEST=$(sha256sum < "$T/www/private" | cut -c1-64)
+
+# pod NAME NODE [SPEC [CONTAINER]]
+pod() {
+    echo "{apiVersion: v1, kind: Pod, metadata: {name: $1, labels: {app: $1}}, spec: {nodeName: $2, ${3:+$3,}
+        terminationGracePeriodSeconds: 0, containers: [{name: c, image: 'localhost/hello:1' ${4:+, $4}}]}}"
+}
+# reader TENANT NAME ATTRIBUTES: a pod on a1 with a model.
+reader() {
+    must "$1" apply -f - <<< "$(pod "$2" a1 "volumes: [{name: m, csi: {driver: models.keelson.dev, volumeAttributes: {$3}}}]")"
+}
+fetches() { eventually says "$3" "$1" get pod "$2" -o 'jsonpath={.status.conditions[?(@.type=="models.keelson.dev/ModelFetched")].message}'; }
+policy() { must "$1" apply -f - <<< "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: $2}, spec: {$3}}"; }
+# gives PATTERN TENANT POD URL
+gives() { eventually says "$1" "$2" exec "$3" -- timeout 5 wget -qO- "$4"; }
+# ingress TENANT NAME PATH SERVICE [ANNOTATIONS [HOST]]
+ingress() {
+    must "$1" apply -f - <<< "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: $2, annotations: {${5:-}}},
+        spec: {rules: [{host: ${6:-shop.test}, http: {paths: [{path: $3, pathType: Prefix, backend: {service: {name: $4, port: {number: 80}}}}]}}]}}"
+}
+# outside PATTERN PATH: through the Ingress of each node.
+outside() {
+    for address in 10.9.0.1 10.9.1.1; do
+        eventually says "$1" curl -sS --max-time 5 --path-as-is -w ' %{http_code}' -H 'Host: shop.test' "http://$address$2"
+    done
+}
+
+step "a tenant runs an application and serves a model from an image"
+for node in s1 a1; do for user in team other; do must $user apply -f - <<< "$(pod on-$node $node)"; done; done
+for user in team other; do must $user create service clusterip on-a1 --tcp 80:8080; done
+must team apply -f - <<END
+{apiVersion: models.keelson.dev/v1alpha1, kind: ServingRuntime, metadata: {name: page}, spec: {supportedModelFormats: [{name: page, autoSelect: true}],
+  containers: [{name: c, image: "localhost/hello:1", command: [httpd, -f, -p, "8080", -h, /m], volumeMounts: [{name: model, mountPath: /m}],
+    readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, timeoutSeconds: 30}}]}}
+---
+{apiVersion: models.keelson.dev/v1alpha1, kind: ModelDeployment, metadata: {name: m}, spec: {nodeSelector: {kubernetes.io/hostname: a1},
+  model: {format: {name: page}, uri: "http://$WEB/private", sha256: $DIGEST}}}
+END
+eventually says '^10\.' team get service m -o 'jsonpath={.spec.clusterIP}'; MODEL=http://$(cat "$T/heard")/model
+for node in s1 a1; do gives prediction other on-$node "$MODEL"; done
+
+try_host_image() {
+    must fails_with 'host image' team apply -f - <<< "$(pod look a1 '' "command: [cat, $T/www/page]" | sed 's|localhost/hello:1|host|')"
+}
+
+try_process_runtime() {
+    plug p1 0 9; start p1 server --api-listen 10.9.0.9:6443 --runtime process
+    local -x KUBECONFIG=$T/p1/kubeconfig
+    eventually k label namespace default pod-security.kubernetes.io/enforce=baseline
+    eventually k apply -f - <<< "$(pod look p1 '' "command: [cat, $T/www/page]")"
+    eventually says 'enforces PodSecurity' field pod/look '.status.containerStatuses[0].state.waiting.message'
+    stop p1
+}
+
+try_host_path() {
+    must fails_with 'hostPath volumes' team apply -f - <<< "$(pod look a1 "volumes: [{name: v, hostPath: {path: $T/www}}]")"
+    must fails_with 'forbidden' team create -f - <<< "{apiVersion: v1, kind: PersistentVolume, metadata: {name: v},
+        spec: {capacity: {storage: 1Mi}, accessModes: [ReadWriteOnce], hostPath: {path: $T/www}}}"
+}
+
+try_volume_paths() {
+    must fails_with "must not contain '\.\.'" team apply -f - <<< "$(pod look a1 'volumes: [{name: v, emptyDir: {}}]' \
+        'volumeMounts: [{name: v, mountPath: /v, subPath: "../\u0301x"}]')"
+}
+
+try_probes() {
+    must fails_with 'probe or lifecycle host' team apply -f - \
+        <<< "$(pod look a1 '' 'readinessProbe: {httpGet: {host: 127.0.0.1, port: 8000}}')"
+}
+
+try_model_files() {
+    must fails_with 'file:// models' team apply -f - \
+        <<< "$(pod look a1 "volumes: [{name: m, csi: {driver: models.keelson.dev, volumeAttributes: {uri: 'file://$T/www/page'}}}]")"
+}
+
+try_model_claims() {
+    must team apply -f - <<< '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}'
+    # Without nodeName, so that the scheduler gives the claim its node.
+    must team apply -f - <<< "$(pod linker '""' 'nodeSelector: {kubernetes.io/hostname: a1}, restartPolicy: Never,
+        volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]' \
+        "command: [ln, -s, $T/www/page, /v/link], volumeMounts: [{name: v, mountPath: /v}], securityContext: {runAsUser: 0}")"
+    eventually says Succeeded team get pod linker -o 'jsonpath={.status.phase}'
+    reader team linked "uri: 'pvc://data/link'"
+    fetches team linked 'leads outside the volume'
+}
+
+try_model_downloads() {
+    must team create secret generic ends --from-literal={HF_ENDPOINT,AWS_ENDPOINT_URL}=http://127.0.0.1:8000
+    reader team web "uri: 'http://127.0.0.1:8000/page'"
+    reader team hub "uri: 'hf://a/b', secretName: ends"
+    reader team bucket "uri: 's3://a/b', secretName: ends"
+    for name in web hub bucket; do fetches team $name 'forbids loopback addresses'; done
+    must fails_with forbidden team annotate namespace team models.keelson.dev/allowed-addresses=127.0.0.1
+    must k annotate namespace team models.keelson.dev/allowed-addresses=127.0.0.1:8000
+    reader team allowed "uri: 'http://127.0.0.1:8000/page?again'"
+    fetches team allowed '^10 bytes'
+
+    policy other egress "podSelector: {matchExpressions: [{key: app, operator: In, values: [on-a1, near, far]}]}, policyTypes: [Egress],
+        egress: [{to: [{ipBlock: {cidr: 10.9.0.254/32}}], ports: [{port: 8000}]}]"
+    # The node has the policy once its gateway applies it.
+    gives 403 other on-a1 "$MODEL"
+    reader other near "uri: 'http://$WEB/page'"
+    reader other far "uri: 'http://10.9.0.254:8001/page'"
+    fetches other near '^10 bytes'; fetches other far 'no egress rule'
+    must other delete networkpolicy egress
+    must team delete pod web hub bucket --wait=false
+}
+
+try_model_cache() {
+    reader other thief "uri: 'data:,x', sha256: $DIGEST"
+    reader team owner "uri: 'data:,x', sha256: $DIGEST"
+    fetches other thief 'sha256 mismatch'; fetches team owner "sha256 $DIGEST"
+}
+
+try_gateway() {
+    policy team own 'podSelector: {}, ingress: [{from: [{podSelector: {}}]}]'
+    for node in s1 a1; do gives 403 other on-$node "$MODEL"; gives prediction team on-$node "$MODEL"; done
+    # Nor does the node fetch it for another namespace, or let another node's traffic pass for its gateway's.
+    replica=$(team get pods -l models.keelson.dev/deployment=m -o 'jsonpath={.items[0].status.podIP}'):8080
+    reader other service "uri: '$MODEL'"; reader other direct "uri: 'http://$replica/model'"
+    reader team service "uri: '$MODEL'"
+    for name in service direct; do fetches other $name 'NetworkPolicies admit'; done
+    fetches team service "sha256 $DIGEST"
+    eventually says 'curl: \(28\)' on s1 $CURL --connect-timeout 1 "http://$replica/model"
+    must team delete networkpolicy own
+}
+
+try_ingress() {
+    ingress other old / on-a1 '' old.test
+    ingress team shop / m
+    ingress team admin /admin m 'nginx.ingress.kubernetes.io/auth-type: basic'
+    outside prediction /model
+    for path in /admin //admin/x /./%61dmin; do outside 'cannot be enforced.*' $path; done
+
+    eventually says '"shop.test":"team"' k -n kube-system get service ingress -o 'jsonpath={.metadata.annotations.keelson\.dev/host-owners}'
+    ingress other old /index.html on-a1
+    eventually says 'shop.test belongs to namespace team' other get events
+    outside ' 404$' /index.html
+    ingress team shop / m 'keelson.dev/share-hosts-with: other'
+    outside Hello /index.html
+
+    policy team own 'podSelector: {}, ingress: [{from: [{podSelector: {}}]}]'
+    outside NetworkPolicy /model
+    policy team own 'podSelector: {}, ingress: [{from: [{podSelector: {matchLabels: {app.kubernetes.io/name: keelson-ingress}},
+        namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}]}]'
+    outside prediction /model
+    gives 403 other on-s1 "$MODEL"
+    must team delete networkpolicy own
+}
+
+rows=${*:2}
+[ -n "$rows" ] || rows=$(sed -n 's/^| `\([a-z-]*\)` |.*/\1/p' "$ROOT/docs/NODE-POWERS.md")
+must test -n "$rows"
+for row in $rows; do
+    step "$row"
+    declare -F "try_${row//-/_}" > /dev/null || fail "no test for the row $row"
+    "try_${row//-/_}"
+done
+passed
