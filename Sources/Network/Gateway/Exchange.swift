@@ -73,8 +73,17 @@ package final class Exchange {
     func takeReplica() -> Bool {
         let steering: RouteBalancer.Steering =
             route.observer?.steering(for: request) ?? RouteBalancer.Steering()
-        guard let next = route.balancer.choose(port: port, avoiding: avoided, steering) else {
-            return false
+        let denied: [String] =
+            request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
+        guard let next = route.balancer.choose(port: port, avoiding: avoided + denied, steering)
+        else {
+            // With a concurrency limit, a replica that it may reach can be busy.
+            let mayWait: Bool =
+                route.balancer.route.concurrencyLimit != nil
+                && denied.count < route.balancer.route.replicas.count
+            guard !denied.isEmpty, avoided.isEmpty, !mayWait else { return false }
+            fail(403, RequestOrigin.refusal)
+            return true
         }
         if isQueued { route.dequeue(self) }
         (choice, isQueued) = (next, false)
@@ -142,6 +151,7 @@ package final class Exchange {
                 self.report(.overdue, at: .now())
             }
         }
+        stream.onInterim = { [weak self] in self?.client?.send(interim: $0) }
         // Many small servers cannot read a chunked body.
         if requestTrailers?.isEmpty == true, request.hasBody, !request.isGRPC,
             !request.hasLength
@@ -150,9 +160,16 @@ package final class Exchange {
         }
         stream.send(head: request)
         for piece in kept ?? [] { stream.send(body: piece) }
-        if keptBytes > Self.keptBytesMax { kept = nil }
+        trimKept()
         if let requestTrailers { stream.finish(trailers: requestTrailers) }
         client.setReading(requestTrailers != nil || stream.isWritable)
+    }
+
+    private func trimKept() {
+        guard let count = kept?.count else { return }
+        // However small a piece is, it holds a read buffer.
+        let bytes: Int = keptBytes + max(0, count - 1) * 2_048
+        if keptBytes > Self.keptBytesMax || request.origin?.body.keep(bytes) == false { kept = nil }
     }
 
     private func retry(avoiding avoids: Bool, or message: String) {
@@ -185,7 +202,7 @@ package final class Exchange {
                 if keptBytes > Self.waitingBytesMax { client?.setReading(false) }
                 return
             }
-            if keptBytes > Self.keptBytesMax { kept = nil }
+            trimKept()
             upstream.send(body: piece)
             if !upstream.isWritable { client?.setReading(false) }
         case .end(let trailers):
@@ -208,6 +225,7 @@ package final class Exchange {
                 return fail(502, "the backend switched protocols unasked")
             }
             status = head.status
+            if kept == nil { request.origin?.body.release() }
             outcome = FinishedRequest.Outcome(of: head)
             if let choice, let field = route.revisionFields[choice.revision] {
                 head.fields.append(field)
