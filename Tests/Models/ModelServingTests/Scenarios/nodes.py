@@ -8,7 +8,7 @@ import subprocess
 import threading
 import time
 
-from serving import SCRATCH, Served, apply, k, run, runtime, same, until
+from serving import SCRATCH, Served, apply, k, patch, run, runtime, same, until
 
 NODES = ["s1", "a1", "a2"]
 
@@ -64,8 +64,11 @@ def rollouts_scaling_a_drain_and_a_new_gateway_lose_no_request():
             model.change(replicas=replicas)
             until(lambda wanted=replicas: len(model.settled().pods()) == wanted)
         node = model.pods()[0]["spec"]["nodeName"]
-        k("drain", node, "--ignore-daemonsets")
-        k("uncordon", node)
+        patch("node/" + node, {"spec": {"unschedulable": True}})
+        for pod in model.pods():
+            if pod["spec"]["nodeName"] == node:
+                k("delete", "pod", pod["metadata"]["name"])
+        patch("node/" + node, {"spec": {"unschedulable": False}})
         with open(f"{SCRATCH}/a1/node/gateway/pid") as file:
             gateway = int(file.read())
         os.kill(gateway, signal.SIGTERM)
