@@ -71,7 +71,7 @@ must k snapshot save "$T/loopback.snapshot"
 must k snapshot save "$T/named.snapshot" --kubeconfig "$DATA/kubeconfig"
 must says 'no server is running in the directory' k snapshot save "$T/none" --kubeconfig "$T/kubeconfig"
 must says 'absent: no such file' k member list --kubeconfig "$DATA/absent"
-must says 'cannot listen on 127.0.0.1:6443: Address already in use' k up --runtime process --data-dir "$T/second"
+must says 'cannot listen on 127.0.0.1:6443: [Aa]ddress already in use' k up --runtime process --data-dir "$T/second"
 node_port=$(field service/outer '.spec.ports[0].nodePort')
 
 step "a restore by root belongs to the directory's owner"

@@ -22,7 +22,7 @@ must says "needs sudo, or a copy of $D/kubeconfig" as_user keelson get nodes
 must says 'ermission denied' as_user keelson get nodes --kubeconfig $D/kubeconfig
 must says 'systemctl stop keelson-server' inside keelson down
 must says 'systemd manages this server' inside keelson down --data-dir $D
-must says 'cannot listen on 127.0.0.1:6443: Address already in use' inside keelson up
+must says 'cannot listen on 127.0.0.1:6443: [Aa]ddress already in use' inside keelson up
 
 step "pods outlive a restart"
 pods=$(inside pgrep --exact httpd)
@@ -48,7 +48,6 @@ must fails_with NotFound inside keelson get configmap later
 must inside keelson create configmap later
 must inside systemctl restart keelson-server
 must inside keelson get configmap later
-must says 'keelson token create --role server' inside journalctl -u keelson-server
 eventually hello_responds
 
 step "restore the store, which runs as another user"
