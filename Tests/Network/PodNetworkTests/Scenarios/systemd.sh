@@ -63,7 +63,7 @@ step "an upgrade stops nothing; a removal stops everything and keeps the data"
 must inside dpkg --install /tmp/keelson.deb
 must inside systemctl is-active keelson-server
 must inside dpkg --remove keelson
-eventually not inside pgrep 'keelson|containerd|pause|httpd'
+eventually not says 'keelson|containerd|pause|httpd' inside ps -e -o comm=
 must fails_with 'does not exist' inside ip link show kbr0
 must not says keelson inside ls /etc/systemd/system/multi-user.target.wants
 must inside test -d $D/member
