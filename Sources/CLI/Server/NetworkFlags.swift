@@ -103,6 +103,7 @@ extension NodeSettings {
         var settings: NodeSettings = self
         settings.currentAddress = { "\(network.nodeAddress())" }
         settings.apiPort = network.hasAPIServer ? network.apiPort : nil
+        settings.servesLoadBalancers = network.network.mode == .pod
         settings.resolverFile = network.resolvConf
         settings.clusterDNS = "\(network.network.dnsAddress)"
         // In loopback mode port 443 needs root, and all clusters of a machine share the address.

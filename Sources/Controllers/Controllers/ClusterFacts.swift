@@ -26,7 +26,10 @@ package struct ClusterFacts: Sendable {
         ]
         switch network.mode {
         case .loopback: return common
-        case .pod: return common + [NodeSubnetPlanner(network: network), LoadBalancerPlanner()]
+        case .pod:
+            return common + [
+                NodeSubnetPlanner(network: network), LoadBalancerPlanner(apiPort: apiPort),
+            ]
         }
     }
 }

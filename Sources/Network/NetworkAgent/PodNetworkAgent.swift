@@ -37,6 +37,7 @@ actor PodNetworkAgent {
     /// Rules written before that would lift the isolation that the last server left.
     private var knowsPolicies: Bool = false
     private var peers: [IPv4Range: IPv4Address] = [:]
+    private var reserved: [IPv4Address: ReservedPorts] = [:]
 
     /// What the machine has been given; nil where that is unknown.
     private var prepared: NodeNetwork?
@@ -80,6 +81,7 @@ actor PodNetworkAgent {
     func follow(nodes: [Resource]) {
         var own: IPv4Range?
         var others: [IPv4Range: IPv4Address] = [:]
+        var ports: [IPv4Address: ReservedPorts] = [:]
         for node in nodes {
             guard let range = IPv4Range(cidr: node.json["spec"]["podCIDR"].stringValue ?? "") else {
                 continue
@@ -92,6 +94,10 @@ actor PodNetworkAgent {
             let entry: JSON? = node.json["status"]["addresses"].arrayValue?.first {
                 $0["type"] == "InternalIP"
             }
+            if let address = IPv4Address(entry["address"].stringValue ?? "") {
+                ports[address] = ReservedPorts(
+                    annotation: node.annotation(ReservedPorts.annotation))
+            }
             if node.name == settings.nodeName {
                 own = range
             } else if let address = IPv4Address(entry["address"].stringValue ?? ""),
@@ -102,8 +108,10 @@ actor PodNetworkAgent {
         }
         // While its Node is deleted and registered again, the node keeps serving its pods.
         let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
-        guard own ?? subnet != subnet || others != peers || hasMoved else { return }
-        (subnet, peers) = (own ?? subnet, others)
+        guard own ?? subnet != subnet || others != peers || ports != reserved || hasMoved else {
+            return
+        }
+        (subnet, peers, reserved) = (own ?? subnet, others, ports)
         wake.yield()
     }
 
@@ -201,7 +209,9 @@ actor PodNetworkAgent {
         }
         var isolation: PodIsolation? = self.isolation
         isolation?.gateways = Set(peers.keys.map { $0.address(at: 1) })
-        try await install(ServiceRules(records(services, node), on: node, isolation: isolation))
+        try await install(
+            ServiceRules(
+                records(services, node), on: node, isolation: isolation, reserved: reserved))
         do throws(HostFailure) {
             try await names.publish(on: node.gateway)
         } catch {

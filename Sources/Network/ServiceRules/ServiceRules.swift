@@ -30,6 +30,7 @@ package struct ServiceRules: Sendable {
     private static let destination: String = "ip daddr . meta l4proto . th dport"
 
     private let node: NodeNetwork
+    private let reserved: [IPv4Address: ReservedPorts]
     /// Verdicts by destination. The first Service to claim a destination keeps it.
     private var addresses: [String: String] = [:]
     private var nodePorts: [String: String] = [:]
@@ -37,9 +38,13 @@ package struct ServiceRules: Sendable {
     private var filtered: [String: String] = [:]
 
     /// - Parameter isolation: nil while the cluster has no NetworkPolicy.
-    package init(_ services: [ServiceRecord], on node: NodeNetwork, isolation: PodIsolation? = nil)
-    {
+    /// - Parameter reserved: by the address of each node.
+    package init(
+        _ services: [ServiceRecord], on node: NodeNetwork, isolation: PodIsolation? = nil,
+        reserved: [IPv4Address: ReservedPorts] = [:]
+    ) {
         self.node = node
+        self.reserved = reserved
         for service in services {
             guard case .virtual(let address) = service.form,
                 node.cluster.services.contains(address)
@@ -71,6 +76,9 @@ package struct ServiceRules: Sendable {
         let nodePort: UInt16? = exposure.nodePorts[port.name]
         let externalIPs: [IPv4Address] = (exposure.loadBalancerIPs + exposure.externalIPs).filter {
             !$0.isLoopback && !node.cluster.services.contains($0)
+                // The status may still list a node for the ports that the Service had before.
+                && reserved[$0]?.contains(ReservedPorts.name(port.number, port.protocol.rawValue))
+                    != true
         }
         guard nodePort != nil || !externalIPs.isEmpty else { return }
         var outside: String? = inside

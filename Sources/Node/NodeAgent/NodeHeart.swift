@@ -1,10 +1,12 @@
 internal import APIClient
+internal import HostSystem
 internal import Logging
 internal import Planning
 internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
+internal import ServiceModel
 
 /// Registers the node and keeps it alive in the eyes of the cluster: a Lease that is renewed,
 /// and a status that says what the machine has and can do.
@@ -90,12 +92,32 @@ struct NodeHeart {
                     ],
                 ], at: ObjectClient.Address(.node))
         }
+        // Before the node is ready, and so before a Service can take one.
+        if let ports = listeningPorts()?.annotation,
+            ports != node["metadata"]["annotations"][ReservedPorts.annotation].stringValue ?? ""
+        {
+            node = try await client.patch(
+                address, ["metadata": ["annotations": [ReservedPorts.annotation: .string(ports)]]])
+        }
         let status = status(of: node, runtime, await pressure?.signals ?? [])
         guard status != node["status"] else { return }
         node["status"] = status
         var statusAddress = address
         statusAddress.subresource = "status"
         _ = try await client.update(node, at: statusAddress)
+    }
+
+    private func listeningPorts() -> ReservedPorts? {
+        guard settings.servesLoadBalancers, let own = IPv4Address(settings.address) else {
+            return nil
+        }
+        var ports: ReservedPorts = ReservedPorts()
+        for table in ["tcp", "tcp6", "udp", "udp6"] {
+            for line in (HostFiles.text("/proc/net/" + table) ?? "").utf8.split(separator: 0x0A) {
+                ports.add(socket: Substring(line), table.hasPrefix("tcp") ? .tcp : .udp, at: own)
+            }
+        }
+        return ports
     }
 
     private func status(

@@ -17,6 +17,8 @@ package struct NodeSettings: Sendable {
     package var resolverFile: String? = nil
     /// The port of this machine's API server; nil on an agent.
     package var apiPort: UInt16? = nil
+    /// Whether Services can take ports of the node's address, as they can in the pod network.
+    package var servesLoadBalancers: Bool = false
     /// The name of the built-in pause image.
     package var pauseImage: String = ""
     /// Processors, in whole ones.

@@ -57,6 +57,20 @@ import Testing
         #expect(text.contains("warn Service n/b PortInUse") && !text.contains("status Service n/b"))
     }
 
+    @Test(arguments: [6_443, 2_380, 10_250, 7_443, 22] as [Int64])
+    func `a load balancer gets no port of the cluster or of a program`(port: Int64) {
+        var listening = node("x")
+        listening["metadata"]["annotations"] = ["keelson.dev/listening-ports": "22/TCP,53/UDP"]
+        let spec: JSON = [
+            "type": "LoadBalancer", "ports": [["port": 53], ["port": .integer(port)]],
+        ]
+        let text = plan(LoadBalancerPlanner(apiPort: 7_443), service("a", spec), among: [listening])
+        #expect(text.contains("warn Service n/a PortInUse") && !text.contains("192.0.2.9"))
+        let both = plan(
+            LoadBalancerPlanner(apiPort: 7_443), service("a", spec), among: [listening, node("y")])
+        #expect(both.contains("192.0.2.9") == (port == 22))
+    }
+
     @Test func `a field that no mode honours is warned of`() {
         let spec: JSON = ["type": "LoadBalancer", "loadBalancerIP": "192.0.2.9"]
         let text = plan(ServiceFieldPlanner(mode: .pod), service("a", spec), among: [])

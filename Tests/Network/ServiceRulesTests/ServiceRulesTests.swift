@@ -39,6 +39,23 @@ import Testing
                     + "750000-999999 : 10.244.0.4 . 8080 }"))
     }
 
+    @Test(arguments: [
+        ("00000000:0050 00000000:0000 0A", true), ("0201A8C0:0050 00000000:0000 0A", true),
+        ("00000000000000000000000000000000:0050 0:0000 0A", true),
+        ("0100007F:0050 00000000:0000 0A", false), ("0201A8C0:0050 0101A8C0:9000 01", false),
+        ("00000000000000000000000001000000:0050 0:0000 0A", false),
+    ])
+    func `no rule takes a port on which a node listens`(socket: String, isReserved: Bool) {
+        var ports = ReservedPorts()
+        ports.add(socket: "   0: \(socket) 00000000:00000000", .tcp, at: node.address)
+        var service = web(["10.244.0.2"])
+        service.exposure.loadBalancerIPs = [node.address]
+        let reserved = [node.address: ReservedPorts(annotation: ports.annotation)]
+        let script = ServiceRules([service], on: node, reserved: reserved).ruleset.script(
+            replacing: nil)
+        #expect(script.contains("192.168.1.2 . tcp . 80") != isReserved)
+    }
+
     @Test func `no text of a user reaches nft`() {
         var service = web(["10.244.0.2"])
         let text = "x\"; flush ruleset #"

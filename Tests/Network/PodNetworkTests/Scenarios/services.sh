@@ -81,6 +81,18 @@ patch '{"loadBalancerSourceRanges": ["10.244.0.0/16"]}'
 eventually says 'timed out|Timeout' on outside $CURL --max-time 1 http://192.0.2.2
 must says '^[ab] ' on c $CURL http://192.0.2.2
 
+step "a LoadBalancer takes no port of the cluster, and none on which the machine listens"
+python3 -m http.server --directory "$HERE" 2222 > /dev/null 2>&1 &
+eventually says '2222/TCP' k get nodes -o yaml
+for port in 6443 2222; do
+    must k create service loadbalancer "port$port" --tcp "$port"
+    eventually says "PortInUse.*$port/TCP" k get events
+    must says '<pending>' k get service "port$port"
+done
+must on outside $CURL http://192.0.2.2:2222/
+must k delete service port6443 port2222
+kill $!
+
 step "a pod reaches itself, and a UDP client follows the endpoints"
 endpoints 10.244.0.201
 eventually says '^a$' reached
