@@ -424,6 +424,9 @@ benchmark-operator: ## Measures the example operator beside one written with kop
 	    --websites .build/release/websites --kopf $(TOOLS)/kopf $(OBJECTS)
 
 NODES ?= 100 1000
+benchmark-fairness: $(if $(KEELSON),,keelson) ## Measures one user's latency while another floods the API
+	/usr/bin/python3 -B Sources/Tools/benchmark/Scale/fairness.py --keelson '$(PROGRAM)'
+
 benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates nodes with 30 pods each, beside stock Kubernetes (NODES=counts)
 	/usr/bin/python3 Sources/Tools/benchmark/Scale/scale.py --keelson '$(PROGRAM)' --tools $(TOOLS) $(NODES)
 

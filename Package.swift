@@ -79,7 +79,7 @@ let base: [Module] = [
     module(.base, "Wire", .vocabulary, "Primitives", hot: true),
     module(.base, "JSONModel", .vocabulary, "Primitives", hot: true),
     module(.base, "HostSystem", .library, "CProcess Primitives", release: "-Osize"),
-    module(.base, "Certificates", .library, "CCrypto Primitives"),
+    module(.base, "Certificates", .library, "CCrypto CTLS Primitives"),
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
@@ -191,6 +191,14 @@ let api: [Module] = [
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
     module(.api, "AdmissionControl", .pure, "CEL ResourceModel", release: "-Osize"),
     module(.api, "Authorization", .pure, "Primitives ResourceModel"),
+    module(.api, "FlowControl", .pure, "Authorization Primitives ResourceModel"),
+    module(.api, "FlowControlTests", .tests, "Authorization FlowControl Primitives ResourceModel"),
+    module(
+        .api, "OpenIDConnect", .pure,
+        "Authorization CEL Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .api, "OpenIDConnectTests", .tests, "Authorization Manifests OpenIDConnect ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
     module(.api, "Kinds", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
@@ -207,9 +215,9 @@ let api: [Module] = [
         .api, "APIServer", .library,
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
-        Environment HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore NIOPosix
-        ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
-        ZoneDatabase
+        Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
+        NIOPosix ObjectCoding OpenIDConnect Patching Primitives ResourceModel ServiceModel
+        StoreModel TimeZones Transport ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
@@ -225,8 +233,8 @@ let api: [Module] = [
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix Primitives
-        ResourceModel Storage StoreModel Transport
+        APIServer Authorization Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix
+        Primitives ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
     module(
@@ -486,12 +494,13 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIClient APIServer ArgumentParser BackupArchive BackupPolicies BackupService CBuildInfo
-        Certificates Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient
-        EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
-        MachineInspection ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
-        NameServer NetworkAgent NodeAgent Planning PodModel Primitives Reconciliation ResourceModel
-        Runtimes ServiceModel Storage StoreCommands StoreModel Transport Wire
+        APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
+        CBuildInfo Certificates Console Containerd Controllers Encryption Environment EtcdAPI
+        EtcdClient EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging
+        MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning ModelSources
+        ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning PodModel
+        Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        StoreModel Transport Wire
         """,
         release: "-Onone"),
     module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
@@ -517,10 +526,10 @@ let cli: [Module] = [
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser BackupPolicies ClusterAccess Console Containerd Describing Drafting
-        EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds MachineChecks
-        MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching Planning
-        Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport Wire
+        APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
+        Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds
+        MachineChecks MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching
+        Planning Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

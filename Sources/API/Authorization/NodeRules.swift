@@ -74,7 +74,12 @@ package enum NodeRules {
         toWriting object: JSON, old: JSON?, resource: String, namespace: String, node: String
     ) -> String? {
         let name: String = object["metadata"]["name"].stringValue ?? ""
+        let changesOwners: Bool =
+            object["metadata"]["ownerReferences"] ?? [] != old["metadata"]["ownerReferences"] ?? []
         switch resource {
+        case "/nodes" where changesOwners, "/persistentvolumes" where changesOwners:
+            // The garbage collector would delete it, and a new Node has no taints.
+            return "node \(GoText.quoted(node)) is not allowed to modify ownerReferences"
         case "/nodes", "storage.k8s.io/csinodes":
             guard name == node else { return "node \(GoText.quoted(node)) may only write itself" }
             return resource == "/nodes" ? objection(toNode: object, old: old) : nil
@@ -82,7 +87,11 @@ package enum NodeRules {
             let isSame: Bool = ["labels", "ownerReferences"].allSatisfy {
                 object["metadata"][$0] == old["metadata"][$0]
             }
-            return isSame ? nil : "a node may not change the labels or owners of a pod"
+            guard old != nil else { return "a node may not create pods" }
+            guard isSame else { return "a node may not change the labels or owners of a pod" }
+            let claims: [String] = ["resourceClaimStatuses", "extendedResourceClaimStatus"]
+            return claims.first { object["status"][$0] != old["status"][$0] }
+                .map { "a node may not change the status.\($0) of a pod" }
         case "coordination.k8s.io/leases":
             let holders: [JSON] = namespace == "kube-node-lease" ? [] : [object, old ?? object]
             let isOwn: Bool =
@@ -144,17 +153,14 @@ package enum NodeRules {
 
     private static func objection(toNode node: JSON, old: JSON?) -> String? {
         let fixed: [String] =
-            ["podCIDR", "podCIDRs"] + (old == nil ? [] : ["taints", "unschedulable"])
+            ["podCIDR", "podCIDRs", "configSource"]
+            + (old == nil ? [] : ["taints", "unschedulable"])
         if let field = fixed.first(where: { node["spec"][$0] != old["spec"][$0] }) {
             return "a node may not set its spec.\(field)"
         }
         let labels: [JSON?] = [node["metadata"]["labels"], old["metadata"]["labels"]]
         for label in labels.flatMap({ $0.objectValue?.members ?? [] }).map(\.name) {
-            let domain: String = "." + label.prefix { $0 != "/" }
-            let isReserved: Bool = ["node-restriction", "node-role"].contains {
-                domain.hasSuffix(".\($0).kubernetes.io")
-            }
-            if isReserved, labels[0][label] != labels[1][label] {
+            if isReserved(label: label), labels[0][label] != labels[1][label] {
                 return "a node may not set its label \(label)"
             }
         }

@@ -10,6 +10,12 @@ package struct KindExtension: Sendable {
     package var needsPodPermission: @Sendable (_ object: JSON, _ old: JSON?) -> String? = { _, _ in
         nil
     }
+    /// Whether a node's gateway writes this Lease about that Service. Nodes write no other Lease but
+    /// their heartbeat.
+    package var isGatewayReport:
+        @Sendable (_ lease: JSON, _ service: JSON, _ node: String) -> Bool = {
+            _, _, _ in false
+        }
 
     package init() {}
 

@@ -84,6 +84,26 @@ package struct CertificateAuthority: Sendable {
         return Identity(certificate: try issued.pem, key: try own.pem)
     }
 
+    /// Signs a certificate, never a CA's, for the subject, key and alternative names of a request.
+    /// - Parameters usages, extendedUsages: as `x509v3_config` names them.
+    package func sign(
+        _ request: SigningRequest, usages: [String], extendedUsages: [String], validity: Validity
+    ) throws(CertificateError) -> String {
+        let names: String? = request.alternativeNames.map { bytes in
+            "DER:" + bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        }
+        let extensions: [(name: String, value: String)] = [
+            ("basicConstraints", "critical,CA:FALSE"),
+            ("keyUsage", usages.isEmpty ? "" : "critical," + usages.joined(separator: ",")),
+            ("extendedKeyUsage", extendedUsages.joined(separator: ",")),
+            ("subjectAltName", names ?? ""),
+        ]
+        return try X509Certificate(
+            for: .requested(request), serial: Self.randomSerial, validity: validity,
+            extensions: extensions.filter { !$0.value.isEmpty }, issuer: certificate, signer: key
+        ).pem
+    }
+
     /// An intermediate certificate by which clients that trust this CA trust what `other` signs.
     package func crossSign(
         _ other: CertificateAuthority, serial: UInt64, validity: Validity

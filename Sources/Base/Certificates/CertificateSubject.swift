@@ -22,7 +22,12 @@ package struct CertificateSubject: Sendable, Equatable {
     package init(certificate: Bytes) throws(CertificateError) {
         var fields = try Self.validityAndSubject(of: certificate)
         _ = try fields.next()
-        var names = try fields.next(DER.Tag.sequence).inside
+        try self.init(name: fields.next(DER.Tag.sequence).inside)
+    }
+
+    /// Reads the inside of an X.501 Name.
+    init(name: DERReader) throws(CertificateError) {
+        var names: DERReader = name
         self.init(commonName: "")
         while !names.isAtEnd {
             var parts = try names.next(DER.Tag.set).inside

@@ -12,6 +12,7 @@ final class X509Certificate: @unchecked Sendable {
         case new(CertificateSubject, SigningKey)
         /// The subject and public key of an existing certificate.
         case same(as: X509Certificate)
+        case requested(SigningRequest)
     }
 
     private let handle: OpaquePointer
@@ -87,6 +88,20 @@ final class X509Certificate: @unchecked Sendable {
         case .same(let other):
             guard unsafe X509_set_subject_name(handle, X509_get_subject_name(other.handle)) == 1,
                 unsafe X509_set_pubkey(handle, X509_get0_pubkey(other.handle)) == 1
+            else { throw .malformed }
+        case .requested(let request):
+            let name: OpaquePointer? = unsafe request.name.withUnsafeBufferPointer { buffer in
+                var next: UnsafePointer<UInt8>? = buffer.baseAddress
+                return unsafe d2i_X509_NAME(nil, &next, buffer.count)
+            }
+            defer { unsafe X509_NAME_free(name) }
+            let key: OpaquePointer? = unsafe request.publicKey.withUnsafeBufferPointer { buffer in
+                var next: UnsafePointer<UInt8>? = buffer.baseAddress
+                return unsafe d2i_PUBKEY(nil, &next, buffer.count)
+            }
+            defer { unsafe EVP_PKEY_free(key) }
+            guard unsafe name != nil && key != nil, unsafe X509_set_subject_name(handle, name) == 1,
+                unsafe X509_set_pubkey(handle, key) == 1
             else { throw .malformed }
         case .new(let subject, let key):
             let parts: [(String, String)] =

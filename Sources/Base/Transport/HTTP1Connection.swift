@@ -122,14 +122,16 @@ final class HTTP1Connection: ChannelInboundHandler {
         var wrote = false
         while !stream.isDrained, context.channel.isWritable {
             stream.take { bytes, from in
-                var buffer = context.channel.allocator.buffer(capacity: bytes.count - from)
-                buffer.writeBytes(bytes[from...])
+                // What the channel has taken is no longer counted, so it gets a little at a time.
+                let count = min(bytes.count - from, 128 << 10)
+                var buffer = context.channel.allocator.buffer(capacity: count)
+                buffer.writeBytes(bytes[from..<from + count])
                 if let tunnel {
                     tunnel.write(buffer)
                 } else {
                     context.write(wrapOutboundOut(.body(.byteBuffer(buffer))), promise: nil)
                 }
-                return bytes.count - from
+                return count
             }
             wrote = true
         }

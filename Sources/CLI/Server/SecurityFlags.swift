@@ -1,8 +1,12 @@
 internal import APIServer
+internal import Authorization
 internal import Console
 internal import Encryption
 internal import Glibc
 internal import Logging
+internal import Manifests
+internal import OpenIDConnect
+internal import ResourceModel
 
 struct FlagError: Error, CustomStringConvertible {
     let description: String
@@ -10,7 +14,7 @@ struct FlagError: Error, CustomStringConvertible {
     init(_ description: String) { self.description = description }
 }
 
-/// The server's flags for certificates, encryption at rest and auditing.
+/// The server's flags for certificates, authentication, encryption at rest and auditing.
 struct SecurityFlags: Sendable {
     private(set) var encryption: EncryptionConfiguration = EncryptionConfiguration()
     private(set) var isEncryptionConfigured: Bool = false
@@ -24,9 +28,10 @@ struct SecurityFlags: Sendable {
         for entry in try OwnFlags.takeList("tls-san", from: &arguments) {
             try Self.addAlternativeName(entry, to: &api)
         }
+        api.authentication = try Self.authentication(taking: &arguments)
         let names: [String] = [
             "encryption-provider-config", "audit-log-path", "audit-log-maxsize",
-            "audit-log-maxbackup",
+            "audit-log-maxbackup", "audit-policy-file",
         ]
         let values: [String: String]
         (values, arguments) = try OwnFlags.take(names, from: arguments)
@@ -40,6 +45,12 @@ struct SecurityFlags: Sendable {
             }
         }
         auditPath = values["audit-log-path"]
+        if let path = values["audit-policy-file"] {
+            guard auditPath != nil else {
+                throw FlagError("--audit-policy-file needs --audit-log-path")
+            }
+            api.auditPolicy = try Self.read(path, flag: "audit-policy-file") { try AuditPolicy($0) }
+        }
         func number(_ flag: String, upTo limit: Int) throws -> Int? {
             guard let text = values[flag] else { return nil }
             guard values["audit-log-path"] != nil else {
@@ -77,6 +88,50 @@ struct SecurityFlags: Sendable {
                     level: failures < 3 ? .debug : .error, "failed to re-encrypt stored values",
                     metadata: ["reason": "\(error)"])
             }
+        }
+    }
+
+    private static func authentication(taking arguments: inout [String]) throws
+        -> AuthenticationConfiguration
+    {
+        let claims: [String] = try OwnFlags.takeList("oidc-required-claim", from: &arguments)
+        var values: [String: String]
+        (values, arguments) = try OwnFlags.take(
+            AuthenticationConfiguration.flags + ["authentication-config"], from: arguments)
+        let file: String? = values.removeValue(forKey: "authentication-config")
+        guard !values.isEmpty || !claims.isEmpty else {
+            return try file.map { path in
+                try read(path, flag: "authentication-config") {
+                    try AuthenticationConfiguration($0)
+                }
+            } ?? AuthenticationConfiguration()
+        }
+        guard file == nil else {
+            throw FlagError("--authentication-config and the --oidc-* flags exclude each other")
+        }
+        var authority: String?
+        if let path = values["oidc-ca-file"] {
+            do {
+                authority = String(decoding: try StandardStream.readAll(path: path), as: UTF8.self)
+            } catch {
+                throw FlagError("--oidc-ca-file \(path): \(error)")
+            }
+        }
+        return try AuthenticationConfiguration(
+            flags: values, requiredClaims: claims, authority: authority)
+    }
+
+    /// Reads a file of one YAML document.
+    private static func read<Value>(_ path: String, flag: String, _ parse: (JSON) throws -> Value)
+        throws -> Value
+    {
+        do {
+            let documents: [Manifest] = try Manifest.documents(
+                in: StandardStream.readAll(path: path))
+            guard documents.count == 1 else { throw FlagError("expected one YAML document") }
+            return try parse(documents[0].value)
+        } catch {
+            throw FlagError("--\(flag) \(path): \(error)")
         }
     }
 

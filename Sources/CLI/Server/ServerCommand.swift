@@ -14,7 +14,9 @@ internal import HostNetwork
 internal import HostSystem
 internal import Logging
 internal import ModelKinds
+internal import ModelPlanning
 internal import NIOCore
+internal import ResourceModel
 internal import Runtimes
 internal import ServiceModel
 internal import Storage
@@ -133,8 +135,7 @@ struct ServerCommand: ParsableCommand {
         surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
             settings: api, store: store, surroundings: surroundings, podStreams: pods,
-            hooks: hooks, added: ModelAPI.serverExtension, keelsonVersion: ServerVersion.keelson,
-            log: log)
+            hooks: hooks, added: kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let plane = ControlPlane(
             machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
             isAlone: isAlone, log: log)
@@ -235,4 +236,10 @@ struct ServerCommand: ParsableCommand {
                 return generator.next()
             }, clock: ContinuousClock())
     }
+}
+
+private var kindExtension: KindExtension {
+    var added: KindExtension = ModelAPI.serverExtension
+    added.isGatewayReport = { GatewayContract.isReport($0, of: $1, on: $2) }
+    return added
 }

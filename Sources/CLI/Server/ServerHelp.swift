@@ -26,10 +26,21 @@ enum ServerHelp {
           --replace-cluster-ca         Make the CA in DIR/pki the cluster CA
           --encryption-provider-config FILE
                                        Encrypt at rest, as a Kubernetes EncryptionConfiguration says
-          --audit-log-path FILE        Write audit events at the Metadata level; - for stdout
+          --audit-log-path FILE        Write audit events; - for stdout
+          --audit-policy-file FILE     What to audit (default: every request, at the Metadata level)
           --audit-log-maxsize MB       Size at which the audit log is rotated (default 100)
           --audit-log-maxbackup N      Rotated audit logs to keep (default 10)
           --token-auth-file FILE       Static bearer tokens, one a line: token,user,uid,"groups"
+          --authentication-config FILE OpenID Connect providers, as an AuthenticationConfiguration
+          --oidc-issuer-url URL        Or one provider: its https:// issuer
+          --oidc-client-id ID          The audience that its ID tokens must have
+          --oidc-ca-file FILE          CA of its certificate (default: the system's)
+          --oidc-username-claim CLAIM  Claim with the user's name (default sub)
+          --oidc-username-prefix TEXT  Prefix of names; - for none (default ISSUER#, none for email)
+          --oidc-groups-claim CLAIM    Claim with the user's groups
+          --oidc-groups-prefix TEXT    Prefix of groups
+          --oidc-required-claim K=V    Claim that a token must have; repeatable
+          --oidc-signing-algs LIST     Accepted signing algorithms (default RS256)
 
         Node:
           --node-name NAME             Name of the Node (default: the host name at the first start)

@@ -81,6 +81,18 @@ package enum GatewayContract {
         ]
     }
 
+    /// Whether a Lease is the one that `node` writes about a model's Service. So a node has one voice,
+    /// and none for another deployment.
+    package static func isReport(_ given: JSON, of service: JSON, on node: String) -> Bool {
+        let model: Resource = Resource(service)
+        guard route(of: model) != nil,
+            let own = lease(RouteReport(), of: model, on: node, at: WallTime(seconds: 0))
+        else { return false }
+        return given["metadata"]["name"] == own["metadata"]["name"]
+            && given["metadata"]["labels"][deploymentLabel]
+                == own["metadata"]["labels"][deploymentLabel]
+    }
+
     /// The sum of the nodes' reports. Counts of another trial than `trial` are left out.
     package static func total(of leases: [Resource], trial: String?, at now: WallTime)
         -> RouteReport

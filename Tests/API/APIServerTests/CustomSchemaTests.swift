@@ -293,12 +293,12 @@ import Testing
             let call = ResourceCall(
                 address: ResourceAddress(group: "example.com", version: "v1", resource: "widgets"),
                 resource: resource, request: try HTTPRequest(head, peerCertificate: nil),
-                user: .anonymous)
+                user: .anonymous, store: server.parts.service.store)
             let definition = "\(Self.definitions)/widgets.example.com"
             _ = try await server.send("DELETE", definition)
             while try await server.send("GET", definition).status != 404 {}
             await #expect(throws: APIFailure.self) {
-                try await service.freshCache(call, atLeast: Revision(1))
+                try await service.reader.freshCache(call, atLeast: Revision(1))
             }
             let isKept = try await server.loop.submit {
                 service.caches.value.known(resource.keys) != nil
@@ -320,15 +320,15 @@ import Testing
             // The test answers what this one takes.
             let router = try await loop.submit {
                 NIOLoopBound(
-                    APIRouter(loop: loop, authentication: service.authentication), eventLoop: loop)
+                    APIRouter(loop: loop, authentication: service.authenticator.authentication), eventLoop: loop)
             }.get()
             let incoming = try await loop.submit { router.value.incoming }.get()
             _ = try await server.open("GET", "\(Self.widgets)?watch=true", to: router)
             var exchanges = incoming.makeAsyncIterator()
             let exchange = try #require(await exchanges.next())
             let call = ResourceCall(
-                address: address, resource: resource, request: exchange.request, user: .anonymous)
-            await #expect(throws: APIFailure.busy) { try await service.watch(call, exchange) }
+                address: address, resource: resource, request: exchange.request, user: .anonymous, store: server.parts.service.store)
+            await #expect(throws: APIFailure.busy) { try await service.reader.watch(call, exchange) }
             let inFlight = try await loop.submit { router.value.inFlight }.get()
             #expect(inFlight == 1)
         }

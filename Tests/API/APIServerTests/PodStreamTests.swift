@@ -228,7 +228,7 @@ import Testing
             // The test answers what this one takes, and only after the client has gone.
             let router = try await loop.submit {
                 NIOLoopBound(
-                    APIRouter(loop: loop, authentication: service.authentication), eventLoop: loop)
+                    APIRouter(loop: loop, authentication: service.authenticator.authentication), eventLoop: loop)
             }.get()
             let incoming = try await loop.submit { router.value.incoming }.get()
             var exchanges = incoming.makeAsyncIterator()

@@ -1,3 +1,5 @@
+import Certificates
+import Primitives
 import ResourceModel
 import Testing
 
@@ -93,12 +95,15 @@ import Testing
     @Test func `a signing request is approved through its approval alone`() async throws {
         try await TestServer.run { server in
             let path = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
-            let request: JSON = [
+            var request: JSON = [
                 "metadata": ["name": "r"],
                 "spec": [
                     "request": "YQ==", "signerName": "example.org/a", "usages": ["client auth"],
                 ],
             ]
+            #expect(try await server.send("POST", path, request).fields == ["spec.request"])
+            let pem = try SigningRequest.make(for: CertificateSubject(commonName: "a")).request
+            request["spec"]["request"] = .string(Base64.encode(pem.utf8))
             #expect(try await server.send("POST", path, request).status == 201)
             func decide(_ part: String, _ type: JSON) async throws -> TestAnswer {
                 let patch: JSON = ["status": ["conditions": [["type": type, "status": "True"]]]]

@@ -32,6 +32,13 @@ final class ControlPlane {
         try start()
     }
 
+    /// A store and an API server with more flags.
+    static func with(_ flags: [String]) throws -> ControlPlane {
+        let plane = try ControlPlane(Programs.kubectls.last!, flags: ["--roles", "store,api"] + flags)
+        try plane.start()
+        return plane
+    }
+
     /// A whole server with a node of a name that is the same everywhere.
     static func whole() throws -> ControlPlane {
         let plane = try ControlPlane(Programs.kubectls.last!, flags: ["--node-name", "node"])

@@ -30,7 +30,7 @@ enum Scenario {
 
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "the pod network needs root"))
 struct PodNetworkTests {
-    @Test(arguments: ["services", "lifecycle", "policies", "workloads", "doctor"])
+    @Test(arguments: ["services", "lifecycle", "policies", "tenant", "workloads", "doctor"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(arguments: ["resources", "power-cuts", "shutdown", "shims"])

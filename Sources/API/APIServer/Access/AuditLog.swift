@@ -2,18 +2,30 @@ internal import Authorization
 internal import ResourceModel
 internal import Synchronization
 
-/// What becomes known of one request while it is handled, for its audit event.
+/// What becomes known of one request while it is handled, and its audit events.
 final class AuditEntry: Sendable {
     private struct Facts {
         var user: UserInfo?
         var impersonated: UserInfo?
         var attributes: AccessAttributes?
+        var isAuthorized: Bool = false
     }
 
     private let facts: Mutex<Facts> = Mutex(Facts())
-    private let received: Int64
+    private let request: HTTPRequest
+    private let id: String
+    private let policy: AuditPolicy
+    private let sink: any AuditSink
+    private let decoder: RequestDecoder
+    private let receivedMicroseconds: Int64
 
-    init(receivedAtMicroseconds: Int64) { received = receivedAtMicroseconds }
+    init(
+        _ request: HTTPRequest, id: String, policy: AuditPolicy?, sink: any AuditSink,
+        decoder: RequestDecoder
+    ) {
+        (self.request, self.id, self.policy) = (request, id, policy ?? .standard)
+        (self.sink, self.decoder, receivedMicroseconds) = (sink, decoder, sink.nowMicroseconds)
+    }
 
     func authenticated(as user: UserInfo) { facts.withLock { $0.user = user } }
 
@@ -21,42 +33,72 @@ final class AuditEntry: Sendable {
         facts.withLock { if user != $0.user { $0.impersonated = user } }
     }
 
-    func addresses(_ attributes: AccessAttributes) { facts.withLock { $0.attributes = attributes } }
+    func received(_ attributes: AccessAttributes) {
+        facts.withLock { $0.attributes = attributes }
+        write(stage: "RequestReceived", response: nil, body: [])
+    }
 
-    /// An `audit.k8s.io/v1` Event at the Metadata level, which has no bodies.
-    func event(
-        of request: HTTPRequest, id: String, status: Int, failure: APIFailure?, isStream: Bool,
-        atMicroseconds now: Int64
-    ) -> JSON {
-        let known: Facts = facts.withLock { $0 }
-        var event: JSON = [
-            "kind": "Event", "apiVersion": "audit.k8s.io/v1", "level": "Metadata",
-            "auditID": .string(id), "stage": isStream ? "ResponseStarted" : "ResponseComplete",
-            "requestURI": .string(request.target),
-            "verb": .string(known.attributes?.verb ?? request.method.lowercased()),
-            "user": known.user.map { Self.describe($0) } ?? .emptyObject,
-        ]
-        event["impersonatedUser"] = known.impersonated.map { Self.describe($0) }
-        event["sourceIPs"] = request.sourceAddress.map { .array([.string($0)]) }
-        event["userAgent"] = request.header("user-agent").map(JSON.string)
-        event["objectRef"] = known.attributes.map { Self.describe($0) }
+    /// From now on the request's body may be logged: a stranger must not fill the log with them.
+    func authorized() { facts.withLock { $0.isAuthorized = true } }
+
+    func responded(
+        status: Int, body: [UInt8] = [], failure: APIFailure? = nil, isStream: Bool = false
+    ) {
         var response: JSON = ["metadata": .emptyObject, "code": .integer(Int64(status))]
         if let failure {
             // Not its message, which may quote a value of the body.
             response["status"] = "Failure"
             response["reason"] = failure.status["reason"]
         }
-        event["responseStatus"] = response
-        event["requestReceivedTimestamp"] = .string(Timestamp.text(microseconds: received))
-        event["stageTimestamp"] = .string(Timestamp.text(microseconds: now))
-        return event
+        write(
+            stage: isStream ? "ResponseStarted" : "ResponseComplete", response: response, body: body
+        )
     }
 
-    private static func describe(_ user: UserInfo) -> JSON {
-        var json: JSON = ["username": .string(user.name)]
-        if !user.uid.isEmpty { json["uid"] = .string(user.uid) }
-        json["groups"] = .array(user.groups.map(JSON.string))
-        return json
+    /// Appends an `audit.k8s.io/v1` Event, if the policy wants it.
+    private func write(stage: String, response: JSON?, body: [UInt8]) {
+        let known: Facts = facts.withLock { $0 }
+        let attributes: AccessAttributes =
+            known.attributes
+            ?? AccessAttributes(verb: request.method.lowercased(), path: request.path)
+        let decision: AuditPolicy.Decision = policy.decide(
+            attributes, user: known.user?.name ?? "", groups: known.user?.groups ?? [])
+        guard decision.level != .none, !decision.omittedStages.contains(stage) else { return }
+        var event: JSON = [
+            "kind": "Event", "apiVersion": "audit.k8s.io/v1",
+            "level": .string(AuditPolicy.Level.names[decision.level.rawValue]),
+            "auditID": .string(id), "stage": .string(stage), "requestURI": .string(request.target),
+            "verb": .string(attributes.verb),
+            "user": known.user.map(Reviews.describe) ?? .emptyObject,
+        ]
+        event["impersonatedUser"] = known.impersonated.map(Reviews.describe)
+        event["sourceIPs"] = request.sourceAddress.map { .array([.string($0)]) }
+        event["userAgent"] = request.header("user-agent").map(JSON.string)
+        if !attributes.resource.isEmpty { event["objectRef"] = Self.describe(attributes) }
+        event["responseStatus"] = response
+        // A body that is no object is left out.
+        if decision.level != .metadata, known.isAuthorized, !request.body.isEmpty {
+            let object: JSON? =
+                (try? JSON(parsing: request.body)) ?? (try? decoder.body(of: request).json)
+            event["requestObject"] = object.map { Self.shown($0, decision) }
+        }
+        if decision.level == .requestResponse {
+            event["responseObject"] = (try? JSON(parsing: body)).map { Self.shown($0, decision) }
+        }
+        event["requestReceivedTimestamp"] = .string(
+            Timestamp.text(microseconds: receivedMicroseconds))
+        event["stageTimestamp"] = .string(Timestamp.text(microseconds: sink.nowMicroseconds))
+        sink.append(event.encoded + [0x0A])
+    }
+
+    private static func shown(_ object: JSON, _ decision: AuditPolicy.Decision) -> JSON {
+        guard decision.omitsManagedFields, object.objectValue != nil else { return object }
+        var rest: JSON = object
+        if rest["metadata"]["managedFields"] != nil { rest["metadata"]["managedFields"] = nil }
+        if let items = rest["items"].arrayValue {
+            rest["items"] = .array(items.map { shown($0, decision) })
+        }
+        return rest
     }
 
     private static func describe(_ attributes: AccessAttributes) -> JSON {
@@ -77,18 +119,4 @@ package protocol AuditSink: Sendable {
     var nowMicroseconds: Int64 { get }
     /// Appends one line, which ends with a newline.
     func append(_ line: [UInt8])
-}
-
-extension APIService {
-    func audit(
-        _ entry: AuditEntry?, _ request: HTTPRequest, status: Int, failure: APIFailure? = nil,
-        isStream: Bool = false
-    ) {
-        guard let entry, let sink = facts.cluster?.hooks.audit else { return }
-        let event: JSON = entry.event(
-            of: request, id: surroundings.uid(),
-            status: status, failure: failure,
-            isStream: isStream, atMicroseconds: sink.nowMicroseconds)
-        sink.append(event.encoded + [0x0A])
-    }
 }

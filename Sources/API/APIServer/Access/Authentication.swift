@@ -1,5 +1,7 @@
 internal import Certificates
+internal import OpenIDConnect
 internal import Primitives
+internal import ResourceModel
 
 /// Finds out who makes a request: a client certificate, a bearer token, or nobody.
 package struct Authentication: Sendable {
@@ -9,11 +11,16 @@ package struct Authentication: Sendable {
         var user: UserInfo
     }
 
+    private static let joiningPaths: [String] = ["ca", "time", "join"].map { "/keelson/v1/" + $0 }
+
     private var tokens: [Token] = []
     /// Knows the tokens of service accounts.
     var accounts: AccountTokens?
     /// Seconds since 1970, by which certificates end.
     var now: (@Sendable () -> Int64)?
+
+    private(set) var providers: [IdentityProvider] = []
+    private var anonymousPaths: [String]?
 
     /// Knows certificates only.
     package init() {}
@@ -49,6 +56,18 @@ package struct Authentication: Sendable {
                     groups: [UserInfo.mastersGroup, UserInfo.authenticatedGroup])))
     }
 
+    mutating func use(_ configuration: AuthenticationConfiguration) {
+        providers = configuration.providers.map(IdentityProvider.init)
+        anonymousPaths = configuration.anonymousPaths
+    }
+
+    /// The provider that a token claims to be from.
+    func provider(of text: String) -> (provider: IdentityProvider, token: WebToken)? {
+        guard !providers.isEmpty, let token = WebToken(text) else { return nil }
+        return providers.first { token.claims["iss"] == .string($0.provider.issuer) }
+            .map { ($0, token) }
+    }
+
     /// Who makes the request; nil if it shows something that is not valid.
     func user(of request: HTTPRequest) -> UserInfo? {
         if let certificate = request.peerCertificate {
@@ -66,17 +85,27 @@ package struct Authentication: Sendable {
                 return nil
             }
         }
-        guard let header = request.header("authorization") else {
-            return request.hasInvalidCertificate ? nil : .anonymous
+        guard request.header("authorization") != nil else {
+            // A machine that joins fetches the CA before it has credentials.
+            let isOpen: Bool =
+                anonymousPaths.map { ($0 + Self.joiningPaths).contains(request.path) } ?? true
+            return request.hasInvalidCertificate || !isOpen ? nil : .anonymous
         }
-        let parts = header.split(separator: " ", maxSplits: 1)
-        guard parts.count == 2, parts[0].lowercased() == "bearer" else { return nil }
-        return user(showing: String(parts[1]))
+        return request.bearerToken.flatMap(user(showing:))
     }
 
-    /// Who shows a token; nil if it is none.
+    /// Who shows a token; nil if it is none, or needs a key that is not known yet.
     func user(showing token: String) -> UserInfo? {
-        listedUser(showing: token) ?? accounts?.user(of: token)
+        if let user = listedUser(showing: token) { return user }
+        guard !providers.isEmpty, let time = now?() else { return accounts?.user(of: token) }
+        for provider in providers {
+            if let user = provider.verifiedUser(showing: token, now: time) { return user }
+        }
+        if let user = accounts?.user(of: token) { return user }
+        guard let (provider, parsed) = provider(of: token),
+            case .user(let user) = provider.verdict(on: parsed, now: time)
+        else { return nil }
+        return user
     }
 
     /// The same for tokens of the token file alone.

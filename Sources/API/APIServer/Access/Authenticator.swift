@@ -26,14 +26,41 @@ struct Authenticator: Sendable {
     /// - Throws: 401 for who shows what is not valid, but 503 as long as tokens cannot be told from
     ///   that: a client gives up what is refused as wrong.
     func client(of request: HTTPRequest) async throws(APIFailure) -> UserInfo {
-        if let client = authentication.user(of: request), try await isThere(client) {
+        if let client = request.sender ?? authentication.user(of: request),
+            try await isThere(client)
+        {
             return client
+        }
+        if request.peerCertificate == nil, let token = request.bearerToken,
+            let user = try await providedUser(showing: token)
+        {
+            return user
         }
         guard request.header("authorization") == nil || accounts.hasKey else {
             throw .serviceUnavailable(
                 "the token signing key is not loaded yet", retryAfterSeconds: 1)
         }
         throw .unauthorized
+    }
+
+    /// Nil for a token that names no configured provider.
+    /// - Throws: 401, with the reason.
+    private func providedUser(showing text: String) async throws(APIFailure) -> UserInfo? {
+        guard let (provider, token) = authentication.provider(of: text) else { return nil }
+        var verdict: IdentityProvider.Verdict = provider.verdict(on: token, now: surroundings.now())
+        if case .unknownKey = verdict {
+            await provider.refresh(surroundings.clock)
+            verdict = provider.verdict(on: token, now: surroundings.now())
+        }
+        switch verdict {
+        case .user(let user): return user
+        case .refused(let reason): throw APIFailure(401, .unauthorized, "Unauthorized: \(reason)")
+        case .unknownKey where provider.failure == nil: throw .unauthorized
+        case .unknownKey:
+            throw APIFailure(
+                401, .unauthorized,
+                "Unauthorized: the issuer's keys cannot be fetched; see the server's log")
+        }
     }
 
     /// Who shows a token, for those who are shown one and cannot read it.
@@ -45,9 +72,10 @@ struct Authenticator: Sendable {
         let audiences = named.isEmpty ? [AccountTokens.issuer] : named
         var found = accounts.user(of: token, for: audiences)
         if found == nil, audiences.contains(AccountTokens.issuer) {
-            // Those of the token file are for the API server.
-            found = authentication.listedUser(showing: token)
-                .map { (user: $0, audiences: [AccountTokens.issuer]) }
+            // Those of the token file and of providers are for the API server.
+            var user: UserInfo? = authentication.listedUser(showing: token)
+            if user == nil { user = try? await providedUser(showing: token) }
+            found = user.map { (user: $0, audiences: [AccountTokens.issuer]) }
         }
         guard let found, try await isThere(found.user) else {
             return ["user": [:], "error": "invalid bearer token"]

@@ -26,19 +26,95 @@ extension RequestAuthorizer {
     func authorize(
         _ attributes: AccessAttributes, _ user: UserInfo, _ request: HTTPRequest
     ) async throws(APIFailure) {
-        if let node = user.node, try await allows(node, attributes, request) { return }
-        try await authorizer.require(attributes, user)
+        guard let node = user.node else { return try await authorizer.require(attributes, user) }
+        if try await !allows(node, attributes, request) {
+            try await authorizer.require(attributes, user)
+        }
+        if NodeRules.decide(attributes, node: node) == .podToken {
+            try await checkToken(attributes, user, try decoder.body(of: request).json["spec"])
+        }
     }
 
-    func checkNodeWrite(_ object: JSON, old: JSON?, _ call: ResourceCall) throws(APIFailure) {
-        guard let node = call.user.node,
-            let objection = NodeRules.objection(
-                toWriting: object, old: old, resource: "\(call.kind.group)/\(call.kind.resource)",
-                namespace: call.address.namespace ?? "", node: node)
-        else { return }
-        throw .forbidden(
-            call.kind.groupVersionResource.groupResource,
-            object["metadata"]["name"].stringValue ?? "", objection)
+    func checkNodeWrite(_ object: JSON, old: JSON?, _ call: ResourceCall) async throws(APIFailure) {
+        guard let node = call.user.node else { return }
+        let resource: String = "\(call.kind.group)/\(call.kind.resource)"
+        let namespace: String = call.address.namespace ?? ""
+        let name: String = object["metadata"]["name"].stringValue ?? ""
+        var objection: String? = NodeRules.objection(
+            toWriting: object, old: old, resource: resource, namespace: namespace, node: node)
+        if objection == nil, resource == "coordination.k8s.io/leases",
+            namespace != "kube-node-lease"
+        {
+            let end: String.Index = name.ranges(of: "-gateway-").last?.lowerBound ?? name.endIndex
+            let service: JSON? = try await stored("services", String(name[..<end]), in: namespace)
+            if service.map({ added.isGatewayReport(object, $0, node) }) != true {
+                objection =
+                    "a node may only write its own report on a Service that its gateway serves"
+            }
+        }
+        guard let objection else { return }
+        throw .forbidden(call.kind.groupVersionResource.groupResource, name, objection)
+    }
+
+    /// Whatever its roles, a node gets only tokens that end with one of its pods, for audiences that
+    /// the pod, its CSI drivers or a role name.
+    private func checkToken(_ account: AccessAttributes, _ user: UserInfo, _ spec: JSON?)
+        async throws(APIFailure)
+    {
+        func forbidden(_ reason: String) -> APIFailure {
+            .forbidden(GroupName("serviceaccounts", group: ""), account.name, reason)
+        }
+        let bound: JSON? = spec["boundObjectRef"]
+        guard bound["kind"] == "Pod",
+            let pod = try await stored("pods", bound["name"].stringValue, in: account.namespace),
+            pod["spec"]["nodeName"].stringValue == user.node
+        else { throw forbidden("node requested token not bound to one of its pods") }
+        let given: [String] = (spec["audiences"].arrayValue ?? []).map { $0.stringValue ?? "" }
+        guard given.count <= 1 else { throw forbidden("node may only request 0 or 1 audiences") }
+        let audience: String = given.first ?? ""
+        if NodeRules.audiences(of: pod).contains(audience) { return }
+        if try await driverAudiences(of: pod, in: account.namespace).contains(audience) { return }
+        let wish: AccessAttributes = AccessAttributes(
+            verb: NodeRules.audienceVerb, resource: audience, namespace: account.namespace,
+            name: account.name)
+        if !audience.isEmpty, try await authorizer.decide(wish, by: user).isAllowed { return }
+        throw forbidden(
+            "audience \(GoText.quoted(audience)) not found in pod spec volume, \(user.name) is not "
+                + "authorized to request tokens for this audience")
+    }
+
+    private func driverAudiences(of pod: JSON, in namespace: String) async throws(APIFailure)
+        -> [String]
+    {
+        var drivers: [String?] = (pod["spec"]["volumes"].arrayValue ?? []).map {
+            $0["csi"]["driver"].stringValue
+        }
+        for reference in NodeRules.references(of: pod).map(BytePath.init)
+        where reference.head == "persistentvolumeclaims" {
+            let claim: JSON? = try await stored(reference.head, reference.tail, in: namespace)
+            let volume: JSON? = try await stored(
+                "persistentvolumes", claim["spec"]["volumeName"].stringValue)
+            drivers.append(volume["spec"]["csi"]["driver"].stringValue)
+        }
+        var audiences: [String] = []
+        for name in drivers {
+            let driver: JSON? = try await stored("csidrivers", group: "storage.k8s.io", name)
+            audiences += (driver["spec"]["tokenRequests"].arrayValue ?? []).map {
+                $0["audience"].stringValue ?? ""
+            }
+        }
+        return audiences
+    }
+
+    /// A damaged object grants as little as a missing one.
+    private func stored(
+        _ resource: String, group: String = "", _ name: String?, in namespace: String? = nil
+    ) async throws(APIFailure) -> JSON? {
+        guard let name, !name.isEmpty else { return nil }
+        let keys: RegistryKeys = RegistryKeys(
+            group: group, resource: resource, isNamespaced: namespace != nil)
+        return try await store.object(keys.key(namespace: namespace, name: name))
+            .flatMap { try? JSON(parsing: $0.bytes) }
     }
 
     private func allows(

@@ -45,7 +45,7 @@ struct RequestAuthorizer: Sendable {
     func authorized(
         _ object: JSON, old: JSON?, _ call: ResourceCall
     ) async throws(APIFailure) -> JSON {
-        try checkNodeWrite(object, old: old, call)
+        try await checkNodeWrite(object, old: old, call)
         try await checkGrant(object, old: old, call)
         try await checkPodPermission(object, old: old, call)
         if old == nil, call.kind.group == "certificates.k8s.io", !call.resource.isCustom {

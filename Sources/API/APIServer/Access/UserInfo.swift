@@ -1,3 +1,5 @@
+internal import ResourceModel
+
 /// Who makes a request.
 struct UserInfo: Sendable, Equatable {
     /// The user's name.
@@ -10,6 +12,8 @@ struct UserInfo: Sendable, Equatable {
     var account: ServiceAccountName?
     /// What that token is bound to.
     var bound: BoundObject?
+    /// From an identity provider: lists of strings by key.
+    var extra: JSON?
 
     /// May do everything.
     static let mastersGroup = "system:masters"

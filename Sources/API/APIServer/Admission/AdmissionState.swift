@@ -1,10 +1,11 @@
 internal import AdmissionControl
+internal import FlowControl
 internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
 
-/// The objects that configure admission and aggregation, in memory and compiled. A write consults
+/// The objects that configure admission, aggregation and fairness, in memory and compiled. A write consults
 /// it under one lock, without the store or the event loop.
 ///
 /// Watches of the store keep it current. This server's own writes are recorded at once as well, so
@@ -21,6 +22,8 @@ final class AdmissionState: Sendable {
         case limitRanges = "limitranges"
         case quotas = "resourcequotas"
         case namespaces
+        case flowSchemas = "flowschemas"
+        case priorityLevels = "prioritylevelconfigurations"
 
         init?(_ kind: KindDefinition) {
             guard let source = Source(rawValue: kind.resource), source.group == kind.group else {
@@ -35,6 +38,7 @@ final class AdmissionState: Sendable {
             case .priorityClasses: "scheduling.k8s.io"
             case .runtimeClasses: "node.k8s.io"
             case .apiServices: "apiregistration.k8s.io"
+            case .flowSchemas, .priorityLevels: FlowConfiguration.group
             default: "admissionregistration.k8s.io"
             }
         }
@@ -84,6 +88,8 @@ final class AdmissionState: Sendable {
     private let state: Mutex<State> = Mutex(State())
     let quotaWork: Wakeups = Wakeups()
     let aggregationWork: Wakeups = Wakeups()
+    /// Grows with each change of a FlowSchema or a PriorityLevelConfiguration.
+    let flowVersion: Atomic<Int> = Atomic(0)
 
     var hooks: Hooks { state.withLock { $0.hooks } }
 
@@ -119,6 +125,7 @@ final class AdmissionState: Sendable {
             state.tables[source] = table
             if source.group == Source.policies.group { state.hooks = Self.hooks(in: state) }
         }
+        if source.group == FlowConfiguration.group { flowVersion.add(1, ordering: .releasing) }
         if source == .apiServices { aggregationWork.send() }
         if source == .quotas, let json, !ResourceQuota(json).isCurrent { recount(in: namespace) }
     }

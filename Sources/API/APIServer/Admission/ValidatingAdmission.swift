@@ -1,4 +1,5 @@
 internal import AdmissionControl
+internal import FlowControl
 internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
@@ -14,6 +15,7 @@ struct ValidatingAdmission: Sendable {
     static let checkedKinds: Set<String> = [
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
         "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
+        "Service", "CertificateSigningRequest", "FlowSchema", "PriorityLevelConfiguration",
     ]
 
     /// Pods that are examined when a namespace gets a stricter level.
@@ -80,6 +82,24 @@ struct ValidatingAdmission: Sendable {
         case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
             errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
                 Webhook($1).problems(at: "webhooks[\($0)]")
+            }
+        case "Service":
+            if let complaint = PodSecurity("enforce", namespace: request.namespaceObject)
+                .complaint(aboutService: object, old: request.oldObject)
+            {
+                throw request.forbidden("violates \(complaint)")
+            }
+        case "CertificateSigningRequest":
+            if request.oldObject == nil { try CertificateSigner.check(object, call.kind) }
+        case "FlowSchema", "PriorityLevelConfiguration":
+            errors = DefaultFlows.problems(of: object)
+            if let level = object["spec"]["priorityLevelConfiguration"]["name"].stringValue,
+                external.admission.object(.priorityLevels, named: level) == nil
+            {
+                call.warnings.add([
+                    "this FlowSchema matches no request until the PriorityLevelConfiguration "
+                        + "\(GoText.quoted(level)) exists"
+                ])
             }
         case "NetworkPolicy":
             if settledNetwork.network.mode != .pod, object["spec"] != request.oldObject["spec"] {

@@ -62,6 +62,8 @@ struct AggregatedAPIs: Sendable {
         let isEndless: Bool =
             request.query["watch"] != nil || request.query["follow"] != nil
             || path.contains("watch")
+        // The other server has queues of its own, and may call back.
+        exchange.seat?.release()
         if !isEndless { outgoing.timeout = Self.proxyTimeout }
         let answer: HTTPAnswer
         do {

@@ -4,6 +4,7 @@ internal import ResourceModel
 
 /// Everything that is no resource: health, version, metrics, discovery, OpenAPI.
 struct Pages: Sendable {
+    let limiter: RequestLimiter
     let registry: ResourceRegistry
     let facts: ServerFacts
     let metrics: APIMetrics
@@ -25,7 +26,7 @@ struct Pages: Sendable {
             let watches = try await caches.onLoop { $0.sessionCount }
             return Answer(
                 contentType: "text/plain; version=0.0.4; charset=utf-8",
-                body: Bytes((metrics.text(watches: watches) + (await cluster.clusterMetrics())).utf8))
+                body: Bytes((metrics.text(watches: watches) + limiter.metrics + (await cluster.clusterMetrics())).utf8))
         case "healthz", "livez", "readyz":
             guard path.count <= 2 else { throw .pageNotFound }
             return try await health(request, page: path[0], only: path.dropFirst().first)

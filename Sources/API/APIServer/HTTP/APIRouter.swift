@@ -1,3 +1,4 @@
+internal import FlowControl
 internal import NIOCore
 internal import Primitives
 internal import ResourceModel
@@ -6,7 +7,8 @@ internal import Transport
 /// Takes requests from the connections and puts them in line for the tasks that answer them.
 /// Belongs to the event loop.
 final class APIRouter: StreamRouter {
-    /// Requests that may be in flight, watches not counted; more are told to come again (429).
+    /// Requests that administrators, who never queue, may have in flight, watches not counted; more
+    /// are told to come again (429). `RequestMemory` bounds those of all clients.
     static let inFlightMax = 400
     /// Clients that may talk to processes at a time; more are told the same.
     static let conversationsMax = 400
@@ -22,7 +24,9 @@ final class APIRouter: StreamRouter {
     private let authentication: Authentication
     /// Requests that are to be answered yet.
     private(set) var inFlight = 0
-    private var conversations = 0
+    let memory: RequestMemory
+    private var administratorsInFlight: Int = 0
+    private var conversations: SharedBudget = SharedBudget(capacity: APIRouter.conversationsMax)
     /// Bytes of bodies that are kept, for each connection that has any.
     private var bodyBytes: [ObjectIdentifier: Int] = [:]
     private var isStopping = false
@@ -31,8 +35,9 @@ final class APIRouter: StreamRouter {
     init(loop: any EventLoop, authentication: Authentication) {
         self.loop = loop
         self.authentication = authentication
+        memory = RequestMemory(loop: loop)
         (incoming, line) = AsyncStream.makeStream(
-            bufferingPolicy: .bufferingOldest(Self.inFlightMax))
+            bufferingPolicy: .bufferingOldest(RequestMemory.bytesMax / RequestMemory.requestBytes))
     }
 
     func accept(_ stream: HTTPStream) {
@@ -40,6 +45,7 @@ final class APIRouter: StreamRouter {
             var request = try HTTPRequest(stream.head, peerCertificate: stream.peerCertificate)
             if notesSources { request.sourceAddress = stream.remoteIP }
             request.hasInvalidCertificate = stream.hasInvalidPeerCertificate
+            request.sender = authentication.user(of: request)
             let inlet = RequestInlet(stream: stream, request: request, router: self)
             stream.receiver = inlet
             inlet.countHead()
@@ -48,9 +54,10 @@ final class APIRouter: StreamRouter {
         }
     }
 
-    /// Whether somebody makes the request who has shown who they are.
+    /// Whether the client has authenticated, or may do so with a key that is still to be fetched.
     func knowsClient(of request: HTTPRequest) -> Bool {
-        authentication.user(of: request)?.groups.contains(UserInfo.authenticatedGroup) ?? false
+        request.sender?.groups.contains(UserInfo.authenticatedGroup)
+            ?? (request.bearerToken.flatMap(authentication.provider(of:)) != nil)
     }
 
     /// Counts bytes of a body that are to be kept for a connection; answers whether they may be.
@@ -74,7 +81,7 @@ final class APIRouter: StreamRouter {
             refuse(inlet.stream, .stopping)
             return false
         }
-        guard inFlight < Self.inFlightMax else {
+        guard inlet.client != .administrator || administratorsInFlight < Self.inFlightMax else {
             refuse(inlet.stream, .busy)
             return false
         }
@@ -86,23 +93,24 @@ final class APIRouter: StreamRouter {
             return false
         }
         inFlight += 1
+        if inlet.client == .administrator { administratorsInFlight += 1 }
         return true
     }
 
     /// A request in flight is answered, or its client gone.
-    func finished() {
+    func finished(_ client: SharedBudget.Client) {
+        if client == .administrator { administratorsInFlight -= 1 }
         inFlight -= 1
     }
 
     /// A client is about to talk to a process.
-    func beginConversation() throws(APIFailure) {
-        guard conversations < Self.conversationsMax else { throw .busy }
-        conversations += 1
+    func beginConversation(of client: SharedBudget.Client) throws(APIFailure) {
+        guard conversations.take(1, for: client) else { throw .busy }
     }
 
     /// One that did talks no more.
-    func endConversation() {
-        conversations -= 1
+    func endConversation(of client: SharedBudget.Client) {
+        conversations.release(1, of: client)
     }
 
     /// Answers without asking anybody.

@@ -1,17 +1,28 @@
 internal import NIOCore
 internal import Primitives
+internal import ResourceModel
 internal import Transport
 
 extension Exchange {
     /// A list with more bytes of objects than this is streamed.
     static let streamedBytesMin: Int = 1 << 20
     private static let partBytes: Int = 256 << 10
+    /// A larger page counts as this, or its client could never have it.
+    private static let pageBytesMax: Int = 32 << 20
 
     /// Encodes a list part by part, as fast as the client reads it. The memory that it takes does
-    /// not grow with the size of the objects.
+    /// not grow with the size of the objects. Each part waits for its turn, and a client that reads
+    /// slowly holds no seat.
     func stream(
         _ page: ListPage, _ view: ObjectView, headers more: [(name: String, value: String)]
-    ) async {
+    ) async throws(APIFailure) {
+        let own: Int = page.isCached ? 32 * page.objects.count : page.byteCount
+        let memory: Int =
+            min(own, Self.pageBytesMax) + HTTPStream.bufferedBytesMax + 2 * Self.partBytes
+        // It fails only when the loop has shut down.
+        guard (try? await loop.submit { inlet.value.reserve(memory) }.get()) == true else {
+            throw .busy
+        }
         let encoder: GZIP.Encoder? = acceptsGZIP ? GZIP.Encoder() : nil
         let encoding: [(name: String, value: String)] =
             encoder == nil ? [] : [("content-encoding", "gzip"), ("vary", "Accept-Encoding")]
@@ -30,6 +41,9 @@ extension Exchange {
             let bytes: Bytes = encoder?.encode(part, isLast: isLast) ?? part
             part = []
             guard await send(bytes, headers, isLast: isLast) else { return }
+            guard await seat?.resume() ?? true else {
+                return loop.execute { inlet.value.fail() }
+            }
         }
     }
 
@@ -38,7 +52,9 @@ extension Exchange {
         _ part: Bytes, _ headers: [(name: String, value: String)], isLast: Bool
     ) async -> Bool {
         let room: EventLoopFuture<Bool> = loop.flatSubmit {
-            inlet.value.send(part, headers: headers, isLast: isLast, on: loop)
+            // Only now, or parts would pile up on the loop ahead of other clients' responses.
+            defer { seat?.release() }
+            return inlet.value.send(part, headers: headers, isLast: isLast, on: loop)
         }
         return await withTaskCancellationHandler {
             // It fails only when the loop has shut down, and the connection with it.

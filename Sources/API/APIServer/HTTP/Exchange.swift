@@ -11,13 +11,18 @@ struct Exchange: Sendable {
     let loop: any EventLoop
     /// Its end of the connection, for use on the loop.
     let inlet: NIOLoopBound<RequestInlet>
+    /// Nil before the stage that limits, and for an exempt request.
+    var seat: RequestLimiter.Seat?
 
     var acceptsGZIP: Bool { request.header("accept-encoding")?.contains("gzip") == true }
 
-    /// Sends the answer; does nothing if the client has gone.
+    /// Sends the answer, unless the client has gone, and then releases the seat.
     func answer(_ answer: Answer) {
         let packed = packed(answer)
-        loop.execute { inlet.value.finish(packed) }
+        loop.execute {
+            inlet.value.finish(packed)
+            seat?.release()
+        }
     }
 
     /// Packs a large body for a client that accepts it.

@@ -22,6 +22,8 @@ struct HTTPRequest: Sendable {
     let target: String
     /// Known only if requests are audited.
     var sourceAddress: String?
+    /// Whom its credentials named when it arrived; `Authenticator` has the last word.
+    var sender: UserInfo?
 
     /// Decodes a head.
     init(_ head: RequestHead, peerCertificate: Bytes?) throws(MalformedTarget) {
@@ -42,6 +44,11 @@ struct HTTPRequest: Sendable {
     /// The first value of a header; the name in lower case.
     func header(_ name: String) -> String? {
         headers.first { $0.name == name }?.value
+    }
+
+    var bearerToken: String? {
+        let parts: [Substring] = header("authorization")?.split(separator: " ", maxSplits: 1) ?? []
+        return parts.count == 2 && parts[0].lowercased() == "bearer" ? String(parts[1]) : nil
     }
 
     /// The media type of the body, without parameters, in lower case; empty if none is given.

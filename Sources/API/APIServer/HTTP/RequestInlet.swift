@@ -1,3 +1,4 @@
+internal import FlowControl
 internal import NIOCore
 internal import Primitives
 internal import ResourceModel
@@ -17,12 +18,15 @@ final class RequestInlet: StreamReceiver {
     private static let methodsWithBody = ["POST", "PUT", "PATCH", "DELETE"]
 
     let stream: HTTPStream
+    let client: SharedBudget.Client
     private unowned let router: APIRouter
     private var request: HTTPRequest
     private var body: Bytes = []
     private let connection: ObjectIdentifier
     /// Bytes of the body that are counted for the connection, until the request is answered.
     private var keptBytes = 0
+    /// What the request holds of `RequestMemory`.
+    private var heldBytes: Int = 0
     /// Counted as a request in flight.
     private var isCounted = false
     /// The task that streams the response, while it waits for the client to read.
@@ -38,6 +42,7 @@ final class RequestInlet: StreamReceiver {
         self.request = request
         self.router = router
         connection = stream.connection
+        client = SharedBudget.Client(request.sender)
     }
 
     // SAFETY: the bytes are valid for the time of the call, and copied.
@@ -64,6 +69,8 @@ final class RequestInlet: StreamReceiver {
             }
             guard keep(max(0, request.body.count - keptBytes)) else { return }
         }
+        let decodedBytes: Int = request.body.count * (RequestMemory.bodyFactor - 1)
+        guard reserve(RequestMemory.requestBytes + decodedBytes) else { return refuse(.busy) }
         isCounted = router.deliver(request, from: self)
         if !isCounted { dropBody() }
     }
@@ -86,6 +93,13 @@ final class RequestInlet: StreamReceiver {
         if bytes > 16 << 10 { _ = keep(bytes) }
     }
 
+    /// Takes memory until the request has ended; false if its client may have no more.
+    func reserve(_ bytes: Int) -> Bool {
+        guard router.memory.take(bytes, for: client) else { return false }
+        heldBytes += bytes
+        return true
+    }
+
     /// Sends a part of a successful response. The result comes once there is room for the next; it
     /// is false after the last part, and if the client has gone.
     func send(
@@ -95,8 +109,10 @@ final class RequestInlet: StreamReceiver {
         stream.start(status: 200, headers: headers)
         stream.send(part)
         if isLast || stream.isGone {
+            let held: Int = exchange(&heldBytes, with: 0)
             release()
             stream.finish()
+            router.memory.release(held, of: client, afterSending: stream)
             return loop.makeSucceededFuture(false)
         }
         if stream.isWritable { return loop.makeSucceededFuture(true) }
@@ -113,6 +129,12 @@ final class RequestInlet: StreamReceiver {
         resume()
     }
 
+    /// Ends a streamed response that its task gives up.
+    func fail() {
+        abandon()
+        release()
+    }
+
     private func resume() {
         guard let (room, timeout) = stalled else { return }
         stalled = nil
@@ -125,6 +147,13 @@ final class RequestInlet: StreamReceiver {
     func finish(_ answer: Answer) {
         release()
         guard !stream.isStarted else { return }
+        let bytes: Int = answer.body.count > RequestMemory.requestBytes ? answer.body.count : 0
+        guard bytes == 0 || router.memory.take(bytes, for: client) else {
+            // A write has happened, which a 429 would deny.
+            return Self.methodsWithBody.contains(request.method)
+                ? stream.reset() : router.refuse(stream, .busy)
+        }
+        defer { if bytes > 0 { router.memory.release(bytes, of: client, afterSending: stream) } }
         var headers = answer.headers
         headers.append(("content-type", answer.contentType))
         headers.append(("content-length", String(answer.body.count)))
@@ -154,14 +183,14 @@ final class RequestInlet: StreamReceiver {
             release()
             return nil
         }
-        try router.beginConversation()
+        try router.beginConversation(of: client)
         release()
         return take(stream)
     }
 
     /// Makes room for another conversation.
     func conversationEnded() {
-        router.endConversation()
+        router.endConversation(of: client)
     }
 
     /// Has more bytes of the body counted; refuses the request where its connection has too many.
@@ -171,6 +200,10 @@ final class RequestInlet: StreamReceiver {
             return false
         }
         keptBytes += bytes
+        guard reserve(bytes) else {
+            refuse(.busy)
+            return false
+        }
         return true
     }
 
@@ -181,6 +214,7 @@ final class RequestInlet: StreamReceiver {
 
     private func dropBody() {
         body = []
+        if heldBytes > 0 { router.memory.release(exchange(&heldBytes, with: 0), of: client) }
         guard keptBytes > 0 else { return }
         router.dropBody(keptBytes, of: connection)
         keptBytes = 0
@@ -190,6 +224,6 @@ final class RequestInlet: StreamReceiver {
         guard isCounted else { return }
         isCounted = false
         dropBody()
-        router.finished()
+        router.finished(client)
     }
 }

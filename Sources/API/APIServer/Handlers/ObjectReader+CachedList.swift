@@ -69,7 +69,7 @@ extension ListPage {
     fileprivate init(
         _ entries: SortedEntries.Cursor, _ filter: WatchFilter, limit: Int64, at revision: Revision
     ) {
-        self.init(objects: [], revision: revision)
+        self.init(objects: [], revision: revision, isCached: true)
         var entries: SortedEntries.Cursor = entries
         let named: WatchFilter? = filter.name.map { WatchFilter(name: $0) }
         let selector: ObjectSelector? = filter.selector

@@ -11,11 +11,16 @@ extension ObjectReader {
     func list(_ call: ResourceCall, _ exchange: Exchange) async throws(APIFailure) -> Outcome {
         let options = try ListOptions(call.request.query)
         let view = try encoder.view(call)
-        let page = try await page(call, options, try filter(call, options))
+        let filter: WatchFilter = try filter(call, options)
+        let page = try await page(call, options, filter)
+        exchange.seat?.listed(
+            objects: page.objects.count, bytes: page.byteCount,
+            isComplete: filter.selector == nil && options.continueToken == nil
+                && page.continueToken == nil)
         guard page.byteCount > Exchange.streamedBytesMin, call.request.method != "HEAD" else {
             return .answer(Answer(body: view.bytes(of: page)))
         }
-        await exchange.stream(page, view, headers: call.warnings.headers)
+        try await exchange.stream(page, view, headers: call.warnings.headers)
         return .stream
     }
 

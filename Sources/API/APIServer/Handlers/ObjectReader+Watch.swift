@@ -10,9 +10,6 @@ extension ObjectReader {
     private static let historyBytesMax = 32 << 20
     /// Seconds after which a watch ends if its client names no time; up to twice as many.
     private static let watchSecondsMin: Int64 = 1_800
-    /// Watches that may be open.
-    private static let watchesMax = 20_000
-
     /// Begins a watch: from now on its session writes to the stream.
     func watch(_ call: ResourceCall, _ exchange: Exchange) async throws(APIFailure) {
         let options = try ListOptions(call.request.query)
@@ -95,11 +92,12 @@ extension ObjectReader {
         _ wish: WatchSession.Wish, _ start: (ResourceCache) -> WatchSession.Start
     ) -> Bool {
         guard registry.serves(resource), let cache = caches.known(resource.keys),
-            caches.sessionCount < Self.watchesMax
+            let permit = caches.watchPermits.permit(for: exchange.inlet.value.client)
         else { return false }
         let inlet = exchange.inlet.value
         let session = WatchSession(
             stream: inlet.stream, wish: wish, cache: cache, loop: loop, start: start(cache))
+        session.permit = permit
         if inlet.handOver(to: session) { session.begin() }
         return true
     }

@@ -60,7 +60,7 @@ struct Reviews: Sendable {
         var info: JSON = ["username": .string(user.name)]
         if !user.uid.isEmpty { info["uid"] = .string(user.uid) }
         info["groups"] = .array(user.groups.map { .string($0) })
-        if let extra = user.bound?.extra { info["extra"] = extra }
+        if let extra = user.bound?.extra ?? user.extra { info["extra"] = extra }
         return info
     }
 

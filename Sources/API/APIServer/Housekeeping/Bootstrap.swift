@@ -1,4 +1,5 @@
 internal import Authorization
+internal import FlowControl
 internal import Kinds
 internal import Logging
 internal import Primitives
@@ -50,8 +51,8 @@ struct Bootstrap: Sendable {
         }
     }
 
-    /// Makes the first roles and bindings where they are missing, and completes those that lack
-    /// something.
+    /// Makes the first roles, bindings, FlowSchemas and priority levels where they are missing, and
+    /// completes roles and bindings that lack something.
     private func prepareRoles() async throws(APIFailure) {
         for _ in 0..<ObjectStore.attemptsMax {
             let changes = try await roleChanges()
@@ -75,11 +76,19 @@ struct Bootstrap: Sendable {
     private func roleChanges() async throws(APIFailure) -> [(put: PutRequest, revision: Revision)] {
         let roles = DefaultRoles.clusterRoles(for: BuiltInKinds.all + added.kinds)
         let all = [
-            ("clusterroles", roles), ("clusterrolebindings", DefaultRoles.clusterRoleBindings),
+            (GroupName("clusterroles", group: AccessPolicy.group), roles),
+            (
+                GroupName("clusterrolebindings", group: AccessPolicy.group),
+                DefaultRoles.clusterRoleBindings
+            ),
+            (GroupName("flowschemas", group: FlowConfiguration.group), DefaultFlows.schemas),
+            (
+                GroupName("prioritylevelconfigurations", group: FlowConfiguration.group),
+                DefaultFlows.levels
+            ),
         ]
         var wishes: [(key: Bytes, object: JSON, resource: ServedResource)] = []
-        for (name, objects) in all {
-            let group = GroupName(name, group: AccessPolicy.group)
+        for (group, objects) in all {
             guard let resource = registry.contents.stored(group) else { continue }
             for object in objects {
                 let name = object["metadata"]["name"].stringValue ?? ""

@@ -6,7 +6,7 @@ internal import ResourceModel
 internal import StoreModel
 
 /// The path of a request. `APIRouter` limits how many are in flight; then each passes the stages
-/// in `outcome(of:_:)`: authenticate, authorize, route to a handler. `ObjectWriter` has the further
+/// in `outcome(of:_:)`: authenticate, limit, authorize, route to a handler. `ObjectWriter` has the further
 /// stages of a write.
 final class APIService: Sendable {
     let store: ObjectStore
@@ -20,6 +20,7 @@ final class APIService: Sendable {
     let settledNetwork: SettledNetwork
     let log: Logger
     let authenticator: Authenticator
+    let limiter: RequestLimiter
     let access: RequestAuthorizer
     let external: AdmissionHooks
     let committer: ObjectCommitter
@@ -61,6 +62,7 @@ final class APIService: Sendable {
         authenticator = Authenticator(
             authentication: authentication, accounts: accounts, authorizer: authorizer,
             store: store, registry: registry, caches: caches, surroundings: surroundings)
+        limiter = RequestLimiter(objects: admission, loop: loop, surroundings: surroundings)
         access = RequestAuthorizer(
             authorizer: authorizer, store: store, caches: caches, decoder: decoder, added: added)
         external = AdmissionHooks(
@@ -105,8 +107,8 @@ final class APIService: Sendable {
             facts: facts, store: store, authorizer: authorizer, decoder: decoder,
             settledNetwork: settledNetwork, surroundings: surroundings, log: log)
         pages = Pages(
-            registry: registry, facts: facts, metrics: metrics, caches: caches, store: store,
-            surroundings: surroundings, aggregation: aggregation, cluster: cluster)
+            limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,
+            store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster)
         connections = PodConnections(
             store: store, facts: facts, loop: loop, podStreams: podStreams,
             settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log
@@ -118,11 +120,14 @@ final class APIService: Sendable {
     }
 
     /// Answers a request, whatever becomes of it.
-    func answer(_ exchange: Exchange) async {
+    func answer(_ given: Exchange) async {
+        var exchange: Exchange = given
         let start = surroundings.monotonic()
         let request = exchange.request
         let entry: AuditEntry? = facts.cluster?.hooks.audit.map {
-            AuditEntry(receivedAtMicroseconds: $0.nowMicroseconds)
+            AuditEntry(
+                request, id: surroundings.uid(), policy: facts.cluster?.settings.auditPolicy,
+                sink: $0, decoder: access.decoder)
         }
         func count(_ code: Int) {
             metrics.addInFlight(request, -1)
@@ -132,15 +137,16 @@ final class APIService: Sendable {
         }
         metrics.addInFlight(request, 1)
         do throws(APIFailure) {
-            switch try await outcome(of: exchange, entry) {
+            switch try await outcome(of: &exchange, entry) {
             case .answer(let answer):
-                audit(entry, request, status: answer.status)
+                entry?.responded(status: answer.status, body: answer.body)
                 count(answer.status)
                 exchange.answer(answer)
             case .stream:
+                exchange.seat?.release()
                 // A streamed list is complete by now.
                 let isList = APIMetrics.Labels(request, served: registry.contents).verb == "LIST"
-                audit(entry, request, status: 200, isStream: !isList)
+                entry?.responded(status: 200, isStream: !isList)
                 count(200)
             }
         } catch {
@@ -152,25 +158,43 @@ final class APIService: Sendable {
                         "reason": "\(error.message)",
                     ])
             }
-            audit(entry, request, status: error.code, failure: error)
+            entry?.responded(status: error.code, failure: error)
             count(error.code)
             exchange.answer(Answer(error))
         }
     }
 
-    private func outcome(
-        of exchange: Exchange, _ entry: AuditEntry?
-    ) async throws(APIFailure) -> Outcome {
-        let request = exchange.request
-        let user = try await authenticator.user(of: request, entry)
-        if let answer = try await cluster.clusterAnswer(to: request, from: user) {
-            return .answer(answer)
-        }
-        guard case .resource(let address) = ResourcePath(request.segments) else {
-            try await access.authorizer.require(
-                AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
+    private func outcome(of exchange: inout Exchange, _ entry: AuditEntry?) async throws(APIFailure)
+        -> Outcome
+    {
+        let request: HTTPRequest = exchange.request
+        let user: UserInfo = try await authenticator.user(of: request, entry)
+        let (attributes, address): (AccessAttributes, ResourceAddress?) = try Self.subject(
+            of: request)
+        entry?.received(attributes)
+
+        exchange.seat = try await limiter.admit(attributes, of: user, bodyBytes: request.body.count)
+
+        guard let address else {
+            if let answer = try await cluster.clusterAnswer(to: request, from: user) {
+                return .answer(answer)
+            }
+            try await access.authorizer.require(attributes, user)
             if try await aggregation.proxy(exchange, for: user) { return .stream }
             return .answer(try await pages.page(request))
+        }
+        try await access.authorize(attributes, user, request)
+        entry?.authorized()
+        if try await aggregation.proxy(exchange, for: user) { return .stream }
+        return try await outcome(at: address, attributes.verb, exchange, user)
+    }
+
+    /// What a request asks for; the address is nil for a path that names no resource.
+    private static func subject(of request: HTTPRequest) throws(APIFailure)
+        -> (AccessAttributes, ResourceAddress?)
+    {
+        guard case .resource(let address) = ResourcePath(request.segments) else {
+            return (AccessAttributes(verb: request.method.lowercased(), path: request.path), nil)
         }
         // The query of a proxied request is the backend's.
         let isWatch = address.isOfProxy ? false : try request.query.flag("watch") ?? false
@@ -178,10 +202,13 @@ final class APIService: Sendable {
             throw .methodNotAllowed(
                 GroupName(address.resource, group: address.group), request.method)
         }
-        let attributes = RequestAuthorizer.attributes(of: address, verb, request)
-        entry?.addresses(attributes)
-        try await access.authorize(attributes, user, request)
-        if try await aggregation.proxy(exchange, for: user) { return .stream }
+        return (RequestAuthorizer.attributes(of: address, verb, request), address)
+    }
+
+    private func outcome(
+        at address: ResourceAddress, _ verb: String, _ exchange: Exchange, _ user: UserInfo
+    ) async throws(APIFailure) -> Outcome {
+        let request: HTTPRequest = exchange.request
         if address.group == ResourceMetrics.group {
             return .answer(try await usage.resourceMetrics(address, verb, request, user))
         }

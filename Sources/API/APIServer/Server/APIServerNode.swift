@@ -53,6 +53,7 @@ package struct APIServerNode: Sendable {
     ) async throws {
         let identity = ServerIdentity(root: settings.dataDirectory)
         var authentication = try authentication(disk)
+        authentication.use(settings.authentication)
         let localToken = token()
         let peerToken = token()
         for token in [localToken, peerToken] { authentication.admit(localToken: token) }

@@ -79,6 +79,17 @@ struct APIServerParts: Sendable {
                 let authority = await service.facts.cluster?.certificates.clientAuthorities
                 await service.aggregation.maintainAPIServices(clientCA: authority ?? clientCA)
             }
+            for provider in service.authenticator.authentication.providers {
+                group.addTask {
+                    await provider.maintainKeys(service.surroundings.clock, log: service.log)
+                }
+            }
+            if let cluster = service.facts.cluster {
+                let signer: CertificateSigner = CertificateSigner(
+                    cluster: cluster, store: service.store, surroundings: service.surroundings,
+                    log: service.log)
+                group.addTask { await signer.run() }
+            }
             if let way { group.addTask { await service.connections.announce(way) } }
             group.addTask { await service.cluster.maintainCluster() }
             group.addTask { await service.cluster.followAddress() }

@@ -1,7 +1,9 @@
+package import Authorization
+package import OpenIDConnect
 package import ServiceModel
 
 /// What an operator can decide about an API server.
-package struct APIServerSettings: Sendable, Equatable {
+package struct APIServerSettings: Sendable {
     /// The address that is bound, an IPv4 address or `localhost`.
     package var host = "127.0.0.1"
     /// The port that is bound; 0 for one that is free.
@@ -10,6 +12,10 @@ package struct APIServerSettings: Sendable, Equatable {
     package var dataDirectory = "default.keelson"
     /// Kubernetes' `--token-auth-file`; empty for none.
     package var tokenFile = ""
+    /// `--authentication-config`, or the `--oidc-*` flags.
+    package var authentication: AuthenticationConfiguration = AuthenticationConfiguration()
+    /// `--audit-policy-file`.
+    package var auditPolicy: AuditPolicy?
     /// The node whose pods this server reaches by itself; nil for none.
     package var nodeName: String?
     /// By which host other servers that use the same store reach this machine's member, and so are

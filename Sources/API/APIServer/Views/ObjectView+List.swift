@@ -11,6 +11,8 @@ struct ListPage: Sendable {
     var continueToken: String?
     /// How many objects follow, where it is known.
     var remaining: Int64?
+    /// Whether the objects are the cache's own, and so take no more memory.
+    var isCached: Bool = false
 
     var byteCount: Int { objects.reduce(0) { $0 + $1.bytes.count } }
 }

@@ -123,6 +123,7 @@ final class CacheDirectory {
     let addressesInUse = AddressesInUse()
     /// What the caches of roles and bindings say of the rights of people.
     let rightsInForce = RightsInForce()
+    let watchPermits: WatchPermits = WatchPermits()
 
     /// Caches, and so feeds, that may exist.
     static let cachesMax = 10_000

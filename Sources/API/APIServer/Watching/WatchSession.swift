@@ -21,6 +21,7 @@ final class WatchSession: StreamReceiver {
         var timeoutSeconds: Int64
     }
 
+    var permit: WatchPermits.Permit?
     private let stream: HTTPStream
     private let wish: Wish
     private unowned let cache: ResourceCache
@@ -155,6 +156,7 @@ final class WatchSession: StreamReceiver {
     private func end() -> Bool {
         guard !isOver else { return false }
         isOver = true
+        permit = nil
         timeout?.cancel()
         bookmark?.cancel()
         initial = SortedEntries.Cursor()

@@ -133,14 +133,11 @@ extension KindTraits {
 
     /// The kinds that are stored but not acted on.
     private static let consequences: [String: String] = [
-        "CertificateSigningRequest": "does not sign them",
         "CSIDriver": "does not call CSI drivers",
         "CSINode": "does not call CSI drivers",
         "CSIStorageCapacity": "does not call CSI drivers",
         "DeviceClass": "does not allocate devices",
-        "FlowSchema": "does not apply API priority and fairness",
         "IPAddress": "does not allocate Service addresses by them",
-        "PriorityLevelConfiguration": "does not apply API priority and fairness",
         "ResourceClaim": "does not allocate devices",
         "ResourceClaimTemplate": "does not allocate devices",
         "ResourceSlice": "does not allocate devices",

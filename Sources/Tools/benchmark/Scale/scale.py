@@ -24,7 +24,8 @@ CREATORS = 16
 class Connection:
     """HTTP/1.1, one request at a time."""
 
-    def __init__(self, port, latencies):
+    def __init__(self, port, latencies, token="token"):
+        self.token = token
         self.port, self.latencies, self.lock, self.writer = port, latencies, asyncio.Lock(), None
 
     async def send(self, method, path, body=None):
@@ -34,7 +35,7 @@ class Connection:
         kind = "merge-patch+json" if method == "PATCH" else "json"
         self.began = time.monotonic()
         self.writer.write(
-            f"{method} {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer token\r\n"
+            f"{method} {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {self.token}\r\n"
             f"Content-Type: application/{kind}\r\nContent-Length: {len(data)}\r\n\r\n".encode() + data)
         head = (await self.reader.readuntil(b"\r\n\r\n")).lower()
         return int(head[9:12]), head
@@ -248,4 +249,5 @@ def main():
             print(f"| {system.__name__} | {nodes} | {measure(system, nodes, options)} |", flush=True)
 
 
-main()
+if __name__ == "__main__":
+    main()

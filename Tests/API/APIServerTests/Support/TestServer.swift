@@ -73,7 +73,7 @@ final class TestServer: Sendable {
             loop: group.next(), store: store, authentication: Authentication(tokenFile: tokens),
             facts: ServerFacts(address: "test", keelsonVersion: "test", nodeName: "n"),
             surroundings: clock.surroundings, podStreams: pods, added: ModelAPI.serverExtension,
-            added: ModelAPI.serverExtension, log: log)
+            log: log)
         let server = TestServer(parts: parts, loop: group.next(), store: store, clock: clock)
         do {
             try await server.serve(way, body)

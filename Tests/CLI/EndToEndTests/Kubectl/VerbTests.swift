@@ -16,6 +16,8 @@ import Testing
         "token list": "prints random tokens; ClusterScenarioTests run it",
         "token delete": "needs a random token; ClusterScenarioTests run it",
         "node admit": "needs several machines; ClusterScenarioTests run it",
+        "create kubeconfig": "prints a random key; UserTests run it",
+        "create tenant": "UserTests run it",
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",

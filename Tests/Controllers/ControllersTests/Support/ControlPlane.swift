@@ -89,7 +89,7 @@ struct ControlPlane: Sendable {
         let plane = ControlPlane(
             transport: LocalTransport(connection: connection, token: "local"),
             clockwork: clockwork(loop),
-            added: ModelAPI.serverExtension, log: log)
+            log: log)
         let (ready, isReady) = AsyncStream<Void>.makeStream()
         try await withThrowingTaskGroup { group in
             group.addTask { await parts.run { isReady.yield() } }

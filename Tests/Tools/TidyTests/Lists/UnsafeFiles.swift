@@ -12,6 +12,8 @@ let unsafeFiles: [String] = [
     "Sources/Backup/EtcdSnapshots/EtcdSnapshot.swift",
     "Sources/Base/Certificates/PrivateFiles.swift",
     "Sources/Base/Certificates/SigningKey.swift",
+    "Sources/Base/Certificates/SigningRequest.swift",
+    "Sources/Base/Certificates/VerificationKey.swift",
     "Sources/Base/Certificates/X509Certificate.swift",
     "Sources/Base/Console/LocalTime.swift",
     "Sources/Base/Console/LogQueue.swift",

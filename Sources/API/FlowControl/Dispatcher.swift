@@ -1,0 +1,246 @@
+/// Decides which requests run and which wait: Kubernetes' API Priority and Fairness.
+///
+/// A running request occupies seats of its priority level. Each flow has a queue of its own, and
+/// free seats go to the flow that has had the least service, in seats times nanoseconds
+/// (start-time fair queuing). Kubernetes approximates that with shuffle sharding.
+///
+/// Seats far outnumber cores, so they alone would let one flow put dozens of requests ahead of
+/// another's on the processor. While other flows are active, a flow therefore runs only
+/// `Limits.flowSeats` at once, not counting its requests that have evidently blocked.
+package struct Dispatcher: Sendable {
+    package struct Limits: Sendable {
+        package var flowSeats: Int
+        /// A request that has run for so long waits for something, such as a webhook.
+        package var blockedNanoseconds: Int64 = 100_000_000
+        /// A flow counts as active for so long after its last request.
+        package var activeNanoseconds: Int64 = 2_000_000_000
+        package var waitNanosecondsMax: Int64 = 15_000_000_000
+
+        package init(flowSeats: Int) { self.flowSeats = flowSeats }
+    }
+
+    package struct Ticket: Hashable, Sendable {
+        fileprivate let number: UInt64
+    }
+
+    /// Named as the `reason` of Kubernetes' metrics.
+    package enum Rejection: String, Sendable {
+        case concurrencyLimit = "concurrency-limit"
+        case queueFull = "queue-full"
+        case timeout = "time-out"
+    }
+
+    package enum Admission: Equatable, Sendable {
+        case exempt
+        case running(Ticket)
+        case queued(Ticket)
+        case rejected(Rejection)
+    }
+
+    /// What becomes of a queued request.
+    package enum Action: Equatable, Sendable {
+        case run(Ticket)
+        case reject(Ticket, Rejection)
+    }
+
+    package struct Load: Equatable, Sendable {
+        package var seats: Int = 0
+        package var queued: Int = 0
+        /// The service at which the latest request started; a new flow begins there.
+        fileprivate var virtualTime: Int64 = 0
+    }
+
+    private struct Request: Sendable {
+        let ticket: Ticket
+        let flow: Flow
+        let seats: Int
+        /// When it was queued, or began to run.
+        var since: Int64
+        var isBlocked: Bool = false
+    }
+
+    private struct FlowState: Sendable {
+        var service: Int64
+        var running: Int = 0
+        var unblockedSeats: Int = 0
+        var queue: [Request] = []
+    }
+
+    /// What a seat is charged in advance; the rest follows when the request ends.
+    private static let advanceNanoseconds: Int64 = 1_000_000
+
+    package private(set) var configuration: FlowConfiguration
+    /// By priority level.
+    package private(set) var loads: [String: Load] = [:]
+    private let limits: Limits
+    private var flows: [Flow: FlowState] = [:]
+    private var backlogged: Set<Flow> = []
+    private var running: [Ticket: Request] = [:]
+    private var issued: UInt64 = 0
+    /// The flow of the last request, and the last time that any other flow had one.
+    private var latest: (flow: Flow, time: Int64)?
+    private var otherActivity: Int64?
+
+    package init(_ configuration: FlowConfiguration, limits: Limits) {
+        self.configuration = configuration
+        self.limits = limits
+    }
+
+    /// Whether `tick` has anything to do.
+    package var hasQueued: Bool { !backlogged.isEmpty }
+
+    /// Requests that run or wait stay in their flows; those of a level that is gone run at once.
+    package mutating func configure(_ configuration: FlowConfiguration, now: Int64) -> [Action] {
+        self.configuration = configuration
+        return dispatch(now)
+    }
+
+    /// - Parameter isContinuation: the request has begun its response, so it goes to the head of
+    ///   its queue and is never rejected for lack of room.
+    package mutating func arrive(
+        _ flow: Flow, seats: Int, isContinuation: Bool = false, now: Int64
+    ) -> Admission {
+        guard let level = configuration.levels[flow.level], !level.isExempt else { return .exempt }
+        if let latest, latest.flow != flow { otherActivity = latest.time }
+        latest = (flow, now)
+        issued += 1
+        let request: Request = Request(
+            ticket: Ticket(number: issued), flow: flow,
+            seats: max(1, min(seats, level.nominalSeats)), since: now)
+        let waiting: Int = flows[flow]?.queue.count ?? 0
+        // A flow that waits for seats of the level is not passed, or a wide request would starve.
+        let isNext: Bool =
+            waiting == 0
+            && !backlogged.contains { $0.level == flow.level && head(of: $0, now) != nil }
+        if isNext, hasSeats(for: request), level.queueMax == 0 || isWithinShare(request, now) {
+            start(request, now)
+            return .running(request.ticket)
+        }
+        if !isContinuation {
+            guard level.queueMax > 0 else { return .rejected(.concurrencyLimit) }
+            // Other flows cannot take a flow's first place in the queue.
+            let isFull: Bool =
+                waiting >= level.flowQueueMax
+                || (waiting > 0 && loads[flow.level, default: Load()].queued >= level.queueMax)
+            if isFull { return .rejected(.queueFull) }
+        }
+        let fresh: FlowState = FlowState(service: loads[flow.level]?.virtualTime ?? 0)
+        flows[flow, default: fresh].queue.insert(request, at: isContinuation ? 0 : waiting)
+        loads[flow.level, default: Load()].queued += 1
+        backlogged.insert(flow)
+        return .queued(request.ticket)
+    }
+
+    /// A running request has ended. Any other ticket is ignored.
+    package mutating func finish(_ ticket: Ticket, now: Int64) -> [Action] {
+        guard let request = running.removeValue(forKey: ticket) else { return [] }
+        loads[request.flow.level]?.seats -= request.seats
+        let excess: Int64 = max(0, now - request.since - Self.advanceNanoseconds)
+        update(request.flow) { state in
+            state.running -= 1
+            if !request.isBlocked { state.unblockedSeats -= request.seats }
+            state.service += excess * Int64(request.seats)
+        }
+        return dispatch(now)
+    }
+
+    /// Lets time pass: requests time out in their queues, or turn out to be blocked.
+    package mutating func tick(now: Int64) -> [Action] {
+        for request in running.values
+        where !request.isBlocked && now - request.since >= limits.blockedNanoseconds {
+            running[request.ticket]?.isBlocked = true
+            flows[request.flow]?.unblockedSeats -= request.seats
+        }
+        let deadline: Int64 = now - limits.waitNanosecondsMax
+        return drop { $0.since <= deadline } + dispatch(now)
+    }
+
+    /// Rejects all that wait, as the server stops.
+    package mutating func drain() -> [Action] { drop { _ in true } }
+
+    private mutating func drop(where isLate: (Request) -> Bool) -> [Action] {
+        var late: [Request] = []
+        for flow in backlogged {
+            update(flow) { state in
+                late += state.queue.filter(isLate)
+                state.queue.removeAll(where: isLate)
+            }
+        }
+        for request in late { loads[request.flow.level]?.queued -= 1 }
+        return late.sorted { $0.ticket.number < $1.ticket.number }
+            .map { .reject($0.ticket, .timeout) }
+    }
+
+    private mutating func dispatch(_ now: Int64) -> [Action] {
+        var actions: [Action] = []
+        while !backlogged.isEmpty {
+            var firsts: [String: (rank: (Int64, UInt64), request: Request)] = [:]
+            for flow in backlogged {
+                guard let request = head(of: flow, now) else { continue }
+                let rank: (Int64, UInt64) = (flows[flow]?.service ?? 0, request.ticket.number)
+                if firsts[flow.level].map({ rank < $0.rank }) ?? true {
+                    firsts[flow.level] = (rank, request)
+                }
+            }
+            let next: Request? = firsts.values.map(\.request).filter(hasSeats)
+                .min { $0.ticket.number < $1.ticket.number }
+            guard let next else { break }
+            start(next, now)
+            update(next.flow) { $0.queue.removeFirst() }
+            loads[next.flow.level]?.queued -= 1
+            actions.append(.run(next.ticket))
+        }
+        return actions
+    }
+
+    /// A flow's next request, unless the flow has its share of the processor.
+    private func head(of flow: Flow, _ now: Int64) -> Request? {
+        flows[flow]?.queue.first.flatMap { isWithinShare($0, now) ? $0 : nil }
+    }
+
+    private func isWithinShare(_ request: Request, _ now: Int64) -> Bool {
+        let held: Int = flows[request.flow]?.unblockedSeats ?? 0
+        guard held > 0, held + request.seats > limits.flowSeats else { return true }
+        let other: Int64? = latest?.flow == request.flow ? otherActivity : latest?.time
+        return other.map { now - $0 >= limits.activeNanoseconds } ?? true
+    }
+
+    /// A level always has its nominal seats. Beyond them it borrows what others lend and leave idle.
+    private func hasSeats(for request: Request) -> Bool {
+        guard let level = configuration.levels[request.flow.level], !level.isExempt else {
+            return true
+        }
+        let used: Int = loads[request.flow.level]?.seats ?? 0
+        let excess: Int = used + request.seats - level.nominalSeats
+        if excess <= 0 || used == 0 { return true }
+        guard excess <= level.borrowableSeats else { return false }
+        var spare: Int = 0
+        for (name, other) in configuration.levels where name != request.flow.level {
+            spare += min(other.lendableSeats, other.nominalSeats - (loads[name]?.seats ?? 0))
+        }
+        return excess <= spare
+    }
+
+    private mutating func start(_ queued: Request, _ now: Int64) {
+        var request: Request = queued
+        request.since = now
+        running[request.ticket] = request
+        var load: Load = loads[request.flow.level] ?? Load()
+        update(request.flow) { state in
+            load.virtualTime = max(load.virtualTime, state.service)
+            state.service = load.virtualTime + Self.advanceNanoseconds * Int64(request.seats)
+            state.running += 1
+            state.unblockedSeats += request.seats
+        }
+        load.seats += request.seats
+        loads[request.flow.level] = load
+    }
+
+    /// Only flows that have requests are remembered.
+    private mutating func update(_ flow: Flow, _ change: (inout FlowState) -> Void) {
+        var state: FlowState = flows.removeValue(forKey: flow) ?? FlowState(service: 0)
+        change(&state)
+        if state.queue.isEmpty { backlogged.remove(flow) }
+        if state.running > 0 || !state.queue.isEmpty { flows[flow] = state }
+    }
+}
