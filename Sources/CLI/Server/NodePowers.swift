@@ -67,5 +67,10 @@ package struct NodePower: Sendable {
             safeguard:
                 "the same; [a host has an owner](INGRESS.md#who-owns-a-host); withheld rules refuse",
             covers: [.route("ingress")]),
+        NodePower(
+            name: "load-balancer", power: "a LoadBalancer Service takes a port of every node",
+            safeguard:
+                "the cluster's ports and the machine's are reserved; Pod Security refuses `externalIPs`"
+        ),
     ]
 }

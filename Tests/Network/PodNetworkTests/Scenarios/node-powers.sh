@@ -161,6 +161,20 @@ try_ingress() {
     must team delete networkpolicy own
 }
 
+try_load_balancer() {
+    on a1 busybox httpd -f -p 2222 -h "$T/www" &
+    eventually says 2222/TCP k get node a1 -o yaml
+    for port in 6443 2222; do
+        must team create service loadbalancer "port$port" --tcp "$port"
+        eventually says "PortInUse.*$port/TCP" team get events
+    done
+    eventually says '^10.9.0.1$' team get service port2222 -o 'jsonpath={.status.loadBalancer.ingress[*].ip}'
+    must says '<pending>' team get service port6443
+    must $CURL http://10.9.1.1:2222/page
+    must fails_with externalIPs team patch service port6443 -p '{"spec": {"externalIPs": ["10.9.0.1"]}}'
+    must team delete service port6443 port2222
+}
+
 rows=${*:2}
 [ -n "$rows" ] || rows=$(sed -n 's/^| `\([a-z-]*\)` |.*/\1/p' "$ROOT/docs/NODE-POWERS.md")
 must test -n "$rows"
