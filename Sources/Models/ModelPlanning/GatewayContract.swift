@@ -88,7 +88,11 @@ package enum GatewayContract {
         guard route(of: model) != nil,
             let own = lease(RouteReport(), of: model, on: node, at: WallTime(seconds: 0))
         else { return false }
+        func owners(of lease: JSON) -> [JSON?] {
+            (lease["metadata"]["ownerReferences"].arrayValue ?? []).map { $0["uid"] }
+        }
         return given["metadata"]["name"] == own["metadata"]["name"]
+            && owners(of: given) == owners(of: own)
             && given["metadata"]["labels"][deploymentLabel]
                 == own["metadata"]["labels"][deploymentLabel]
     }
