@@ -180,6 +180,7 @@ let store: [Module] = [
 let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
     module(.api, "ServiceModel", .vocabulary),
+    module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
     module(.api, "CELTests", .tests, "CEL Primitives"),
     module(
@@ -217,11 +218,12 @@ let api: [Module] = [
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
         Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
         NIOPosix ObjectCoding OpenIDConnect Patching Primitives ResourceModel ServiceModel
-        StoreModel TimeZones Transport ZoneDatabase
+        StoreModel TimeZones Transport VolumeProtocol ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
-    module(.api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel"),
+    module(
+        .api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel VolumeProtocol"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ModelKinds ResourceModel"),
@@ -327,10 +329,18 @@ let node: [Module] = [
         release: "-Osize"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks ResourceModel ServiceModel", exclude: ["Recorded"]),
     module(
+        .node, "VolumeData", .library,
+        """
+        APIClient CProcess HostSystem Logging NIOCore NIOPosix Planning PodModel Primitives
+        Reconciliation ResourceModel Runtimes Transport VolumeProtocol
+        """,
+        release: "-Osize"),
+    module(
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
         NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
+        VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -342,6 +352,7 @@ let node: [Module] = [
         .node, "NodeAgentTests", .liveTests,
         """
         APIClient Environment Logging NodeAgent Planning Reconciliation ResourceModel ServiceModel
+        VolumeData
         """),
     module(
         .node, "ContainerTests", .liveTests,
@@ -425,6 +436,16 @@ let backup: [Module] = [
         ResourceModel StoreModel
         """),
     module(
+        .backup, "VolumeBackups", .library,
+        """
+        APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Primitives
+        ResourceModel StoreModel VolumeProtocol
+        """,
+        release: "-Osize"),
+    module(
+        .backup, "VolumeBackupsTests", .tests,
+        "BackupPolicies ResourceModel VolumeBackups VolumeProtocol"),
+    module(
         .backup, "BackupsTests", .liveTests,
         """
         BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
@@ -500,7 +521,7 @@ let cli: [Module] = [
         MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning ModelSources
         ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning PodModel
         Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
-        StoreModel Transport Wire
+        StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
@@ -520,7 +541,7 @@ let cli: [Module] = [
         """
         ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI
         EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix
-        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
+        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(
@@ -529,7 +550,8 @@ let cli: [Module] = [
         APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
         Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds
         MachineChecks MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching
-        Planning Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport Wire
+        Planning Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport
+        VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -558,7 +580,7 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py", "Containers", "Scale"]),
+        exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),

@@ -3,6 +3,7 @@ internal import HTTPClient
 internal import Primitives
 package import ResourceModel
 internal import Synchronization
+internal import VolumeProtocol
 
 /// Talks to one server of a cluster at a time, and moves to the next when that one fails.
 package final class FailoverTransport: APITransport {
@@ -89,6 +90,12 @@ package final class FailoverTransport: APITransport {
                 connectTimeout: .seconds(3), timeout: isWatch ? nil : .seconds(60))
             // A watch gets a bookmark every few seconds.
             sent.stallTimeout = .seconds(isWatch ? 60 : 12)
+            // The server responds only once its bucket has, which may be over a slow link.
+            if request.target.hasPrefix(VolumeKeys.route + "/node/"),
+                !request.target.hasSuffix("/order")
+            {
+                (sent.timeout, sent.stallTimeout) = (.seconds(900), .seconds(150))
+            }
             if !request.contentType.isEmpty {
                 sent.headers.append(HTTPHeader("Content-Type", request.contentType))
                 sent.body = request.body

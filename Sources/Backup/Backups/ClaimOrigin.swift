@@ -1,5 +1,6 @@
 internal import Primitives
 internal import ResourceModel
+internal import StoreModel
 
 /// The annotations that tell a restored claim's node which data belongs in its volume
 /// (docs/formats/backup-policy.md).
@@ -38,5 +39,20 @@ enum ClaimOrigin {
         var step: RestoreStep = step
         step.value = claim.encoded
         return step
+    }
+}
+
+extension RestorePlan {
+    /// `NAMESPACE/NAME/UID` of the claim in the backup that a step restores; nil for other objects.
+    package func origin(of step: RestoreStep) -> String? {
+        guard step.name.kind == "persistentvolumeclaims",
+            let saved = image.page(
+                KeyRange(key: Bytes(step.name.key.utf8)), limit: 1, keysOnly: false
+            )
+            .first, let claim = try? JSON(parsing: saved.value)
+        else { return nil }
+        return selection.isCopy
+            ? claim["metadata"]["annotations"][ClaimOrigin.source].stringValue
+            : ClaimOrigin.name(of: claim).stringValue
     }
 }

@@ -84,8 +84,8 @@ package struct RestoreStep: Sendable, Equatable {
 /// compares the version that the plan has seen. Objects keep their identifiers, and those that were
 /// made anew since the backup the ones that they have now, so that what they own stays theirs.
 package struct RestorePlan {
-    private let image: BackupImage
-    private let selection: RestoreSelection
+    let image: BackupImage
+    let selection: RestoreSelection
     let client: any KeyValueClient
     private let leases: RestoredLeases
     private let addresses: LiveAddresses

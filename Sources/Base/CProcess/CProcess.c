@@ -172,6 +172,10 @@ struct keelson_start keelson_start_process(const struct keelson_process *process
     return (struct keelson_start){ child, KEELSON_STEP_NONE, 0, 0 };
 }
 
+int keelson_punch_hole(int descriptor, long offset, long count) {
+    return fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, count);
+}
+
 int keelson_open_process(pid_t process) {
 #ifdef SYS_pidfd_open
     return (int)syscall(SYS_pidfd_open, process, 0);

@@ -32,6 +32,8 @@ struct ControlPlane: Sendable {
     let address: NodeAddress
     /// Whether no other process can run controllers on this store.
     var isAlone: @Sendable () -> Bool = { false }
+    /// What a server runs besides, until it stops.
+    var housekeeping: @Sendable (any APITransport) async -> Void = { _ in }
     let log: Logger
 
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
@@ -58,6 +60,7 @@ struct ControlPlane: Sendable {
             transport, instance: machine.instance, certificate: server.caCertificate,
             clockwork: Self.clockwork, log: log)
         await withDiscardingTaskGroup { group in
+            group.addTask { await housekeeping(transport) }
             if machine.roles.contains(.api),
                 machine.roles.contains(.node) || machine.roles.contains(.controllers)
             {

@@ -22,6 +22,7 @@ internal import ServiceModel
 internal import Storage
 internal import StoreCommands
 internal import StoreModel
+internal import VolumeBackups
 
 /// `keelson server`: the control plane on one machine: a store and an API server in one process.
 struct ServerCommand: ParsableCommand {
@@ -130,6 +131,9 @@ struct ServerCommand: ParsableCommand {
         var hooks: ClusterHooks = hooks
         hooks.staleAddresses = { address.problems }
         if api.host == "0.0.0.0" { hooks.outerAddress = { options.outerAddress(address) } }
+        hooks.volumes = { call, transport throws(APIFailure) in
+            try await VolumeService(store: store, transport: transport).respond(to: call)
+        }
         let pods = LocalPods()
         var surroundings: Surroundings = Self.surroundings
         surroundings.storeSpaceProblem = spaceProblem
@@ -138,7 +142,9 @@ struct ServerCommand: ParsableCommand {
             hooks: hooks, added: kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let plane = ControlPlane(
             machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
-            isAlone: isAlone, log: log)
+            isAlone: isAlone,
+            housekeeping: { await VolumeService(store: store, transport: $0).sweepRegularly(log) },
+            log: log)
         let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {

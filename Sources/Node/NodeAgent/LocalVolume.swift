@@ -32,8 +32,8 @@ struct LocalVolume {
     var obstacle: String? {
         guard !isNew, !HostFiles.isFolder(path) else { return nil }
         return "volume \(volume.name) has been in use, but its directory is missing on node "
-            + "\(settings.name). Mount its disk, or put its data back at \(path). To start with an "
-            + "empty volume, run there: mkdir -p -m 777 \(path)"
+            + "\(settings.name). Mount its disk, put its data back at \(path), or run keelson volume "
+            + "restore. To start with an empty volume, run there: mkdir -p -m 777 \(path)"
     }
 
     /// Whether it has its directory, and the store does not say so yet.
@@ -52,7 +52,7 @@ extension ContainerFactory {
     func preparedStorage(ofClaim name: String) async throws -> VolumeContent? {
         guard let volume = try await volume(ofClaim: name) else { return nil }
         guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
-        if let obstacle = local.obstacle {
+        if let obstacle = await node.volumes.obstacle(toUsing: volume.json) ?? local.obstacle {
             throw PodFailure.delay(
                 reason: "FailedMount",
                 message: "persistentvolumeclaim \(GoText.quoted(name)): \(obstacle)",

@@ -5,6 +5,7 @@ internal import Planning
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
+internal import VolumeData
 
 /// Watches the machine's memory and the data directory's disk, and evicts one pod at a time while
 /// either is short. Evicting needs no API server: a full disk may have stopped the store.
@@ -14,11 +15,13 @@ actor NodePressure {
     private static let calmChecks: Int = 15
 
     private let settings: NodeSettings
+    private let kept: KeptVolumes
     private let log: Logger
     /// The signals under pressure, with the checks left until it ends.
     private var pressed: [Eviction.Signal: Int] = [:]
 
-    init(_ settings: NodeSettings, log: Logger) {
+    init(_ settings: NodeSettings, kept: KeptVolumes, log: Logger) {
+        self.kept = kept
         self.settings = settings
         self.log = log
     }
@@ -32,6 +35,8 @@ actor NodePressure {
                 return
             }
             for signal in Eviction.Signal.allCases {
+                // Deleted claims give way first, and before the node is tainted.
+                while signal == .disk, isDiskShort, await kept.removeOldest() {}
                 guard let message = check(signal) else { continue }
                 var candidates: [PodWorker] = []
                 var usage: [(pod: JSON, usedBytes: Int64)] = []
@@ -44,6 +49,12 @@ actor NodePressure {
                 await candidates[index].evict(message)
             }
         }
+    }
+
+    private var isDiskShort: Bool {
+        Self.disk(of: settings.dataFolder).map {
+            $0.available < settings.eviction.threshold(of: .disk, capacity: $0.capacity)
+        } ?? false
     }
 
     /// - Returns: the kubelet's message for an eviction; nil while there is enough.

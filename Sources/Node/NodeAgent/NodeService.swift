@@ -7,6 +7,7 @@ internal import Primitives
 package import Reconciliation
 package import ResourceModel
 package import Runtimes
+internal import VolumeData
 
 /// What runs on every machine: it takes the pods that are bound to its node, runs their
 /// containers, and reports how they are. It keeps no state of its own: after a restart the
@@ -22,6 +23,7 @@ package actor NodeService {
     private let driver: (any VolumeDriver)?
     private let devices: DeviceManager
     private let recorder: EventRecorder
+    private let volumes: VolumeAgent
 
     /// The pods of this node by uid.
     private var workers: [String: PodWorker] = [:]
@@ -54,6 +56,9 @@ package actor NodeService {
         devices = DeviceManager(settings: settings, client: client, clockwork: clockwork, log: log)
         recorder = EventRecorder(
             client: client, instance: settings.name, clockwork: clockwork, log: log)
+        volumes = VolumeAgent(
+            node: settings.name, directory: settings.dataFolder, transport: transport,
+            runtime: runtime, recorder: recorder, log: log)
         // As many as there are pods on the node, which is bounded.
         (starts, start) = AsyncStream.makeStream()
         (sweeps, sweep) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -61,7 +66,7 @@ package actor NodeService {
 
     /// Runs until the task is cancelled; containers go on after that.
     package func run() async {
-        let pressure = NodePressure(settings, log: log)
+        let pressure = NodePressure(settings, kept: volumes.kept, log: log)
         var heart = NodeHeart(
             settings: settings, client: client, runtime: runtime, clockwork: clockwork, log: log)
         heart.pressure = pressure
@@ -72,7 +77,8 @@ package actor NodeService {
             client, .pod, fieldSelector: "spec.nodeName=\(settings.name)", clockwork: clockwork,
             log: log)
         let keeper = VolumeKeeper(
-            settings: settings, client: client, clockwork: clockwork, log: log)
+            settings: settings, client: client, clockwork: clockwork, log: log,
+            setAside: volumes.keepDeleted)
         let usage = UsageReporter(
             node: settings.name, client: client, runtime: runtime, clockwork: clockwork, log: log)
         await driver?.open()
@@ -80,7 +86,10 @@ package actor NodeService {
             group.addTask { [heart] in await heart.run() }
             group.addTask { await pressure.run { Array(await self.workers.values) } }
             group.addTask { await self.monitorMachine() }
-            group.addTask { await keeper.run() }
+            group.addTask { await keeper.run(telling: self.volumes) }
+            group.addTask {
+                await self.volumes.run(eviction: self.settings.eviction, pods: self.pods)
+            }
             group.addTask { await self.followNodeAddress() }
             group.addTask { await usage.run() }
             group.addTask { await self.driver?.run() }
@@ -95,6 +104,12 @@ package actor NodeService {
                 }
             }
         }
+    }
+
+    @Sendable private func pods() async -> [JSON] {
+        var pods: [JSON] = []
+        for worker in workers.values { pods.append(await worker.life.pod) }
+        return pods
     }
 
     private func followNodeAddress() async {
@@ -182,7 +197,7 @@ package actor NodeService {
             isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""
         let parts = NodeParts(
             settings: settings, client: client, runtime: runtime, services: services, driver: driver,
-            devices: devices, recorder: recorder, clockwork: clockwork, log: log)
+            devices: devices, volumes: volumes, recorder: recorder, clockwork: clockwork, log: log)
         let worker = PodWorker(pod, address: address, on: parts, pace: pace)
         workers[uid] = worker
         start.yield(worker)

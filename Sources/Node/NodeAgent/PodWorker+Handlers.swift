@@ -19,7 +19,11 @@ extension PodWorker {
             else {
                 continue
             }
+            let began: ContinuousClock.Instant = .now
             var answer: ProbeAnswer = await runner.run(due.action, timeout: due.timeout)
+            if !answer.isGood, node.volumes.wasFrozen(key.id, since: began) {
+                answer.isUnknown = true
+            }
             if due.isFirst, answer.isGood { answer = await verified(answer, to: due.action) }
             take(.probed(key, answer, isEarly: isEarly))
         }

@@ -8,6 +8,7 @@ internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
+internal import VolumeData
 
 /// What the pods of a node share.
 struct NodeParts: Sendable {
@@ -17,6 +18,7 @@ struct NodeParts: Sendable {
     let services: ServiceAgent?
     let driver: (any VolumeDriver)?
     let devices: DeviceManager
+    let volumes: VolumeAgent
     let recorder: EventRecorder
     let clockwork: Clockwork
     let log: Logger

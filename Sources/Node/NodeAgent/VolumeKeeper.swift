@@ -5,8 +5,9 @@ internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
+internal import VolumeData
 
-/// Removes the folders of this node's volumes once their claims are gone. Nobody else can, as they
+/// Sets aside the folders of this node's volumes once their claims are gone. Nobody else can, as they
 /// are on this machine: a finalizer holds a volume until that is done, however long the agent is
 /// away.
 struct VolumeKeeper {
@@ -17,16 +18,18 @@ struct VolumeKeeper {
     let client: ObjectClient
     let clockwork: Clockwork
     let log: Logger
-    let folders = VolumeFolders()
+    /// Takes the directory of a volume out of use, by the volume's name.
+    let setAside: @Sendable (String) async throws -> Void
 
     /// Runs until the task is cancelled.
-    func run() async {
+    func run(telling agent: VolumeAgent) async {
         let informer = Informer(client, .persistentVolume, clockwork: clockwork, log: log)
         // As many as this node has volumes, which is bounded.
         let (due, noteDue) = AsyncStream<String>.makeStream()
         await withDiscardingTaskGroup { group in
             group.addTask {
                 await informer.run { news in
+                    await agent.learn(news)
                     for volume in Self.volumes(in: news)
                     where isDue(volume) || LocalVolume(volume, settings)?.isUnrecorded == true {
                         noteDue.yield(volume.name)
@@ -75,7 +78,7 @@ struct VolumeKeeper {
         }
     }
 
-    /// Removes the folder of a volume, unless its data is to stay, and lets the volume go.
+    /// Sets aside the folder of a volume, unless its data is to stay, and lets the volume go.
     /// - Returns: false if that has to be tried again.
     @discardableResult
     func remove(_ name: String) async -> Bool {
@@ -84,9 +87,7 @@ struct VolumeKeeper {
             // As it is now: somebody may have decided to keep the data.
             let volume = PersistentVolume(try await client.get(address))
             guard isDue(volume) else { return true }
-            if volume.goesWithClaim, let folder = volume.folder {
-                try await folders.remove("\(settings.dataFolder)/\(folder)")
-            }
+            if volume.goesWithClaim, volume.folder != nil { try await setAside(name) }
             let version = JSON.string(volume.resourceVersion)
             _ = try await client.patch(
                 address, ["metadata": ["resourceVersion": version, "finalizers": []]])

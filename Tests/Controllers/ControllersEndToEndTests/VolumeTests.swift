@@ -77,13 +77,13 @@ struct VolumeTests {
             let claims = try plane("get", "pv", "-o", "jsonpath={.items[*].spec.claimRef.name}")
             return claims == "data-db-0" ? true : nil
         }
-        #expect(try FileManager.default.contentsOfDirectory(atPath: folder).count == 1)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: folder).count { $0 != ".kept" } == 1)
         try plane("delete", "statefulset", "db", "--cascade=foreground", "--timeout=100s")
         #expect(try plane("get", "pvc", "-o", "name") == "persistentvolumeclaim/data-db-0\n")
     }
 
     // It stayed bound to the volume that had gone with it, and its pod never ran.
-    @Test func `a claim that comes back from a backup without its volume gets a new one`() throws {
+    @Test func `a claim that comes back from a backup without its volume gets its kept data`() throws {
         let plane = try ControlPlane(roles: nil)
         let pods = PodProcesses(of: plane)
         defer { pods.end() }
@@ -94,8 +94,21 @@ struct VolumeTests {
         try Self.scale(plane, to: 0)
         try plane("delete", "pvc", "data-db-0", "--timeout=100s")
         let said = try plane.shell("keelson snapshot apply before pvc/data-db-0")
-        #expect(said.exitCode == 1)
-        #expect(said.output.contains("data-db-0 (its volume is gone: it gets an empty one)"))
+        #expect(said.exitCode == 0)
+        #expect(said.output.contains("volume default/data-db-0: as of its deletion"))
+        try Self.scale(plane, to: 1)
+        try Self.awaitLog(plane, "db-0", "db-0\ndb-0\n")
+
+        try Self.scale(plane, to: 0)
+        try plane("delete", "pvc", "data-db-0", "--timeout=100s")
+        try eventually("its volume to go") { try plane("get", "pv", "-o", "name").isEmpty ? true : nil }
+        try FileManager.default.removeItem(atPath: plane.scratch.path + "/data/node/volumes/.kept")
+        try eventually("the node to notice") {
+            try plane("get", "nodes", "-o", "json").contains("\"backup.keelson.dev/kept-volumes") ? nil : true
+        }
+        let again = try plane.shell("keelson snapshot apply before pvc/data-db-0")
+        #expect(again.exitCode == 1)
+        #expect(again.output.contains("data-db-0 (its volume is gone: it gets an empty one)"))
         try Self.scale(plane, to: 1)
         try Self.awaitLog(plane, "db-0", "db-0\n")
     }

@@ -1,3 +1,4 @@
+import Foundation
 import Primitives
 import TestSupport
 import TestThreads
@@ -12,7 +13,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity", "node-powers", "harness-checks", "recovery",
+        "identity", "node-powers", "harness-checks", "recovery", "volumes",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
@@ -32,6 +33,15 @@ struct ClusterScenarioTests {
 
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterScenarioTests {
-    @Test(arguments: ["external-store", "pressure", "backup-policy"])
+    @Test(arguments: ["external-store", "pressure", "backup-policy", "volume-failures"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(
+        .enabled(
+            if: ["seaweedfs/bin/weed", "postgresql/bin/postgres"].allSatisfy {
+                FileManager.default.isExecutableFile(atPath: BuiltPrograms.tools + "/" + $0)
+            }, "needs `make tools seaweedfs`"))
+    func `PostgreSQL outlives its namespace, its node and every disk`() throws {
+        try Scenario.run("volume-postgres")
+    }
 }

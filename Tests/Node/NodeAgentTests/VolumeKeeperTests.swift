@@ -7,6 +7,7 @@ import Reconciliation
 import ResourceModel
 import Synchronization
 import Testing
+import VolumeData
 
 @testable import NodeAgent
 
@@ -74,11 +75,14 @@ import Testing
             clockwork: Clockwork(
                 wall: { WallTime(seconds: 0) },
                 monotonic: { MonotonicInstant(nanoseconds: 0) }, wait: { _ in }),
-            log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+            log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+            setAside: { try await KeptVolumes(nodeDirectory: folder).keep($0, .deleted, nowSeconds: 5) })
         await keeper.remove("pvc-1")
         let released = #"{"metadata":{"resourceVersion":"7","finalizers":[]}}"#
         #expect(server.changes == (isLetGo ? [released] : []))
         let left = try FileManager.default.contentsOfDirectory(atPath: folder + "/volumes").sorted()
+            .filter { $0 != ".kept" }
+        #expect(FileManager.default.fileExists(atPath: folder + "/volumes/.kept/pvc-1_5_deleted/data") == isRemoved)
         #expect(left == (isRemoved ? ["pvc-2"] : ["pvc-1", "pvc-2"]))
     }
 }

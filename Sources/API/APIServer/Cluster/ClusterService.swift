@@ -25,6 +25,9 @@ struct ClusterService: Sendable {
         }
         let path: [String] = Array(request.segments.dropFirst(2))
         let route: String = "\(request.method) \(path.first ?? "")" + (path.count > 1 ? "/" : "")
+        if path.first == "volumes" {
+            return try await volumeAnswer(to: request, from: user, cluster)
+        }
         guard path.count <= 2 else { throw .pageNotFound }
         switch route {
         case "GET ca": return .text(await cluster.certificates.cluster.identity.certificate)

@@ -1,4 +1,5 @@
 package import ResourceModel
+package import VolumeProtocol
 
 /// The embedded store member, as far as joining and monitoring need it.
 package protocol StoreAdministration: Sendable {
@@ -67,6 +68,9 @@ package struct ClusterHooks: Sendable {
     package var staleAddresses: @Sendable () -> [String] = { [] }
     /// For a server on all addresses, the one at which other machines reach it now.
     package var outerAddress: (@Sendable () -> String)?
+    /// Serves volume backups, with an administrator's access to the API.
+    package var volumes:
+        (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
 
     package init() {}
 }

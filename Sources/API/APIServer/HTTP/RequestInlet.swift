@@ -3,6 +3,7 @@ internal import NIOCore
 internal import Primitives
 internal import ResourceModel
 internal import Transport
+internal import VolumeProtocol
 
 /// Collects a request and hands it over once it is complete. Belongs to the connection's event
 /// loop.
@@ -48,7 +49,8 @@ final class RequestInlet: StreamReceiver {
     // SAFETY: the bytes are valid for the time of the call, and copied.
     func received(_ bytes: UnsafeRawBufferPointer) {
         guard !stream.isStarted, keepsBody else { return }
-        guard body.count + bytes.count <= Self.bodyBytesMax else {
+        let limit = request.isVolumeFile ? VolumeKeys.fileBytesMax : Self.bodyBytesMax
+        guard body.count + bytes.count <= limit else {
             refuse(.bodyTooLarge)
             return
         }
@@ -69,7 +71,7 @@ final class RequestInlet: StreamReceiver {
             }
             guard keep(max(0, request.body.count - keptBytes)) else { return }
         }
-        let decodedBytes: Int = request.body.count * (RequestMemory.bodyFactor - 1)
+        let decodedBytes: Int = request.decodedBodyBytes * (RequestMemory.bodyFactor - 1)
         guard reserve(RequestMemory.requestBytes + decodedBytes) else { return refuse(.busy) }
         isCounted = router.deliver(request, from: self)
         if !isCounted { dropBody() }

@@ -173,7 +173,8 @@ final class APIService: Sendable {
             of: request)
         entry?.received(attributes)
 
-        exchange.seat = try await limiter.admit(attributes, of: user, bodyBytes: request.body.count)
+        exchange.seat = try await limiter.admit(
+            attributes, of: user, bodyBytes: request.decodedBodyBytes)
 
         guard let address else {
             if let answer = try await cluster.clusterAnswer(to: request, from: user) {

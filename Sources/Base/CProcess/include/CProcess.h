@@ -86,6 +86,9 @@ struct keelson_start keelson_start_process(const struct keelson_process *process
    program; the processes that it starts may have as many as it could before. */
 void keelson_allow_open_files(unsigned long count);
 
+/* Frees a range of a file, which then reads as zeros. Glibc hides fallocate from Swift. */
+int keelson_punch_hole(int descriptor, long offset, long count);
+
 /* A descriptor that becomes readable when the process ends; -1 with errno set. */
 int keelson_open_process(pid_t process);
 /* Signals the process behind such a descriptor, never another with the same number. */

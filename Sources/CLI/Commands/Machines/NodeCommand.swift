@@ -55,6 +55,7 @@ struct NodeRemoveCommand: ClusterCommand {
             "DELETE", "/keelson/v1/nodes/" + name)
         removal.query = [("dryRun", "All")]
         let planned: JSON = try client.json(removal)
+        Standard.say(try ClaimVolume.advice(onLosing: name, client))
         if try send(ClusterClient.Request("GET", nodePath), client) != nil {
             try drain(client, until: .now + patience)
         } else if planned == .emptyObject {

@@ -43,6 +43,7 @@ struct StatusCommand: ClusterCommand {
             let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
             version = answer["gitVersion"].stringValue
             overview = try self.overview(session)
+            problems += try ClaimVolume.problems(session.client)
             backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
         } catch {
             // What the store has said may be the reason.

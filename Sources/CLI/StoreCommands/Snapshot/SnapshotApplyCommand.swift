@@ -6,6 +6,7 @@ internal import ModelKinds
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
+internal import VolumeBackups
 
 struct SnapshotApplyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -17,7 +18,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             recreate from their owners, Events and Leases are then skipped unless --include-owned \
             is given. Claims and volumes are always restored. Nothing is deleted, and an object \
             that changes during the run is left alone. Exits with 1 if that happens, or if a claim \
-            does not get its old volume.
+            does not get its data.
 
             keelson snapshot apply before.snapshot -n shop --dry-run
             """)
@@ -28,6 +29,8 @@ struct SnapshotApplyCommand: ParsableCommand {
     var toNamespace: String?
     @Flag(help: "All objects of the backup.") var all = false
     @Flag(help: "Also objects that have an owner, Events and Leases.") var includeOwned = false
+    @Flag(help: "Replace the data of volumes that exist with their backups.")
+    var overwriteVolumes = false
     @Flag(help: "Print the changes without making them.") var dryRun = false
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
@@ -88,8 +91,14 @@ struct SnapshotApplyCommand: ParsableCommand {
             if !selection.objects.isEmpty { try await checkNames(plan, selection) }
             var counts = ApplyCounts()
             var raced: Set<String> = []
+            var volumes = VolumeRestores(
+                store: client, moment: selection.moment, overwrites: overwriteVolumes,
+                isDryRun: dryRun)
             try await plan.forEachStep { step in
+                var step = step
+                let volume = try await volumes.prepare(&step, origin: plan.origin(of: step))
                 show(step)
+                if let volume { print("    " + volume) }
                 let isDone = dryRun ? true : try await plan.perform(step)
                 if !isDone, Self.isNamespaceDefault(step.name) {
                     raced.insert(step.name.description)
@@ -117,7 +126,9 @@ struct SnapshotApplyCommand: ParsableCommand {
             }
             print(counts.line(dryRun))
             for warning in counts.warnings { complain("Warning: \(warning)") }
-            if counts.missed > 0 || (!dryRun && !counts.warnings.isEmpty) {
+            let failures = try await volumes.wait { print($0) }
+            for failure in failures { complain("Error: \(failure)") }
+            if counts.missed > 0 || !failures.isEmpty || (!dryRun && !counts.warnings.isEmpty) {
                 throw CommandFailure(message: "")
             }
         }

@@ -19,13 +19,17 @@ package actor VolumeFolders {
     /// - Throws: if something else is mounted in it, which is not the volume's; then all stays.
     ///   Where the task is cancelled some stays: a server that stops does not wait for it.
     package func remove(_ path: String) throws(RuntimeFailure) {
-        let places = try host { () throws(HostFailure) in try Self.mounts(in: path) }
-        if let place = places.first {
-            throw RuntimeFailure.invalid("\(place) is a mount point: unmount it first")
-        }
+        try checkNoMounts(in: path)
         try host { () throws(HostFailure) in
             try HostFiles.removeTree(path, unless: { Task.isCancelled })
             try HostFiles.remove(VolumeMark.path(of: path))
+        }
+    }
+
+    package func checkNoMounts(in path: String) throws(RuntimeFailure) {
+        let places = try host { () throws(HostFailure) in try Self.mounts(in: path) }
+        if let place = places.first {
+            throw RuntimeFailure.invalid("\(place) is a mount point: unmount it first")
         }
     }
 

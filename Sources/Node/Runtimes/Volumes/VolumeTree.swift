@@ -1,4 +1,4 @@
-internal import Glibc
+package import Glibc
 package import HostSystem
 
 /// Walks over the files of a volume that containers may be changing, following no symlink.
@@ -37,6 +37,15 @@ package enum VolumeTree {
         // The visitor does not throw.
         try? walk(path, depth: 0) { _, status in bytes += Int64(status.st_blocks) * 512 }
         return bytes
+    }
+
+    /// Visits each regular file, by a path that leads to it whatever is renamed meanwhile.
+    package static func forEachFile(
+        in path: String, _ visit: (String, stat) throws(HostFailure) -> Void
+    ) throws(HostFailure) {
+        try walk(path, depth: 0) { (file, status) throws(HostFailure) in
+            if status.st_mode.kind == S_IFREG { try visit(file, status) }
+        }
     }
 
     /// Visits a directory after its entries, so that an interrupted walk leaves the root undone.

@@ -1,0 +1,42 @@
+internal import Authorization
+internal import ResourceModel
+internal import Synchronization
+internal import VolumeProtocol
+
+extension ClusterService {
+    /// Hands a request under `/keelson/v1/volumes` to the volume service, which authorizes it by
+    /// the claim or the volume that it names.
+    func volumeAnswer(
+        to request: HTTPRequest, from user: UserInfo, _ cluster: ClusterState
+    ) async throws(APIFailure) -> Answer {
+        guard user.groups.contains(UserInfo.authenticatedGroup) else { throw .unauthorized }
+        guard let respond = cluster.hooks.volumes else { throw .pageNotFound }
+        guard let transport = cluster.changing.withLock({ $0.transport }) else {
+            throw .serviceUnavailable("the server is starting")
+        }
+        let call: VolumeCall = VolumeCall(
+            method: request.method, path: Array(request.segments.dropFirst(3)),
+            query: { [query = request.query] in query[$0] }, body: request.body,
+            node: NodeRules.node(ofUser: user.name, groups: user.groups),
+            isAdministrator: user.isMaster
+        ) { verb, resource, namespace, name in
+            try await authorizer.require(
+                AccessAttributes(
+                    verb: verb, version: "v1", resource: resource, namespace: namespace, name: name),
+                user)
+        }
+        var answer: Answer = Answer(body: try await respond(call, transport))
+        if request.isVolumeFile { answer.contentType = "application/octet-stream" }
+        return answer
+    }
+}
+
+extension HTTPRequest {
+    /// Whether it is for a file of a restic repository, which may be larger than any object.
+    var isVolumeFile: Bool {
+        segments.count > 6 && segments.starts(with: ["keelson", "v1", "volumes", "node"])
+    }
+
+    /// What the limits on memory and concurrency go by: such a file is only passed on.
+    var decodedBodyBytes: Int { isVolumeFile ? 0 : body.count }
+}

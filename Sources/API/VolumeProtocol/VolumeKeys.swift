@@ -1,0 +1,71 @@
+package import ResourceModel
+
+/// The names that servers, nodes and commands share for volume backups
+/// (docs/formats/volume-backups.md).
+package enum VolumeKeys {
+    package static let route: String = "/keelson/v1/volumes"
+    /// The largest file of a restic repository that passes through a server.
+    package static let fileBytesMax: Int = 32 << 20
+
+    /// On a claim or a namespace: `"false"` opts out. The claim's value wins.
+    package static let enabled: String = "backup.keelson.dev/enabled"
+    /// On a claim that `snapshot apply` restores.
+    package static let restoreTime: String = "backup.keelson.dev/restore-time"
+    package static let restoreSource: String = "backup.keelson.dev/restore-source"
+
+    /// On a pod.
+    package static let preCommand: String = "backup.keelson.dev/pre-command"
+    package static let postCommand: String = "backup.keelson.dev/post-command"
+    package static let container: String = "backup.keelson.dev/container"
+    package static let timeoutSeconds: String = "backup.keelson.dev/timeout-seconds"
+
+    /// On a Node: JSON, from each deleted volume that it keeps to its `time` and `bytes`.
+    package static let kept: String = "backup.keelson.dev/kept-volumes"
+
+    // On a PersistentVolume. Its node can write them, so they never grant access.
+    package static let lastBackup: String = "backup.keelson.dev/last-backup"
+    package static let lastBytes: String = "backup.keelson.dev/last-backup-bytes"
+    package static let activity: String = "backup.keelson.dev/activity"
+    package static let error: String = "backup.keelson.dev/error"
+    /// Changes with each request, which wakes the node.
+    package static let request: String = "backup.keelson.dev/request"
+    /// JSON: the `id` of the last request that ended, with its `message` or `error`.
+    package static let outcome: String = "backup.keelson.dev/outcome"
+    /// While set, no container starts on the volume.
+    package static let hold: String = "backup.keelson.dev/hold"
+    /// The nodes that may still have an outdated copy, separated by commas.
+    package static let movedFrom: String = "backup.keelson.dev/moved-from"
+    /// The restores of the cluster and of the claim that the volume has caught up with.
+    package static let settledCluster: String = "backup.keelson.dev/settled-cluster"
+    package static let settledClaim: String = "backup.keelson.dev/settled-claim"
+
+    package static func annotation(_ key: String, of object: JSON?) -> String? {
+        object["metadata"]["annotations"][key].stringValue
+    }
+
+    /// A merge patch that sets annotations, and removes those that are nil.
+    package static func patch(_ annotations: [String: String?]) -> JSON {
+        var values: JSON = .emptyObject
+        for (key, value) in annotations { values[key] = value.map(JSON.string) ?? JSON.null }
+        return ["metadata": ["annotations": values]]
+    }
+
+    /// As in `1.5 GiB`.
+    package static func size(_ bytes: Int64) -> String {
+        guard bytes >= 1_024 else { return "\(bytes) B" }
+        let power: Int = min(4, (63 - bytes.leadingZeroBitCount) / 10)
+        let tenths: Int64 = Int64((Double(bytes) / Double(1 << (10 * power)) * 10).rounded())
+        return "\(tenths / 10).\(tenths % 10) " + ["KiB", "MiB", "GiB", "TiB"][power - 1]
+    }
+}
+
+package struct VolumeError: Error, Equatable, CustomStringConvertible {
+    package let description: String
+
+    package init(_ description: String) { self.description = description }
+
+    /// The text of any error, without the wrapping of a Status.
+    package static func text(of error: any Error) -> String {
+        (error as? APIFailure)?.message ?? "\(error)"
+    }
+}

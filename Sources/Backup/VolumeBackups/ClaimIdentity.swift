@@ -1,0 +1,34 @@
+internal import Primitives
+package import ResourceModel
+
+/// One claim for all time: another of the same name has another UID.
+package struct ClaimIdentity: Sendable, Hashable, CustomStringConvertible {
+    package let namespace: String
+    package let name: String
+    package let uid: String
+
+    /// From a claim's metadata, or a volume's `claimRef`.
+    package init?(_ reference: JSON?) {
+        self.init(parts: ["namespace", "name", "uid"].map { reference[$0].stringValue ?? "" })
+    }
+
+    /// From `NAMESPACE/NAME/UID`.
+    package init?(parsing text: String) { self.init(parts: BytePath(text).segments) }
+
+    private init?(parts: [String]) {
+        guard parts.count == 3, parts.allSatisfy({ BytePath($0).isFileName }) else { return nil }
+        (namespace, name, uid) = (parts[0], parts[1], parts[2])
+    }
+
+    package var description: String { "\(namespace)/\(name)/\(uid)" }
+
+    /// The name of its repository. It depends on the namespace, so a UID alone opens nothing.
+    var repository: String {
+        var digest: Digest = Digest()
+        digest.update(Bytes(description.utf8))
+        return String(digest.text.prefix(32))
+    }
+
+    var path: String { "/api/v1/namespaces/\(namespace)/persistentvolumeclaims/\(name)" }
+    package var key: String { "/registry/core/persistentvolumeclaims/\(namespace)/\(name)" }
+}

@@ -1,0 +1,232 @@
+internal import APIClient
+internal import BackupPolicies
+internal import ResourceModel
+internal import StoreModel
+internal import VolumeProtocol
+
+/// `claims/...`: what `keelson volume` asks. A user's rights are those that RBAC gives on the claim.
+struct ClaimRoutes {
+    static let disabled: String =
+        "volume backups are off: set spec.volumes.enabled in backuppolicy/default"
+    private static let resource: String = "persistentvolumeclaims"
+
+    private let service: VolumeService
+
+    init(_ service: VolumeService) { self.service = service }
+
+    func respond(to call: VolumeCall) async throws -> JSON {
+        let path: [String] = Array(call.path.dropFirst())
+        guard path.count <= 3, path.prefix(2).allSatisfy(NameRule.dns1123Subdomain.allows) else {
+            throw APIFailure.badRequest("not the name of a namespace or a claim")
+        }
+        if call.method == "GET", path.count < 2 {
+            try await call.authorize("list", Self.resource, path.first ?? "", "")
+            return ["items": .array(try await rows(in: path.first))]
+        }
+        guard path.count >= 2 else { throw APIFailure.pageNotFound }
+        try await call.authorize(
+            call.method == "GET" ? "get" : "update", Self.resource, path[0], path[1])
+        let situation: VolumeSituation = try await situation(path[0], path[1])
+        switch (call.method, path.count == 3 ? path[2] : "") {
+        case ("GET", ""):
+            var row: JSON = Self.row(situation)
+            row["isNodeReady"] = .bool(try await isReady(situation.node))
+            return row
+        case ("GET", "backups"):
+            return ["items": .array(try await backups(situation).map { .string($0.name) })]
+        case ("POST", "backup"): return try await backUp(situation)
+        case ("POST", "restore"): return try await restore(situation, call)
+        case ("POST", "move"): return try await move(situation, call)
+        default: throw APIFailure.pageNotFound
+        }
+    }
+
+    private func situation(_ namespace: String, _ name: String) async throws -> VolumeSituation {
+        let claim: JSON = try await service.api.call(
+            APIRequest("GET", "/api/v1/namespaces/\(namespace)/\(Self.resource)/\(name)"))
+        guard let volume = claim["spec"]["volumeName"].stringValue, !volume.isEmpty else {
+            throw VolumeError("claim \(name) has no volume yet: it gets one with its first pod")
+        }
+        guard let situation = try await service.situation(ofVolume: volume),
+            situation.identity == ClaimIdentity(claim["metadata"])
+        else { throw VolumeError("claim \(name) is not bound to a volume of the class local-path") }
+        return situation
+    }
+
+    private func rows(in namespace: String?) async throws -> [JSON] {
+        func byName(_ objects: [JSON]) -> [String: JSON] {
+            Dictionary(objects.map { ($0["metadata"]["name"].stringValue ?? "", $0) }) { $1 }
+        }
+        let claims: [JSON] = try await service.list(
+            "/api/v1/" + (namespace.map { "namespaces/\($0)/" } ?? "") + Self.resource)
+        guard !claims.isEmpty else { return [] }
+        let volumes: [String: JSON] = byName(try await service.list("/api/v1/persistentvolumes"))
+        let namespaces: [String: JSON] = byName(try await service.list("/api/v1/namespaces"))
+        let policy: BackupPolicy? = try await service.policy()
+        return claims.compactMap { claim in
+            guard let identity = ClaimIdentity(claim["metadata"]) else { return nil }
+            let volume: JSON? = volumes[claim["spec"]["volumeName"].stringValue ?? ""]
+            guard let volume, VolumeSituation.node(of: volume) != nil,
+                ClaimIdentity(volume["spec"]["claimRef"]) == identity
+            else {
+                return [
+                    "namespace": .string(identity.namespace), "name": .string(identity.name),
+                    "exemption": volume == nil ? "no volume yet" : "not of the class local-path",
+                ]
+            }
+            return Self.row(
+                VolumeSituation(
+                    volume: volume, identity: identity, claim: claim,
+                    namespace: namespaces[identity.namespace], policy: policy,
+                    nowSeconds: VolumeService.nowMilliseconds / 1_000))
+        }
+    }
+
+    private static func row(_ situation: VolumeSituation) -> JSON {
+        var row: JSON = .emptyObject
+        let texts: KeyValuePairs<String, String?> = [
+            "namespace": situation.identity.namespace, "name": situation.identity.name,
+            "node": situation.node, "lastBackup": situation.annotation(VolumeKeys.lastBackup),
+            "activity": situation.annotation(VolumeKeys.activity), "problem": situation.problem,
+            "exemption": situation.exemption, "request": situation.request?.id,
+            "action": situation.request?.action.rawValue,
+        ]
+        for (name, text) in texts { row[name] = text.map(JSON.string) }
+        row["bytes"] = situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) }
+            .map(JSON.integer)
+        row["outcome"] = situation.annotation(VolumeKeys.outcome).flatMap {
+            try? JSON(parsing: Array($0.utf8))
+        }
+        return row
+    }
+
+    private func backups(_ situation: VolumeSituation) async throws -> [VolumeBackup] {
+        try await VolumeArchive.with(try await service.settings()) {
+            try $0.backups(of: situation.identity)
+        }
+    }
+
+    /// The backup that a restore would use, once the key is known to open it.
+    private func backup(_ situation: VolumeSituation, at seconds: Int64?) async throws
+        -> VolumeBackup
+    {
+        let all: [VolumeBackup] = try await backups(situation)
+        guard let backup = all.last(atOrBefore: seconds) else {
+            throw VolumeError(
+                "claim \(situation.identity.name) has no backup"
+                    + (all.first.map { " at or before that time: the oldest is of \($0.time)" }
+                        ?? ""))
+        }
+        _ = try await VolumeArchive.with(try await service.settings()) {
+            try $0.password(of: situation.identity)
+        }
+        return backup
+    }
+
+    private func isReady(_ node: String) async throws -> Bool {
+        let object: JSON? = try await service.store.document("/registry/core/nodes/" + node).value
+        return (object["status"]["conditions"].arrayValue ?? []).contains {
+            $0["type"] == "Ready" && $0["status"] == "True"
+        }
+    }
+
+    private func submit(_ request: VolumeRequest, _ situation: VolumeSituation) async throws -> JSON
+    {
+        guard try await isReady(situation.node) else {
+            throw VolumeError(
+                "its node \(situation.node) is not ready: keelson volume move brings the volume "
+                    + "up on another")
+        }
+        // A restore that keeps failing may be replaced by one from another backup.
+        if let pending = situation.request, pending.action != .backup,
+            request.action != .restore || situation.annotation(VolumeKeys.error) == nil
+        {
+            throw VolumeError("the volume is being restored or moved: see keelson volume list")
+        }
+        try await request.save(for: situation.identity, in: service.store)
+        try await service.annotate(situation, [VolumeKeys.request: request.id])
+        return ["request": .string(request.id)]
+    }
+
+    private func backUp(_ situation: VolumeSituation) async throws -> JSON {
+        _ = try await service.settings()
+        guard situation.policy?.backsUpVolumes == true else { throw VolumeError(Self.disabled) }
+        return try await submit(VolumeRequest(.backup), situation)
+    }
+
+    private func restore(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
+        let wish: JSON = try call.json()
+        var request: VolumeRequest = VolumeRequest(.restore)
+        request.overwrites = wish["overwrite"] == true
+        if request.overwrites {
+            try await call.authorize("delete", "pods", situation.identity.namespace, "")
+        }
+        let backup: VolumeBackup = try await backup(situation, at: wish["seconds"].integerValue)
+        request.seconds = backup.seconds
+        // The node may still have an outdated copy, which must stay held.
+        if let pending = situation.request, pending.action == .restore, pending.target != nil {
+            (request.target, request.overwrites) = (pending.target, true)
+        }
+        var result: JSON =
+            wish["dryRun"] == true ? .emptyObject : try await submit(request, situation)
+        result["backup"] = .string(backup.name)
+        return result
+    }
+
+    private func move(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
+        // Nodes may update their own volumes, but must not take or give away any.
+        try await call.authorize("delete", "persistentvolumes", "", situation.name)
+        var request: VolumeRequest = VolumeRequest(.handOver)
+        let target: String = try await target(try call.json()["node"].stringValue, situation)
+        request.target = target
+        _ = try await service.settings()
+        _ = try await service.replaceablePods(of: situation.identity)
+        var result: JSON = ["request": .string(request.id), "node": .string(target)]
+        // A node on which the restore keeps failing has nothing to hand over.
+        let isEmpty: Bool =
+            situation.annotation(VolumeKeys.error)?.hasPrefix("restore") == true
+            || (situation.request?.action == .restore && situation.request?.target != nil)
+        let isUp: Bool = try await isReady(situation.node)
+        if isUp, !isEmpty {
+            _ = try await submit(request, situation)
+        } else {
+            let backup: VolumeBackup = try await backup(
+                situation, at: (try? situation.source())?.seconds)
+            request.seconds = backup.seconds
+            result["backup"] = .string(backup.name)
+            try await service.reassign(situation, request, isForced: !isUp)
+        }
+        return result
+    }
+
+    /// Without a name, the schedulable node with the fewest volumes.
+    private func target(_ named: String?, _ situation: VolumeSituation) async throws -> String {
+        if let named {
+            guard named != situation.node else {
+                throw VolumeError("it is on node \(named) already")
+            }
+            guard NameRule.dns1123Subdomain.allows(named), try await isReady(named) else {
+                throw VolumeError("node \(GoText.quoted(named)) does not exist or is not ready")
+            }
+            return named
+        }
+        let taken: [String?] = try await service.list("/api/v1/persistentvolumes").map {
+            VolumeSituation.node(of: $0)
+        }
+        var candidates: [(volumes: Int, name: String)] = []
+        for node in try await service.list("/api/v1/nodes") {
+            let name: String = node["metadata"]["name"].stringValue ?? ""
+            let isTainted: Bool = (node["spec"]["taints"].arrayValue ?? []).contains {
+                $0["effect"] != "PreferNoSchedule"
+            }
+            guard name != situation.node, !isTainted, node["spec"]["unschedulable"] != true,
+                try await isReady(name)
+            else { continue }
+            candidates.append((taken.count { $0 == name }, name))
+        }
+        guard let best = candidates.min(by: <) else {
+            throw VolumeError("no other node is ready and schedulable: name one with --to")
+        }
+        return best.name
+    }
+}

@@ -1,0 +1,265 @@
+internal import BackupPolicies
+internal import HostSystem
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+internal import VolumeProtocol
+
+/// `node/VOLUME/...`: what the node of a volume may ask. It reaches that volume's repository, and
+/// while a restore is pending it may read the one that the restore names. Nothing else.
+struct NodeRoutes {
+    /// Pruning rewrites the index, so it waits for more to expire.
+    private static let pruneSeconds: Int64 = 6 * 3_600
+    private static let lastPrune: String = "backup.keelson.dev/last-prune"
+
+    private let service: VolumeService
+
+    init(_ service: VolumeService) { self.service = service }
+
+    func respond(to call: VolumeCall) async throws -> Bytes {
+        let isKnown: Bool = call.node != nil || call.isAdministrator
+        guard isKnown, let situation = try await service.situation(ofVolume: call.path[1]),
+            call.isAdministrator || call.node == situation.node
+        else {
+            throw APIFailure.forbidden(
+                GroupName("persistentvolumes", group: ""), call.path[1],
+                "only its node may reach its backups")
+        }
+        let file: [String] = Array(call.path.dropFirst(3))
+        let result: JSON
+        switch (call.method, call.path[2]) {
+        case (_, "own"):
+            if call.method != "GET" { try checkEnabled(situation) }
+            return try await serve(file, of: situation.identity, call)
+        case ("GET", "source"):
+            guard let source = try situation.source() else {
+                throw VolumeError("the restore is no longer wanted")
+            }
+            return try await serve(file, of: source.claim, call)
+        case ("POST", "order"):
+            result = try await order(situation, hasData: try call.json()["hasData"] == true)
+        case ("POST", "open"): result = try await open(situation)
+        case ("POST", "open-source"): result = try await openSource(situation)
+        case ("POST", "commit"): result = try await commit(situation, try call.json())
+        case ("POST", "release"): result = try await release(situation)
+        case ("POST", "pruned"):
+            let now: String = Timestamp.text(seconds: situation.nowSeconds)
+            try await service.annotate(situation, [Self.lastPrune: now])
+            result = .emptyObject
+        case ("POST", "report"):
+            try await report(situation, try call.json())
+            result = .emptyObject
+        default: throw APIFailure.pageNotFound
+        }
+        return result.encoded
+    }
+
+    private func checkEnabled(_ situation: VolumeSituation) throws {
+        guard situation.policy?.backsUpVolumes != true, situation.request?.action != .handOver
+        else { return }
+        throw VolumeError(ClaimRoutes.disabled)
+    }
+
+    private func order(_ situation: VolumeSituation, hasData: Bool) async throws -> JSON {
+        let order: VolumeOrder = situation.order(hasData: hasData)
+        if let request = situation.request, request.id != order.request, situation.claim != nil {
+            let text: String =
+                hasData
+                ? "the volume has data on node \(situation.node), which is left as it is: "
+                    + "--overwrite replaces it"
+                : "the volume has no directory on node \(situation.node)"
+            try await end(request.id, situation, ["error": .string(text)], [VolumeKeys.hold: nil])
+        }
+        if hasData, order.action != .restore {
+            var changes: [String: String?] = situation.settlement
+            // What is not attempted does not fail, and a hold does not outlive its request.
+            if situation.exemption != nil, order.action == .idle,
+                situation.annotation(VolumeKeys.error) != nil
+            {
+                changes[VolumeKeys.error] = .some(nil)
+            }
+            if order.action != .handOver, situation.annotation(VolumeKeys.hold) != nil {
+                changes[VolumeKeys.hold] = .some(nil)
+            }
+            if !changes.isEmpty { try await service.annotate(situation, changes) }
+        }
+        return order.json
+    }
+
+    private func open(_ situation: VolumeSituation) async throws -> JSON {
+        try checkEnabled(situation)
+        let settings: ResolvedBackupPolicy = try await service.settings()
+        // Each server has a directory of its own, and a repository must not be spread over them.
+        if !settings.policy.isRemote, try await service.keys(under: "/keelson/servers/").count > 1 {
+            throw VolumeError("with several servers, volume backups need an s3:// location")
+        }
+        let (claim, cluster): (ClaimIdentity, String) = (
+            situation.identity, try await service.clusterID()
+        )
+        return try await VolumeArchive.with(settings) { archive in
+            [
+                "password": .string(try archive.preparedPassword(of: claim, cluster: cluster)),
+                "isInitialized": .bool(try archive.isInitialized(claim)),
+                "backup": .string(try archive.backups(of: claim).last?.name ?? ""),
+            ]
+        }
+    }
+
+    private func openSource(_ situation: VolumeSituation) async throws -> JSON {
+        guard let source = try situation.source() else {
+            throw VolumeError("the restore is no longer wanted")
+        }
+        let empty: String =
+            "To start empty, run on node \(situation.node), in the data directory: "
+            + "mkdir -p -m 777 node/volumes/\(situation.name)"
+        let none: JSON = [
+            "advice": .string("its directory is missing, and it has no backup. " + empty)
+        ]
+        guard let policy = situation.policy else { return none }
+        // Such a directory may be one that only another server has.
+        if !policy.isRemote, !policy.backsUpVolumes, situation.request?.target == nil,
+            situation.annotation(VolumeKeys.lastBackup) == nil
+        {
+            guard HostFiles.isFolder(policy.location) else { return none }
+        }
+        let (claim, seconds): (ClaimIdentity, Int64?) = (source.claim, source.seconds)
+        let settings: ResolvedBackupPolicy = try await service.settings()
+        let all: [VolumeBackup] = try await VolumeArchive.with(settings) {
+            try $0.backups(of: claim)
+        }
+        guard let first = all.first else { return none }
+        guard let backup = all.last(atOrBefore: seconds) else {
+            throw VolumeError(
+                "it has no backup at or before \(Timestamp.text(seconds: seconds ?? 0)); the oldest "
+                    + "is of \(first.time), which keelson volume restore can use. " + empty)
+        }
+        let password: String = try await VolumeArchive.with(settings) { try $0.password(of: claim) }
+        return ["password": .string(password), "backup": .string(backup.name)]
+    }
+
+    /// One file or listing of a repository, in restic's default layout.
+    private func serve(
+        _ file: [String], of claim: ClaimIdentity, _ call: VolumeCall
+    ) async throws -> Bytes {
+        let isKind: Bool = ["data", "index", "keys", "snapshots"].contains(file.first ?? "")
+        let name: String
+        if file == ["config"] || (isKind && file.count == 1 && call.method == "GET") {
+            name = "\(claim.repository)/\(file[0])"
+        } else if isKind, file.count == 2, VolumeBackup.isID(file[1]) {
+            let fan: String = file[0] == "data" ? file[1].prefix(2) + "/" : ""
+            name = "\(claim.repository)/\(file[0])/\(fan)\(file[1])"
+        } else {
+            throw APIFailure.badRequest("not a file of a restic repository")
+        }
+        let (offset, count): (Int?, Int?) = (
+            Int(call.query("offset") ?? "0"), call.query("count").map { Int($0) ?? -1 }
+        )
+        guard let offset, (0...VolumeKeys.fileBytesMax).contains(offset),
+            (0...VolumeKeys.fileBytesMax).contains(count ?? 0),
+            ["GET", "POST", "DELETE"].contains(call.method)
+        else { throw APIFailure.badRequest("invalid method or range") }
+        let found: Bytes? = try await VolumeArchive.with(try await service.settings()) { archive in
+            let storage: any VolumeStorage = archive.storage
+            switch call.method {
+            case "POST": try storage.write(name, call.body)
+            case "DELETE": try storage.remove(name)
+            case _ where call.query("size") != nil:
+                return try storage.size(of: name).map { Bytes("\($0)".utf8) }
+            case _ where isKind && file.count == 1:
+                let files: [JSON] = try storage.list(name).compactMap { file in
+                    let id: String = BytePath(file.name).name
+                    guard VolumeBackup.isID(id) else { return nil }
+                    return ["name": .string(id), "size": .integer(Int64(file.bytes))]
+                }
+                return JSON.array(files).encoded
+            default: return try storage.read(name, offset: offset, count: count)
+            }
+            return []
+        }
+        guard let found else { throw APIFailure.pageNotFound }
+        return found
+    }
+
+    private func commit(_ situation: VolumeSituation, _ body: JSON) async throws -> JSON {
+        try checkEnabled(situation)
+        guard var backup = VolumeBackup(name: body["backup"].stringValue ?? "") else {
+            throw APIFailure.badRequest("expected the name of a backup")
+        }
+        backup.milliseconds = VolumeService.nowMilliseconds
+        let hasExpired: Bool = try await VolumeArchive.with(try await service.settings()) {
+            [backup] in try $0.commit(backup, of: situation.identity)
+        }
+        try await service.annotate(
+            situation,
+            [
+                VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
+                VolumeSituation.restoredAt: nil,
+            ])
+        let pruned: Int64 = situation.annotation(Self.lastPrune).flatMap(Timestamp.seconds) ?? 0
+        let isDue: Bool = abs(situation.nowSeconds - pruned) > Self.pruneSeconds
+        return ["prunes": .bool(hasExpired && isDue && situation.request == nil)]
+    }
+
+    /// Deletes the volume's pods, which only a user's request allows.
+    private func release(_ situation: VolumeSituation) async throws -> JSON {
+        guard let request = situation.request, request.overwrites || request.action == .handOver
+        else { throw VolumeError("the volume has data, which no request allows to replace") }
+        _ = try await service.replaceablePods(of: situation.identity)
+        try await service.annotate(situation, [VolumeKeys.hold: "true"])
+        let pods: [JSON] = try await service.replaceablePods(of: situation.identity)
+        try await service.delete(pods, isForced: false)
+        return ["pods": .array(pods.compactMap { $0["metadata"]["uid"] })]
+    }
+
+    private func report(_ situation: VolumeSituation, _ report: JSON) async throws {
+        let error: String? = report["error"].stringValue
+        var changes: [String: String?] = [VolumeKeys.activity: nil, VolumeKeys.error: error]
+        var outcome: JSON = .emptyObject
+        outcome["message"] = report["message"]
+        outcome["error"] = report["error"]
+        if error == nil, report["action"] == "restore" {
+            changes.merge(situation.settlement) { $1 }
+            changes[VolumeSituation.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
+        }
+        guard let request = situation.request, request.id == report["request"].stringValue,
+            request.action.rawValue == report["action"].stringValue
+        else {
+            if report["action"] == "restore", situation.request == nil {
+                outcome["id"] = situation.claimMark.map(JSON.string)
+                changes[VolumeKeys.outcome] = outcome.encodedText
+            }
+            return try await service.annotate(situation, changes)
+        }
+        if error == nil, request.action == .handOver {
+            return try await service.reassign(situation, request, isForced: false)
+        }
+        // Without its data the volume is of no use, so the node keeps trying.
+        if error != nil, request.action == .restore,
+            report["hasData"] != true || request.target != nil
+        {
+            outcome["id"] = .string(request.id)
+            changes[VolumeKeys.outcome] = outcome.encodedText
+            return try await service.annotate(situation, changes)
+        }
+        if error == nil, request.target != nil {
+            // The scheduler may have bound one to the old node before it saw the move.
+            try? await service.deleteStrayPods(
+                of: situation.identity, node: situation.node, isForced: true)
+        }
+        // The user has been told, and the volume is as it was.
+        if request.action == .restore { changes[VolumeKeys.error] = .some(nil) }
+        changes[VolumeKeys.hold] = .some(nil)
+        try await end(request.id, situation, outcome, changes)
+    }
+
+    /// The request goes first: a restore that is repeated after the hold has ended would lose writes.
+    private func end(
+        _ id: String, _ situation: VolumeSituation, _ outcome: JSON, _ changes: [String: String?]
+    ) async throws {
+        var (outcome, changes): (JSON, [String: String?]) = (outcome, changes)
+        outcome["id"] = .string(id)
+        changes[VolumeKeys.outcome] = outcome.encodedText
+        try await VolumeRequest.remove(id, of: situation.identity, in: service.store)
+        try await service.annotate(situation, changes)
+    }
+}

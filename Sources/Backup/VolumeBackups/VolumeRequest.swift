@@ -1,0 +1,69 @@
+internal import BackupPolicies
+internal import Primitives
+internal import ResourceModel
+package import StoreModel
+package import VolumeProtocol
+
+/// What a user has asked for a claim, until its node has done it. It is kept outside the API,
+/// where neither a tenant nor a node can write: only this can name another namespace's data.
+package struct VolumeRequest: Sendable, Equatable {
+    static let prefix: String = "/keelson/volume-requests/"
+
+    package var id: String = String(UInt64.random(in: 0...(.max)), radix: 36)
+    package var action: VolumeOrder.Action
+    /// Whose backups a restore reads; nil for the claim's own.
+    package var source: ClaimIdentity?
+    /// The moment of a restore, since 1970; nil for the last backup.
+    package var seconds: Int64?
+    package var overwrites: Bool = false
+    /// The node to which the volume moves.
+    var target: String?
+
+    package init(_ action: VolumeOrder.Action) { self.action = action }
+
+    init?(_ json: JSON?) {
+        guard let action = VolumeOrder.Action(rawValue: json["action"].stringValue ?? "") else {
+            return nil
+        }
+        self.action = action
+        id = json["id"].stringValue ?? ""
+        source = json["source"].stringValue.flatMap(ClaimIdentity.init(parsing:))
+        seconds = json["seconds"].integerValue
+        overwrites = json["overwrites"] == true
+        target = json["target"].stringValue
+    }
+
+    var json: JSON {
+        var json: JSON = [
+            "id": .string(id), "action": .string(action.rawValue), "overwrites": .bool(overwrites),
+        ]
+        json["source"] = source.map { .string($0.description) }
+        json["seconds"] = seconds.map(JSON.integer)
+        json["target"] = target.map(JSON.string)
+        return json
+    }
+
+    static func key(_ claim: ClaimIdentity) -> String { prefix + claim.description }
+
+    /// Replaces the claim's pending request.
+    package func save(for claim: ClaimIdentity, in store: any KeyValueClient) async throws {
+        while true {
+            var document: StoredDocument = try await store.document(Self.key(claim))
+            document.value = json
+            if try await store.save([document]) { return }
+        }
+    }
+
+    /// Removes a request, unless another has taken its place.
+    static func remove(
+        _ id: String, of claim: ClaimIdentity, in store: any KeyValueClient
+    ) async throws {
+        let document: StoredDocument = try await store.document(key(claim))
+        guard document.value["id"].stringValue == id else { return }
+        let range: KeyRange = KeyRange(key: Bytes(document.key.utf8))
+        _ = try await store.transaction(
+            TransactionRequest(
+                compares: [Compare(range, .equal, .mod(document.revision))],
+                success: [.deleteRange(DeleteRangeRequest(range))]))
+    }
+}

@@ -1,0 +1,202 @@
+internal import BackupPolicies
+package import Backups
+internal import Primitives
+internal import ResourceModel
+package import StoreModel
+internal import VolumeProtocol
+
+/// The data that follows the claims of `snapshot apply`: says where each volume's will come from,
+/// asks for what annotations cannot, and waits for the nodes.
+package struct VolumeRestores {
+    private struct Pending {
+        let claim: ClaimIdentity
+        let request: String?
+        var shown: String = ""
+        var changedAt: ContinuousClock.Instant?
+
+        var label: String { "volume \(claim.namespace)/\(claim.name)" }
+    }
+
+    /// A claim gets no volume until a pod uses it.
+    private static let schedulingPatience: Duration = .seconds(30)
+    private static let progressPatience: Duration = .seconds(600)
+
+    private let store: any KeyValueClient
+    private let seconds: Int64?
+    private let overwrites: Bool
+    private let isDryRun: Bool
+    private var pending: [Pending] = []
+    /// The PersistentVolumes that this run brings back, whose directories may be gone.
+    private var returned: Set<String> = []
+
+    /// - Parameter moment: the time that is restored, in RFC 3339.
+    package init(store: any KeyValueClient, moment: String?, overwrites: Bool, isDryRun: Bool) {
+        self.store = store
+        seconds = moment.flatMap(Timestamp.seconds)
+        self.overwrites = overwrites
+        self.isDryRun = isDryRun
+    }
+
+    /// To be called before a step is performed. A claim whose data follows loses its warning.
+    /// - Parameter origin: `NAMESPACE/NAME/UID` of the claim in the backup; nil for other objects.
+    /// - Returns: a line about its volume.
+    package mutating func prepare(_ step: inout RestoreStep, origin: String?) async throws
+        -> String?
+    {
+        if step.name.kind == "persistentvolumes", step.action == .create {
+            returned.insert(step.name.name)
+        }
+        guard let source = origin.flatMap(ClaimIdentity.init(parsing:)), step.action != .skip,
+            step.action != .tie, var claim = try? JSON(parsing: step.value),
+            let identity = ClaimIdentity(claim["metadata"])
+        else { return nil }
+        let own: String = "pvc-" + identity.uid
+        let name: String = claim["spec"]["volumeName"].stringValue ?? own
+        var volume: StoredDocument = try await store.document(VolumeService.key(ofVolume: name))
+        let node: String? = VolumeSituation.node(of: volume.value)
+        let isLeaving: Bool = volume.value["metadata"]["deletionTimestamp"] != nil
+        let exists: Bool = volume.value != nil && !isLeaving && !returned.contains(name)
+        let label: String = "volume \(identity.namespace)/\(identity.name): "
+        guard node != nil || volume.value == nil else { return nil }
+        if !overwrites, exists || step.action != .create {
+            guard let node, let backup = try? await backup(of: source) else { return nil }
+            return label + "keeps its data on node \(node); --overwrite-volumes would restore "
+                + Self.text(backup)
+        }
+        if !overwrites, let kept = try await kept(name, leaving: isLeaving ? node : nil) {
+            Self.annotate(&claim, "volume.kubernetes.io/selected-node", kept.node)
+            (step.value, step.note) = (claim.encoded, nil)
+            pending.append(Pending(claim: identity, request: nil))
+            return label + "as of its deletion\(kept.details), kept on node \(kept.node)"
+        }
+        let text: String
+        do {
+            guard let backup = try await backup(of: source) else {
+                if overwrites, exists { step.note = step.note ?? "its volume has no backup" }
+                let hasPolicy: Bool = try await store.document(BackupPolicy.key).value != nil
+                return hasPolicy ? label + "no backup of its data at or before that time" : nil
+            }
+            text = "from " + Self.text(backup)
+        } catch {
+            text = "its backups cannot be listed from here: \(error)"
+        }
+        step.note = nil
+        guard overwrites || source.namespace != identity.namespace, !isDryRun else {
+            pending.append(Pending(claim: identity, request: nil))
+            return label + text
+        }
+        var request: VolumeRequest = VolumeRequest(.restore)
+        (request.source, request.seconds, request.overwrites) = (source, seconds, overwrites)
+        try await request.save(for: identity, in: store)
+        pending.append(Pending(claim: identity, request: request.id))
+        if exists, var json = volume.value {
+            // This only wakes the node, which otherwise asks within half a minute.
+            Self.annotate(&json, VolumeKeys.request, request.id)
+            volume.value = json
+            _ = try await store.save([volume])
+        }
+        return label + text
+    }
+
+    private static func annotate(_ object: inout JSON, _ key: String, _ value: String) {
+        object["metadata"]["annotations"] = object["metadata"]["annotations"] ?? .emptyObject
+        object["metadata"]["annotations"][key] = .string(value)
+    }
+
+    private static func text(_ backup: VolumeBackup) -> String {
+        let now: Int64 = VolumeService.nowMilliseconds / 1_000
+        return backup.summary + ", \(HumanDuration.age(backup.time, nowSeconds: now)) old"
+    }
+
+    /// From the cluster's location, which is where its nodes will read.
+    private func backup(of claim: ClaimIdentity) async throws -> VolumeBackup? {
+        guard var policy = try await store.document(BackupPolicy.key).value else { return nil }
+        // A Secret that is encrypted at rest cannot be read from here, but the environment may
+        // have credentials, and a listing needs no key.
+        policy["spec"]["secretName"] = nil
+        let settings: ResolvedBackupPolicy =
+            try await (try? ResolvedBackupPolicy.read(from: store))
+            ?? ResolvedBackupPolicy(BackupPolicy(policy), secret: nil)
+        do {
+            return try await VolumeArchive.with(settings) { try $0.backups(of: claim) }
+                .last(atOrBefore: seconds)
+        } catch {
+            guard settings.policy.backsUpVolumes else { return nil }
+            throw error
+        }
+    }
+
+    /// - Parameter leaving: the node that is about to set the volume aside.
+    private func kept(
+        _ volume: String, leaving: String?
+    ) async throws -> (node: String, details: String)? {
+        if let leaving, try await store.document("/registry/core/nodes/" + leaving).value != nil {
+            return (leaving, "")
+        }
+        let nodes: [JSON] = try await store.range(
+            RangeRequest(.prefix("/registry/core/nodes/")), isSerializable: false
+        ).answer.keyValues.compactMap { try? JSON(parsing: $0.value) }
+        for node in nodes {
+            let list: String = VolumeKeys.annotation(VolumeKeys.kept, of: node) ?? "{}"
+            guard let entry = (try? JSON(parsing: Bytes(list.utf8)))[volume] else { continue }
+            let size: String = VolumeKeys.size(entry["bytes"].integerValue ?? 0)
+            let age: String = HumanDuration.age(
+                entry["time"].stringValue, nowSeconds: VolumeService.nowMilliseconds / 1_000)
+            return (node["metadata"]["name"].stringValue ?? "", " \(age) ago (\(size))")
+        }
+        return nil
+    }
+
+    /// Shows the nodes' progress until each volume is restored, has failed, or has no node yet.
+    /// - Returns: the errors.
+    package mutating func wait(show: (String) -> Void) async throws -> [String] {
+        var errors: [String] = []
+        while !isDryRun, !pending.isEmpty {
+            try await Task.sleep(for: .milliseconds(250))
+            var left: [Pending] = []
+            for var item in pending {
+                let (text, isOver, isError): (String, Bool, Bool) = try await state(of: item)
+                if isError {
+                    errors.append("\(item.label): \(text)")
+                    continue
+                }
+                if text != item.shown, !text.isEmpty { show("\(item.label): \(text)") }
+                if text != item.shown || item.changedAt == nil { item.changedAt = .now }
+                item.shown = text
+                let patience: Duration =
+                    text.isEmpty ? Self.schedulingPatience : Self.progressPatience
+                if isOver { continue }
+                if let since = item.changedAt, since.duration(to: .now) > patience {
+                    show(
+                        "\(item.label): will be restored before its pod starts; see keelson volume list"
+                    )
+                } else {
+                    left.append(item)
+                }
+            }
+            pending = left
+        }
+        return errors
+    }
+
+    private func state(of item: Pending) async throws -> (String, isOver: Bool, isError: Bool) {
+        let claim: JSON? = try await store.document(item.claim.key).value
+        guard let name = claim["spec"]["volumeName"].stringValue,
+            let volume = try await store.document(VolumeService.key(ofVolume: name)).value
+        else { return ("", false, false) }
+        func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
+        let outcome: JSON? = annotation(VolumeKeys.outcome).flatMap {
+            try? JSON(parsing: Bytes($0.utf8))
+        }
+        // An outcome without a request has the claim's annotations as its ID.
+        if outcome["id"].stringValue == item.request ?? VolumeSituation.mark(of: claim) {
+            let error: String? = outcome["error"].stringValue
+            return (error ?? outcome["message"].stringValue ?? "", true, error != nil)
+        }
+        let isSettled: Bool =
+            item.request == nil
+            && annotation(VolumeKeys.settledClaim) == VolumeSituation.mark(of: claim)
+        return isSettled
+            ? ("has its data", true, false) : (annotation(VolumeKeys.activity) ?? "", false, false)
+    }
+}

@@ -1,0 +1,245 @@
+package import APIClient
+internal import BackupPolicies
+internal import Backups
+internal import HostSystem
+package import Logging
+package import Primitives
+package import ResourceModel
+package import StoreModel
+package import VolumeProtocol
+
+/// The routes under `/keelson/v1/volumes` (docs/formats/volume-backups.md). It keeps no state, so
+/// any server takes any request.
+package struct VolumeService: Sendable {
+    let store: any KeyValueClient
+    let api: ObjectClient
+
+    /// - Parameters:
+    ///   - store: must decrypt what is encrypted at rest.
+    ///   - transport: has an administrator's rights.
+    package init(store: any KeyValueClient, transport: any APITransport) {
+        self.store = store
+        api = ObjectClient(transport, manager: "volume-backup")
+    }
+
+    static var nowMilliseconds: Int64 { HostClock.now() / 1_000_000 }
+
+    /// - Returns: the body of a successful response.
+    package func respond(to call: VolumeCall) async throws(APIFailure) -> Bytes {
+        do {
+            switch call.path.first {
+            case "node" where call.path.count >= 3:
+                return try await NodeRoutes(self).respond(to: call)
+            case "claims": return try await ClaimRoutes(self).respond(to: call).encoded
+            case "settings" where call.node != nil || call.isAdministrator:
+                let policy: BackupPolicy = try await policy() ?? BackupPolicy(.emptyObject)
+                let seconds: JSON = .integer(policy.keepDeletedMilliseconds / 1_000)
+                return (["keepDeletedSeconds": seconds] as JSON).encoded
+            default: throw APIFailure.pageNotFound
+            }
+        } catch let failure as APIFailure {
+            throw failure
+        } catch let failure as KeyValueFailure {
+            throw .serviceUnavailable("\(failure)")
+        } catch {
+            // Not a 5xx: the server is well, and an agent would leave it.
+            throw APIFailure(424, .unknown, "\(error)")
+        }
+    }
+
+    /// Removes expired repositories and the requests of deleted claims, until the task is cancelled.
+    package func sweepRegularly(_ log: Logger) async {
+        var pause: Duration = .seconds(30)
+        while (try? await Task.sleep(for: pause)) != nil {
+            do {
+                guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
+                    continue
+                }
+                pause = .nanoseconds(
+                    min(3_600_000_000_000, settings.policy.settings.intervalNanoseconds ?? .max))
+                pause = max(pause, .seconds(10))
+                try await sweep(settings)
+            } catch {
+                guard !Task.isCancelled else { return }
+                log.warning(
+                    "failed to remove expired volume backups",
+                    metadata: ["reason": "\(VolumeError.text(of: error))"])
+            }
+        }
+    }
+
+    private func sweep(_ settings: ResolvedBackupPolicy) async throws {
+        let claims: Set<ClaimIdentity> = Set(
+            try await list("/api/v1/persistentvolumeclaims").compactMap {
+                ClaimIdentity($0["metadata"])
+            })
+        let held: [ClaimIdentity] = try await list("/api/v1/persistentvolumes").compactMap {
+            ClaimIdentity($0["spec"]["claimRef"])
+        }
+        let now: Int64 = Self.nowMilliseconds / 1_000
+        let live: Set<String> = Set(claims.union(held).map(\.repository))
+        let cluster: String = try await clusterID()
+        try await VolumeArchive.with(settings) {
+            try $0.sweep(cluster: cluster, live: live, nowSeconds: now)
+        }
+        // `snapshot apply` writes a request just before its claim, so one pass has to go by.
+        for key in try await keys(under: VolumeRequest.prefix) {
+            var document: StoredDocument = try await store.document(key)
+            guard
+                let claim = ClaimIdentity(
+                    parsing: String(key.trimmingPrefix(VolumeRequest.prefix))),
+                !claims.contains(claim), let id = document.value["id"].stringValue
+            else { continue }
+            if let seen = document.value["orphanedSeconds"].integerValue {
+                if now - seen > 3_600 { try await VolumeRequest.remove(id, of: claim, in: store) }
+            } else {
+                document.value?["orphanedSeconds"] = .integer(now)
+                _ = try await store.save([document])
+            }
+        }
+    }
+
+    func keys(under prefix: String) async throws -> [String] {
+        try await store.range(RangeRequest(.prefix(prefix)), isSerializable: false).answer.keyValues
+            .map { String(decoding: $0.key, as: UTF8.self) }
+    }
+
+    func policy() async throws -> BackupPolicy? {
+        try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)
+    }
+
+    /// - Throws: if the cluster has no policy.
+    func settings() async throws -> ResolvedBackupPolicy {
+        guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
+            throw VolumeError("the cluster has no backup location: create backuppolicy/default")
+        }
+        return settings
+    }
+
+    func clusterID() async throws -> String {
+        try await store.document("/registry/core/namespaces/kube-system").value["metadata"]["uid"]
+            .stringValue ?? ""
+    }
+
+    static func key(ofVolume name: String) -> String { "/registry/core/persistentvolumes/" + name }
+
+    /// Nil unless the volume is a directory of a node and has had a claim.
+    func situation(ofVolume name: String) async throws -> VolumeSituation? {
+        guard let volume = try await store.document(Self.key(ofVolume: name)).value,
+            VolumeSituation.node(of: volume) != nil,
+            let identity = ClaimIdentity(volume["spec"]["claimRef"])
+        else { return nil }
+        async let claim: JSON? = store.document(identity.key).value
+        async let namespace: JSON? = store.document(
+            "/registry/core/namespaces/" + identity.namespace
+        )
+        .value
+        async let request: JSON? = store.document(VolumeRequest.key(identity)).value
+        async let policy: BackupPolicy? = policy()
+        return try await VolumeSituation(
+            volume: volume, identity: identity,
+            claim: claim.flatMap { ClaimIdentity($0["metadata"]) == identity ? $0 : nil },
+            namespace: namespace, policy: policy, request: VolumeRequest(request),
+            nowSeconds: Self.nowMilliseconds / 1_000)
+    }
+
+    func list(_ path: String) async throws -> [JSON] {
+        try await api.call(APIRequest("GET", path))["items"].arrayValue ?? []
+    }
+
+    func annotate(_ path: String, _ annotations: [String: String?]) async throws {
+        _ = try await api.call(
+            APIRequest(
+                "PATCH", path, contentType: "application/merge-patch+json",
+                body: VolumeKeys.patch(annotations).encoded))
+    }
+
+    func annotate(_ situation: VolumeSituation, _ annotations: [String: String?]) async throws {
+        try await annotate("/api/v1/persistentvolumes/" + situation.name, annotations)
+    }
+
+    /// The pods that use a claim and have not ended.
+    /// - Throws: if one has no controller, so that deleting it would lose it.
+    func replaceablePods(of claim: ClaimIdentity) async throws -> [JSON] {
+        let pods: [JSON] = try await list("/api/v1/namespaces/\(claim.namespace)/pods").filter {
+            pod in
+            let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
+            return !["Succeeded", "Failed"].contains(pod["status"]["phase"].stringValue)
+                && volumes.contains {
+                    $0["persistentVolumeClaim"]["claimName"].stringValue == claim.name
+                }
+        }
+        for pod in pods where pod["metadata"]["deletionTimestamp"] == nil {
+            let owners: [JSON] = pod["metadata"]["ownerReferences"].arrayValue ?? []
+            guard !owners.contains(where: { $0["controller"] == true }) else { continue }
+            throw VolumeError(
+                "pod \(pod["metadata"]["name"].stringValue ?? "") uses the claim, and no controller "
+                    + "would recreate it: delete it first")
+        }
+        return pods
+    }
+
+    func delete(_ pods: [JSON], isForced: Bool) async throws {
+        for metadata in pods.map({ $0["metadata"] }) {
+            var options: JSON = ["preconditions": ["uid": metadata["uid"] ?? ""]]
+            if isForced { options["gracePeriodSeconds"] = 0 }
+            let path: String =
+                "/api/v1/namespaces/\(metadata["namespace"].stringValue ?? "")/pods/"
+                + (metadata["name"].stringValue ?? "")
+            do throws(APIFailure) {
+                _ = try await api.call(
+                    APIRequest(
+                        "DELETE", path, contentType: "application/json", body: options.encoded))
+            } catch {
+                guard [404, 409].contains(error.code) else { throw error }
+            }
+        }
+    }
+
+    /// Gives a volume to another node, which restores its last backup. One transaction changes the
+    /// node, which the API keeps immutable, and with it who may write to the repository.
+    /// - Parameter isForced: the old node will not confirm the end of its pods.
+    func reassign(_ situation: VolumeSituation, _ move: VolumeRequest, isForced: Bool) async throws
+    {
+        let target: String = move.target ?? ""
+        var request: VolumeRequest = move
+        (request.action, request.overwrites) = (.restore, true)
+        while true {
+            var volume: StoredDocument = try await store.document(
+                Self.key(ofVolume: situation.name))
+            var record: StoredDocument = try await store.document(
+                VolumeRequest.key(situation.identity))
+            guard var json = volume.value, VolumeSituation.node(of: json) == situation.node else {
+                throw VolumeError("the volume has changed meanwhile")
+            }
+            let earlier: [String] = (VolumeKeys.annotation(VolumeKeys.movedFrom, of: json) ?? "")
+                .split(separator: ",").map(String.init)
+            let left: Set<String> = Set(earlier + [situation.node]).subtracting([target])
+            let isNode: JSON = [
+                "key": "kubernetes.io/hostname", "operator": "In", "values": [.string(target)],
+            ]
+            json["spec"]["nodeAffinity"] = [
+                "required": ["nodeSelectorTerms": [["matchExpressions": [isNode]]]]
+            ]
+            var annotations: JSON = json["metadata"]["annotations"] ?? .emptyObject
+            annotations[VolumeKeys.movedFrom] = .string(left.sorted().joined(separator: ","))
+            annotations[VolumeKeys.hold] = "true"
+            annotations[VolumeKeys.request] = .string(request.id)
+            annotations[VolumeKeys.activity] = .string("waiting for node \(target)")
+            annotations[VolumeKeys.error] = nil
+            json["metadata"]["annotations"] = annotations
+            (volume.value, record.value) = (json, request.json)
+            if try await store.save([volume, record]) { break }
+        }
+        try await annotate(situation.identity.path, ["volume.kubernetes.io/selected-node": target])
+        try await deleteStrayPods(of: situation.identity, node: target, isForced: isForced)
+    }
+
+    /// Deletes the pods that are bound to a node which no longer has their volume.
+    func deleteStrayPods(of claim: ClaimIdentity, node: String, isForced: Bool) async throws {
+        let pods: [JSON] = try await replaceablePods(of: claim).filter {
+            ![node, "", nil].contains($0["spec"]["nodeName"].stringValue)
+        }
+        try await delete(pods, isForced: isForced)
+    }
+}

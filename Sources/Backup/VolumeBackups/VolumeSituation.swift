@@ -1,0 +1,184 @@
+internal import BackupPolicies
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// All that decides what happens to a volume. Pure.
+struct VolumeSituation: Sendable {
+    /// Where a restore reads.
+    struct Source: Equatable {
+        var claim: ClaimIdentity
+        var seconds: Int64?
+    }
+
+    /// On a volume, from a restore until its next backup. Later backups may be of another history,
+    /// so the restored state soon needs one of its own.
+    static let restoredAt: String = "backup.keelson.dev/restored-at"
+
+    /// A new volume gets time to fill before its first backup.
+    private static let firstBackupSeconds: Int64 = 300
+    private static let overdueSeconds: Int64 = 900
+
+    var volume: JSON
+    var identity: ClaimIdentity
+    /// Nil if it is gone.
+    var claim: JSON?
+    var namespace: JSON?
+    var policy: BackupPolicy?
+    var request: VolumeRequest?
+    var nowSeconds: Int64
+
+    /// The node of a volume that is a directory of Keelson's; nil for other storage.
+    static func node(of volume: JSON?) -> String? {
+        let name: String = volume["metadata"]["name"].stringValue ?? ""
+        guard volume["spec"]["local"]["path"].stringValue == LocalStorage.path(ofVolume: name)
+        else {
+            return nil
+        }
+        let terms: JSON? = volume["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"]
+        return terms[0]["matchExpressions"][0]["values"][0].stringValue
+    }
+
+    var name: String { volume["metadata"]["name"].stringValue ?? "" }
+    var node: String { Self.node(of: volume) ?? "" }
+    var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
+
+    func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
+
+    private var createdSeconds: Int64 {
+        Timestamp.seconds(volume["metadata"]["creationTimestamp"].stringValue ?? "") ?? 0
+    }
+
+    /// Why it is not backed up on schedule; nil if it is.
+    var exemption: String? {
+        guard policy?.backsUpVolumes == true else { return "volume backups are off" }
+        return choice == "false" ? "opted out" : nil
+    }
+
+    private var choice: String? {
+        VolumeKeys.annotation(VolumeKeys.enabled, of: claim)
+            ?? VolumeKeys.annotation(VolumeKeys.enabled, of: namespace)
+    }
+
+    /// When the next backup is due; nil for never.
+    var dueSeconds: Int64? {
+        guard exemption == nil, let policy, let schedule = try? BackupSchedule(policy.settings)
+        else { return nil }
+        func next(after seconds: Int64) -> Int64 {
+            schedule.next(after: [seconds * 1_000], now: nowSeconds * 1_000) / 1_000
+        }
+        if let restored = annotation(Self.restoredAt).flatMap(Timestamp.seconds) {
+            return min(next(after: restored), restored + 60)
+        }
+        guard let last = annotation(VolumeKeys.lastBackup).flatMap(Timestamp.seconds) else {
+            return min(next(after: createdSeconds), createdSeconds + Self.firstBackupSeconds)
+        }
+        return next(after: last)
+    }
+
+    /// What an operator has to act on.
+    var problem: String? {
+        if let error = annotation(VolumeKeys.error) { return error }
+        if let choice, !["true", "false"].contains(choice) {
+            return "invalid \(VolumeKeys.enabled) \(GoText.quoted(choice)): expected true or false"
+        }
+        guard !isNew, let due = dueSeconds, nowSeconds - due > Self.overdueSeconds else {
+            return nil
+        }
+        return "its backup is overdue by \(HumanDuration.text(seconds: nowSeconds - due)): "
+            + (annotation(VolumeKeys.activity) ?? "check node \(node)")
+    }
+
+    /// The marks of the last restores. They stay on the policy and the claim for ever, so the
+    /// volume notes the ones that it has seen: a disk that is not mounted a year later must not be
+    /// replaced by that day's backup.
+    private var clusterMark: String? {
+        VolumeKeys.annotation(BackupPolicy.restoredToAnnotation, of: policy?.object)
+    }
+
+    var claimMark: String? { Self.mark(of: claim) }
+
+    static func mark(of claim: JSON?) -> String? {
+        let parts: [String?] = [VolumeKeys.restoreSource, VolumeKeys.restoreTime].map {
+            VolumeKeys.annotation($0, of: claim)
+        }
+        return parts == [nil, nil] ? nil : parts.map { $0 ?? "" }.joined(separator: "@")
+    }
+
+    private var isClusterRestored: Bool {
+        clusterMark != nil && clusterMark != annotation(VolumeKeys.settledCluster)
+            && createdSeconds <= (policy?.restoredToMilliseconds ?? 0) / 1_000
+    }
+
+    private var isClaimRestored: Bool {
+        claimMark != nil && claimMark != annotation(VolumeKeys.settledClaim)
+    }
+
+    /// The annotations that end the pending restores; empty if there are none.
+    var settlement: [String: String?] {
+        guard isClusterRestored || isClaimRestored else { return [:] }
+        return [
+            VolumeKeys.settledCluster: clusterMark, VolumeKeys.settledClaim: claimMark,
+            VolumeKeys.error: nil, VolumeKeys.activity: nil,
+        ]
+    }
+
+    /// A request that is void on a volume with data: it does not allow overwriting, or it came
+    /// back with the cluster's backup and was done long ago.
+    var isRequestVoid: Bool {
+        guard let request, request.action == .restore, request.target == nil else { return false }
+        return !request.overwrites || isClusterRestored
+    }
+
+    /// Nil if no restore is pending.
+    func source() throws(VolumeError) -> Source? {
+        if let request, request.action == .restore {
+            let limit: Int64? = isClusterRestored ? policy?.restoredToMilliseconds : nil
+            return Source(
+                claim: request.source ?? identity,
+                seconds: request.seconds ?? limit.map { $0 / 1_000 })
+        }
+        guard isClaimRestored else {
+            guard isClusterRestored else { return nil }
+            return Source(
+                claim: identity, seconds: policy?.restoredToMilliseconds.map { $0 / 1_000 })
+        }
+        let text: String =
+            VolumeKeys.annotation(VolumeKeys.restoreSource, of: claim) ?? identity.description
+        guard let source = ClaimIdentity(parsing: text) else {
+            throw VolumeError("invalid \(VolumeKeys.restoreSource): expected NAMESPACE/NAME/UID")
+        }
+        guard source.namespace == identity.namespace else {
+            throw VolumeError(
+                "\(VolumeKeys.restoreSource) names another namespace, whose data only keelson "
+                    + "snapshot apply --to-namespace copies")
+        }
+        guard let time = VolumeKeys.annotation(VolumeKeys.restoreTime, of: claim) else {
+            return Source(claim: source)
+        }
+        guard let seconds = Timestamp.seconds(time) else {
+            throw VolumeError("invalid \(VolumeKeys.restoreTime): expected an RFC 3339 time")
+        }
+        return Source(claim: source, seconds: seconds)
+    }
+
+    func order(hasData: Bool) -> VolumeOrder {
+        var order: VolumeOrder = VolumeOrder()
+        // Its first pod is about to make the directory, or a restore to bring its claim.
+        if !hasData { order.checkSeconds = 5 }
+        guard claim != nil else { return order }
+        if let request, hasData ? !isRequestVoid : request.action == .restore {
+            order.action = request.action
+            order.request = request.id
+            order.prefersKept = request.action == .restore && !request.overwrites
+            order.mayStartEmpty = request.source != nil && isNew && !hasData
+        } else if !hasData, isClaimRestored || isClusterRestored {
+            order.action = .restore
+            order.prefersKept = true
+            order.mayStartEmpty = isNew
+        } else if hasData, let due = dueSeconds {
+            order.action = due <= nowSeconds ? .backup : .idle
+            order.checkSeconds = max(1, min(order.checkSeconds, due - nowSeconds))
+        }
+        return order
+    }
+}

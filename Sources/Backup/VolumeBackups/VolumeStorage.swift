@@ -1,0 +1,117 @@
+internal import BackupArchive
+internal import BackupPolicies
+internal import Glibc
+internal import HostSystem
+internal import ObjectStorage
+internal import Primitives
+internal import VolumeProtocol
+
+/// The files under `LOCATION/volumes`. Unlike a `BackupStore` it lists sizes and reads ranges, as
+/// restic needs. Every call blocks; for one thread at a time.
+protocol VolumeStorage {
+    /// The files below a directory at any depth, with their paths from it.
+    func list(_ directory: String) throws -> [(name: String, bytes: Int)]
+    /// Nil if there is no such file.
+    func size(of name: String) throws -> Int?
+    func read(_ name: String, offset: Int, count: Int?) throws -> Bytes?
+    /// Atomic and durable.
+    func write(_ name: String, _ bytes: Bytes) throws
+    func remove(_ name: String) throws
+}
+
+func openVolumeStorage(_ settings: ResolvedBackupPolicy) throws -> any VolumeStorage {
+    let location: String = settings.policy.location
+    guard settings.policy.isRemote else { return DirectoryVolumes(location: location) }
+    var configuration: S3Configuration = try settings.s3Configuration()
+    configuration.attemptsMax = 4
+    configuration.stallTimeout = .seconds(30)
+    return BucketVolumes(root: try S3Location(parsing: location), client: S3Client(configuration))
+}
+
+private struct BucketVolumes: VolumeStorage {
+    let root: S3Location
+    let client: S3Client
+
+    private func place(_ name: String) -> S3Location {
+        let slash: String = root.key.isEmpty || BytePath(root.key).hasTrailingSlash ? "" : "/"
+        return S3Location(bucket: root.bucket, key: "\(root.key)\(slash)volumes/\(name)")
+    }
+
+    func list(_ directory: String) throws -> [(name: String, bytes: Int)] {
+        let prefix: String = place(directory + "/").key
+        return try client.list(bucket: root.bucket, prefix: prefix).map {
+            (String(decoding: $0.key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self), $0.size)
+        }
+    }
+
+    func size(of name: String) throws -> Int? { try client.head(place(name))?.size }
+
+    func read(_ name: String, offset: Int, count: Int?) throws -> Bytes? {
+        var bytes: Bytes = []
+        bytes.reserveCapacity(count ?? 0)
+        do throws(S3Error) {
+            try client.get(place(name), from: offset, count: count) { piece in
+                bytes += piece
+                return bytes.count <= VolumeKeys.fileBytesMax
+            }
+        } catch {
+            if case .response(404, "NoSuchKey", _) = error { return nil }
+            throw error
+        }
+        return bytes
+    }
+
+    func write(_ name: String, _ bytes: Bytes) throws { try client.put(place(name), bytes) }
+    func remove(_ name: String) throws { try client.delete(place(name)) }
+}
+
+private struct DirectoryVolumes: VolumeStorage {
+    let location: String
+
+    private func path(_ name: String) throws -> String {
+        // It may be a disk that is not mounted.
+        guard HostFiles.isFolder(location) else {
+            throw VolumeError("the directory does not exist")
+        }
+        return "\(location)/volumes/\(name)"
+    }
+
+    func list(_ directory: String) throws -> [(name: String, bytes: Int)] {
+        let place: String = try path(directory)
+        return try HostFiles.names(in: place).flatMap { name -> [(name: String, bytes: Int)] in
+            guard let status = HostFiles.status("\(place)/\(name)") else { return [] }
+            guard status.st_mode.kind == S_IFDIR else { return [(name, status.st_size)] }
+            return try list("\(directory)/\(name)").map { ("\(name)/\($0.name)", $0.bytes) }
+        }
+    }
+
+    func size(of name: String) throws -> Int? { HostFiles.status(try path(name))?.st_size }
+
+    func read(_ name: String, offset: Int, count: Int?) throws -> Bytes? {
+        let place: String = try path(name)
+        guard let size = HostFiles.status(place)?.st_size else { return nil }
+        let file: Descriptor = try HostFiles.open(place, O_RDONLY)
+        defer { withExtendedLifetime(file) {} }
+        try HostCalls.check("lseek", place) { lseek(file.number, offset, SEEK_SET) }
+        return try HostFiles.read(
+            from: file.number, path: place, bytesMax: count ?? min(size, VolumeKeys.fileBytesMax))
+    }
+
+    func write(_ name: String, _ bytes: Bytes) throws {
+        let place: String = try path(name)
+        let directory: String = BytePath(place).directory
+        if !HostFiles.isFolder(directory) {
+            try HostFiles.makeFolder(directory)
+            try HostFiles.syncFileSystem(of: directory)
+        }
+        do {
+            try HostFiles.replaceDurably(place, with: bytes)
+        } catch {
+            // It would keep a full disk full.
+            try? HostFiles.remove(place + ".new")
+            throw error
+        }
+    }
+
+    func remove(_ name: String) throws { try HostFiles.remove(try path(name)) }
+}

@@ -1,0 +1,134 @@
+internal import ClusterAccess
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// A claim's volume, as the server's routes show it.
+struct ClaimVolume {
+    private static let serverPatience: Duration = .seconds(60)
+
+    let label: String
+    private let client: ClusterClient
+    private let path: String
+
+    /// - Parameter given: `NAME` or `pvc/NAME`.
+    init(_ session: Session, name given: String) throws {
+        let name: String = String(
+            given.trimmingPrefix("pvc/").trimmingPrefix("persistentvolumeclaim/"))
+        for text in [name, session.namespace] where !NameRule.dns1123Subdomain.allows(text) {
+            throw CommandFailure("\(GoText.quoted(text)) is not the name of a claim or a namespace")
+        }
+        label = "persistentvolumeclaim/" + name
+        client = session.client
+        path = "\(VolumeKeys.route)/claims/\(session.namespace)/\(name)"
+    }
+
+    static func rows(_ client: ClusterClient, in namespace: String?) throws -> [JSON] {
+        let path: String = VolumeKeys.route + "/claims" + (namespace.map { "/" + $0 } ?? "")
+        return try plainly { try client.json(ClusterClient.Request("GET", path)) }["items"]
+            .arrayValue ?? []
+    }
+
+    /// The rows of all claims; none where the server is older, or the user may not list claims.
+    private static func visibleRows(_ client: ClusterClient) throws -> [JSON] {
+        do {
+            return try rows(client, in: nil)
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            return []
+        }
+    }
+
+    /// For `keelson status`.
+    static func problems(_ client: ClusterClient) throws -> [String] {
+        try visibleRows(client).compactMap { row in
+            row["problem"].stringValue.map {
+                "persistentvolumeclaim/\(row["name"].stringValue ?? "") in "
+                    + "\(row["namespace"].stringValue ?? ""): \($0)"
+            }
+        }
+    }
+
+    /// For `keelson node remove`: what goes with a node, and how to bring it up on another.
+    static func advice(onLosing node: String, _ client: ClusterClient) throws -> [String] {
+        try visibleRows(client).filter { $0["node"].stringValue == node }.map { row in
+            let (namespace, name): (String, String) = (
+                row["namespace"].stringValue ?? "", row["name"].stringValue ?? ""
+            )
+            let start: String = "volume of claim \(namespace)/\(name) goes with the node; "
+            guard let age = age(row) else {
+                return start + "it has no backup: its data is only in the node's data directory"
+            }
+            return start + "last backup \(age). To bring it up on another node: "
+                + "keelson volume move \(name) -n \(namespace)"
+        }
+    }
+
+    static func age(_ row: JSON) -> String? {
+        row["lastBackup"].stringValue.map {
+            HumanDuration.age($0, nowSeconds: Standard.nowSeconds) + " ago"
+        }
+    }
+
+    func get(_ suffix: String = "") throws -> JSON {
+        try Self.plainly { try client.json(ClusterClient.Request("GET", path + suffix)) }
+    }
+
+    func post(_ suffix: String, _ body: JSON) throws -> JSON {
+        var request: ClusterClient.Request = ClusterClient.Request("POST", path + suffix)
+        request.body = body.encoded
+        return try Self.plainly { try client.json(request) }
+    }
+
+    /// Shows the progress of an accepted request until it ends.
+    /// - Parameter takeOver: makes a new request if the node is lost before it has handed over.
+    func follow(_ accepted: JSON, takeOver: (() throws -> JSON)? = nil) throws {
+        let line: LiveLine = LiveLine(isSaidOnPipes: true)
+        var id: JSON? = accepted["request"]
+        var seen: ContinuousClock.Instant = .now
+        while true {
+            Standard.pause(.milliseconds(100))
+            let row: JSON
+            do {
+                row = try get()
+            } catch {
+                // The work goes on while a server restarts.
+                let isFinal: Bool =
+                    error is CommandFailure || (error as? APIFailure)?.code ?? 500 < 500
+                guard !isFinal, seen.duration(to: .now) < Self.serverPatience else { throw error }
+                continue
+            }
+            if row["outcome"]["id"] == id {
+                if let error = row["outcome"]["error"].stringValue {
+                    line.end()
+                    throw CommandFailure(PlainText.line(error))
+                }
+                return line.end(
+                    "\(label) " + PlainText.line(row["outcome"]["message"].stringValue ?? ""))
+            }
+            // The outcome is written just after the request is removed.
+            if row["request"] == id { seen = .now }
+            guard row["request"] ?? id == id, seen.duration(to: .now) < Self.serverPatience else {
+                throw CommandFailure("another request for \(label) has replaced this one")
+            }
+            if row["isNodeReady"] == false {
+                guard let takeOver, row["action"] == "handOver" else {
+                    throw CommandFailure(
+                        "interrupted: node \(row["node"].stringValue ?? "") is not ready. It starts "
+                            + "over when the node is back; the volume and its backups are unchanged"
+                    )
+                }
+                id = try takeOver()["request"]
+            }
+            if let activity = row["activity"].stringValue { line.show(PlainText.line(activity)) }
+        }
+    }
+
+    /// What the volume's state refuses needs no prefix of a Status.
+    private static func plainly(_ call: () throws -> JSON) throws -> JSON {
+        do {
+            return try call()
+        } catch {
+            guard let failure = error as? APIFailure, failure.code == 424 else { throw error }
+            throw CommandFailure(PlainText.line(failure.message))
+        }
+    }
+}

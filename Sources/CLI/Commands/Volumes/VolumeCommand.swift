@@ -1,0 +1,157 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import Printing
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// `keelson volume`: the contents of claims.
+struct VolumeCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "volume", abstract: "Back up, restore and move the contents of claims.",
+        subcommands: [
+            VolumeListCommand.self, VolumeBackupCommand.self, VolumeRestoreCommand.self,
+            VolumeMoveCommand.self,
+        ])
+}
+
+struct VolumeListCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "list",
+        abstract: "List claims with their last backup, or one claim's backups.",
+        discussion: "keelson volume list -A\nkeelson volume list data-db-0")
+
+    @Argument(help: "Name of a claim.") var claim: String?
+    @Flag(name: [.customShort("A"), .long], help: "List the claims of all namespaces.")
+    var allNamespaces: Bool = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard let claim else { return try listClaims(session) }
+        guard !allNamespaces else { throw CommandFailure("a claim's name cannot go with -A") }
+        let names: [JSON] =
+            try ClaimVolume(session, name: claim).get("/backups")["items"].arrayValue ?? []
+        let rows: [[String]] = names.compactMap { VolumeBackup(name: $0.stringValue ?? "") }.map {
+            [
+                $0.time, HumanDuration.age($0.time, nowSeconds: Standard.nowSeconds),
+                VolumeKeys.size($0.dataBytes), String($0.snapshot.prefix(8)),
+            ]
+        }
+        guard !rows.isEmpty else { return Standard.complain("Claim \(claim) has no backups.") }
+        Standard.say(PrintedTable(names: ["TIME", "AGE", "SIZE", "SNAPSHOT"], rows: rows).lines)
+    }
+
+    private func listClaims(_ session: Session) throws {
+        let skipped: Int = allNamespaces ? 0 : 1
+        let rows: [[String]] = try ClaimVolume.rows(
+            session.client, in: allNamespaces ? nil : session.namespace
+        ).map { row in
+            let state: JSON? = row["activity"] ?? row["problem"] ?? row["exemption"]
+            return [
+                row["namespace"].stringValue ?? "", row["name"].stringValue ?? "",
+                row["node"].stringValue ?? "<none>", ClaimVolume.age(row) ?? "<none>",
+                row["bytes"].integerValue.map(VolumeKeys.size) ?? "", state.stringValue ?? "ok",
+            ].dropFirst(skipped).map { PlainText.line($0) }
+        }
+        guard !rows.isEmpty else { return Standard.complain("No claims found.") }
+        let names: [String] = ["NAMESPACE", "CLAIM", "NODE", "LAST BACKUP", "SIZE", "STATE"]
+        Standard.say(PrintedTable(names: Array(names.dropFirst(skipped)), rows: rows).lines)
+    }
+}
+
+struct VolumeBackupCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "backup", abstract: "Back up a claim's volume now, and wait for the result.",
+        discussion: "keelson volume backup data-db-0")
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        try volume.follow(try volume.post("/backup", .emptyObject))
+    }
+}
+
+struct VolumeRestoreCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "restore", abstract: "Restore a claim's volume from a backup.",
+        discussion: """
+            With --overwrite, the backup is downloaded first. Then the pods that use the claim are \
+            deleted, and their controllers recreate them on the restored data.
+
+            keelson volume restore data-db-0 --to-time 2h --overwrite
+            """)
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @Option(
+        help: ArgumentHelp(
+            "Use the last backup at or before this time: RFC 3339, or an age such as 10m.",
+            valueName: "time"))
+    var toTime: String?
+    @Flag(help: "Replace the volume's data. The node keeps it like a deleted claim's.")
+    var overwrite: Bool = false
+    @Option(help: "Unless none, only print the backup that would be restored.")
+    var dryRun: DryRun = .none
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        var wish: JSON = ["overwrite": .bool(overwrite), "dryRun": .bool(dryRun != .none)]
+        wish["seconds"] = try toTime.map { .integer(try Self.seconds($0)) }
+        let accepted: JSON = try volume.post("/restore", wish)
+        guard dryRun != .none else { return try volume.follow(accepted) }
+        let backup: VolumeBackup? = VolumeBackup(name: accepted["backup"].stringValue ?? "")
+        Standard.say("\(volume.label) would be restored from \(backup?.summary ?? "a backup")")
+    }
+
+    private static func seconds(_ text: String) throws -> Int64 {
+        let days: Int64? = text.hasSuffix("d") ? UInt16(text.dropLast()).map { Int64($0) } : nil
+        // The error below names both forms.
+        let age: Int64? =
+            days.map { $0 * 86_400 }
+            ?? (try? ShortDuration.parse(text, flag: "to-time"))?.components.seconds
+        guard let seconds = Timestamp.seconds(text) ?? age.map({ Standard.nowSeconds - $0 }) else {
+            throw CommandFailure(
+                "invalid --to-time \(GoText.quoted(text)): expected a time such as "
+                    + "2026-01-31T12:00:00Z, or an age such as 10m")
+        }
+        guard seconds <= Standard.nowSeconds + 60 else {
+            throw CommandFailure("--to-time \(text) is in the future")
+        }
+        return seconds
+    }
+}
+
+struct VolumeMoveCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "move", abstract: "Move a claim's volume and its pods to another node.",
+        discussion: """
+            A node that is ready stops the pods and takes a last backup, so nothing is lost. If the \
+            node is lost or removed, the volume comes back from its last backup.
+
+            keelson volume move data-db-0 --to worker-2
+            """)
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @Option(
+        help: ArgumentHelp(
+            "The new node (default: the schedulable one with the fewest volumes).",
+            valueName: "node"))
+    var to: String?
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        func begin(_ node: String?) throws -> JSON {
+            let accepted: JSON = try volume.post("/move", ["node": node.map(JSON.string) ?? .null])
+            let backup: VolumeBackup? = VolumeBackup(name: accepted["backup"].stringValue ?? "")
+            Standard.say(
+                "moving \(volume.label) to node \(accepted["node"].stringValue ?? "")"
+                    + (backup.map { ", as of \($0.summary)" } ?? ""))
+            return accepted
+        }
+        let accepted: JSON = try begin(to)
+        // A node that has just failed counts as ready for a while.
+        try volume.follow(accepted) { try begin(accepted["node"].stringValue) }
+    }
+}

@@ -1,0 +1,194 @@
+internal import HostSystem
+internal import Primitives
+internal import ResourceModel
+internal import Runtimes
+internal import VolumeProtocol
+
+/// Backs up a volume as it is at one instant. A first pass copies it while its pods run; a second
+/// one, with the pods frozen, reads only what has changed since. Only a snapshot that is known to
+/// be consistent is committed, and only committed ones are ever restored.
+struct BackupJob: Sendable {
+    /// A first pass that took longer is repeated, so that less is left for the freeze.
+    private static let longPass: Duration = .seconds(30)
+    /// File times come from a clock that lags by up to a tick.
+    private static let tickNanoseconds: Int64 = 20_000_000
+    private static let attemptsMax: Int = 3
+
+    let job: VolumeJob
+
+    /// - Returns: what was done, for the user.
+    func run() async throws -> String {
+        await job.show("backing up")
+        let opened: JSON = try await job.client.post("open")
+        let restic: Restic = job.restic("own", opened, showing: "backing up")
+        if opened["isInitialized"] != true {
+            try await restic.run(["init", "--repository-version", "2"])
+        }
+        let path: String = try VolumeFiles.resolved(job.path)
+        var parent: String? = VolumeBackup(name: opened["backup"].stringValue ?? "")?.snapshot
+        for _ in 0..<Self.attemptsMax {
+            let uses: Int = job.activity.uses(of: job.name)
+            let start: Int64 = HostClock.now() - Self.tickNanoseconds
+            // After this, a write through a mapping changes the file's time again.
+            try await blocking { try HostFiles.syncFileSystem(of: path) }
+            let began: ContinuousClock.Instant = .now
+            guard try await job.users.containers().contains(where: \.state.isRunning) else {
+                let snapshot: String = try await pass(restic, path, parent)
+                parent = snapshot
+                guard try await !job.users.containers().contains(where: \.state.isRunning),
+                    job.activity.uses(of: job.name) == uses
+                else { continue }
+                return try await commit(snapshot, restic, path, frozen: nil)
+            }
+            parent = try await pass(restic, path, parent, isLive: true)
+            var since: Int64 = start
+            if began.duration(to: .now) > Self.longPass {
+                since = HostClock.now() - Self.tickNanoseconds
+                try await blocking {
+                    try HostFiles.syncFileSystem(of: path)
+                    try VolumeFiles.markChanged(in: path, sinceNanoseconds: start)
+                }
+                parent = try await pass(restic, path, parent, isLive: true)
+            }
+            let freeze: Freeze = Freeze(job: job, path: path, sinceNanoseconds: since)
+            let snapshot: String = try await withCommands { [parent] timeout in
+                try await freeze.during(atMost: timeout) {
+                    try await pass(restic, path, parent, onStage: freeze.reach)
+                }
+            }
+            guard let frozen = await freeze.duration else { continue }
+            return try await commit(snapshot, restic, path, frozen: frozen)
+        }
+        throw VolumeError("its containers kept starting during the backup")
+    }
+
+    private func pass(
+        _ restic: Restic, _ path: String, _ parent: String?, isLive: Bool = false,
+        onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
+    ) async throws -> String {
+        let arguments: [String] =
+            ["backup", "--host", "keelson"] + (parent.map { ["--parent", $0] } ?? ["--force"])
+        guard
+            let snapshot = try await restic.run(
+                arguments + ["--", BytePath(path).name], in: BytePath(path).directory,
+                toleratesUnread: isLive, onStage: onStage)
+        else { throw VolumeError("restic wrote no snapshot") }
+        return snapshot
+    }
+
+    /// Runs each pod's command before `body`, and the one after it whatever has happened.
+    private func withCommands(_ body: (Duration) async throws -> String) async throws -> String {
+        let pods: [JSON] = await job.users.pods()
+        let timeout: Duration = try pods.map(VolumeUsers.timeout).min() ?? .seconds(60)
+        var begun: [JSON] = []
+        var result: Result<String, any Error>
+        do {
+            for pod in pods {
+                begun.append(pod)
+                try await job.users.run(VolumeKeys.preCommand, in: pod)
+            }
+            result = .success(try await body(timeout))
+        } catch {
+            result = .failure(error)
+        }
+        for pod in begun {
+            do {
+                try await job.users.run(VolumeKeys.postCommand, in: pod)
+            } catch {
+                result = result.flatMap { _ in .failure(error) }
+            }
+        }
+        return try result.get()
+    }
+
+    private func commit(
+        _ snapshot: String, _ restic: Restic, _ path: String, frozen: Duration?
+    ) async throws -> String {
+        let (bytes, dataBytes): (Int64, Int64) = try await blocking { try VolumeFiles.sizes(path) }
+        let backup: VolumeBackup = VolumeBackup(
+            milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
+        let result: JSON = try await job.client.post("commit", ["backup": .string(backup.name)])
+        if result["prunes"] == true {
+            await job.show("removing expired backups")
+            try await restic.run(["prune"])
+            try await job.client.post("pruned")
+        }
+        return "backed up \(VolumeKeys.size(dataBytes))"
+            + (frozen.map { "; its pods were frozen for \(Int($0 / .milliseconds(1))) ms" } ?? "")
+    }
+}
+
+/// The freeze of one pass. It begins only when restic is about to read: deriving its key takes
+/// longer than most second passes.
+private actor Freeze {
+    private let job: VolumeJob
+    private let path: String
+    private let since: Int64
+    private var freezer: Freezer?
+    private var began: ContinuousClock.Instant?
+    private var containers: Set<String> = []
+    /// Nil if a container has started meanwhile, so that the snapshot may be inconsistent.
+    private(set) var duration: Duration?
+
+    init(job: VolumeJob, path: String, sinceNanoseconds: Int64) {
+        self.job = job
+        self.path = path
+        since = sinceNanoseconds
+    }
+
+    func during(
+        atMost timeout: Duration, _ pass: @escaping @Sendable () async throws -> String
+    ) async throws -> String {
+        defer { thaw() }
+        return try await withThrowingTaskGroup(of: String.self) { group in
+            group.addTask(operation: pass)
+            group.addTask {
+                while await !self.exceeds(timeout) { try await Task.sleep(for: .milliseconds(100)) }
+                await self.thaw()
+                throw VolumeError(
+                    "the files that had changed could not be saved within the "
+                        + "\(timeout.components.seconds)s that its pods may be frozen: raise the "
+                        + "pod's annotation \(VolumeKeys.timeoutSeconds)")
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? ""
+        }
+    }
+
+    func reach(_ stage: RepositoryRelay.Stage) async throws {
+        let mark: @Sendable () throws -> Void = { [path, since] in
+            try VolumeFiles.markChanged(in: path, sinceNanoseconds: since)
+        }
+        switch stage {
+        case .beforeReading:
+            let all: [ContainerRecord] = try await job.users.containers()
+            let running: [ContainerRecord] = all.filter(\.state.isRunning)
+            let journal: String = "\(job.nodeDirectory)/restic/frozen"
+            containers = Set(all.filter { $0.state != .created }.map(\.id))
+            job.activity.noteFreeze(of: containers)
+            began = .now
+            freezer = try await blocking { try Freezer(running, journal: journal) }
+            try await blocking(mark)
+        case .afterReading:
+            // Their mapped pages may still be dirty, so the next backup has to read them too.
+            try await blocking(mark)
+            guard let began, freezer != nil else { return }
+            thaw()
+            let length: Duration = began.duration(to: .now)
+            let isStill: Bool = try await job.users.containers().allSatisfy {
+                $0.state == .created || containers.contains($0.id)
+            }
+            duration = isStill ? length : nil
+        }
+    }
+
+    private func exceeds(_ timeout: Duration) -> Bool {
+        began.map { $0.duration(to: .now) > timeout } ?? false
+    }
+
+    private func thaw() {
+        freezer?.thaw()
+        if began != nil { job.activity.noteThaw() }
+        (freezer, began) = (nil, nil)
+    }
+}

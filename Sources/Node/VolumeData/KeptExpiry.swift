@@ -1,0 +1,83 @@
+internal import APIClient
+internal import HostSystem
+internal import Logging
+internal import PodModel
+internal import ResourceModel
+internal import Runtimes
+internal import VolumeProtocol
+
+/// Removes kept directories when their time is over or their disk is short, and lists the others
+/// on the Node, for the preview of a restore.
+actor KeptExpiry {
+    private static let settingsChecks: Int = 15
+
+    private let kept: KeptVolumes
+    private let node: String
+    private let directory: String
+    private let client: ObjectClient
+    private let log: Logger
+    private var published: String?
+
+    init(kept: KeptVolumes, node: String, directory: String, client: ObjectClient, log: Logger) {
+        (self.kept, self.node, self.directory) = (kept, node, directory)
+        (self.client, self.log) = (client, log)
+    }
+
+    /// Runs until the task is cancelled.
+    func run(_ eviction: Eviction) async {
+        // The Node may still list what was removed just before a restart.
+        if HostFiles.isFolder(directory + "/volumes/.kept") { published = "" }
+        var checks: Int = 0
+        while (try? await Task.sleep(for: .seconds(2))) != nil {
+            checks += 1
+            // Volumes may have a disk of their own, which eviction does not watch.
+            while let space = VolumeFiles.space(at: directory + "/volumes"),
+                space.available < eviction.threshold(of: .disk, capacity: space.capacity),
+                await kept.removeOldest()
+            {
+                log.warning("removed the directory of a deleted claim to free disk space")
+            }
+            do {
+                if checks % Self.settingsChecks == 0 {
+                    try await removeCaches()
+                    if await !kept.isEmpty {
+                        // A restore of the cluster may have taken the annotation.
+                        published = ""
+                        try await expire()
+                    }
+                }
+                try await publish()
+            } catch {
+                log.debug("failed to expire kept volumes", metadata: ["reason": "\(error)"])
+            }
+        }
+    }
+
+    func publish() async throws {
+        let summary: String? = try await kept.summary()
+        guard summary != published else { return }
+        _ = try await client.call(
+            APIRequest(
+                "PATCH", "/api/v1/nodes/" + node, contentType: "application/merge-patch+json",
+                body: VolumeKeys.patch([VolumeKeys.kept: summary]).encoded))
+        published = summary
+    }
+
+    func expire() async throws {
+        let settings: JSON = try await client.call(
+            APIRequest("GET", VolumeKeys.route + "/settings"))
+        guard let seconds = settings["keepDeletedSeconds"].integerValue else { return }
+        try await kept.expire(through: HostClock.now() / 1_000_000_000 - seconds)
+    }
+
+    /// restic's cache goes with its volume.
+    private func removeCaches() async throws {
+        for name in HostFiles.names(in: directory + "/restic") {
+            let isUsed: Bool = ["volumes", "volumes/.restoring"].contains {
+                HostFiles.isFolder("\(directory)/\($0)/\(name)")
+            }
+            let path: String = "\(directory)/restic/\(name)"
+            if !isUsed, HostFiles.isFolder(path) { try await VolumeFolders().remove(path) }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+internal import HostSystem
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// A volume's repository, as the server has opened it for this node.
+struct Restic: Sendable {
+    /// Three uploads of this size, with the largest blob on top, fit a connection to the server.
+    private static let options: [String] = [
+        "--quiet", "--pack-size", "8", "--option", "rest.connections=3",
+    ]
+
+    let client: VolumeClient
+    /// `own`, or `source` for the repository that a restore reads.
+    let role: String
+    let password: String
+    /// For restic's cache and temporary files.
+    let directory: String
+    let onProgress: @Sendable (_ transferredBytes: Int64) async -> Void
+
+    /// - Parameter toleratesUnread: accepts a backup that lacks files, which is restic's exit code 3.
+    /// - Returns: the ID of the snapshot that it wrote.
+    @discardableResult
+    func run(
+        _ arguments: [String], in workingDirectory: String = "/", toleratesUnread: Bool = false,
+        onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
+    ) async throws -> String? {
+        try HostFiles.makeFolder(directory)
+        let process: ResticProcess = ResticProcess()
+        let relay: RepositoryRelay = RepositoryRelay(
+            client.transport, route: "\(client.route)/\(role)", stop: process.stop, onStage: onStage
+        )
+        let (code, output): (Int32, String) = try await withThrowingTaskGroup(of: Void.self) {
+            group in
+            group.addTask {
+                var shown: Int64 = 0
+                while true {
+                    try await Task.sleep(for: .seconds(2))
+                    let bytes: Int64 = await relay.transferredBytes
+                    if bytes != shown { await onProgress(bytes) }
+                    shown = bytes
+                }
+            }
+            defer { group.cancelAll() }
+            return try await RepositoryListener.serve(relay.respond) { url in
+                let environment: [String] = [
+                    "RESTIC_REPOSITORY=\(url)", "RESTIC_PASSWORD=\(password)",
+                    "RESTIC_CACHE_DIR=\(directory)", "TMPDIR=\(directory)",
+                ]
+                return try await process.run(
+                    Self.options + arguments, environment: environment, in: workingDirectory)
+            }
+        }
+        if let failure = await relay.failure { throw VolumeError(failure) }
+        guard code == 0 || (code == 3 && toleratesUnread) else {
+            throw VolumeError(Self.reason(code: code, output: output, verb: arguments[0]))
+        }
+        return await relay.snapshot
+    }
+
+    /// One line for what restic prints once for each file, and then with a stack trace.
+    static func reason(code: Int32, output: String, verb: String) -> String {
+        if output.firstRange(of: "no space left on device") != nil {
+            return "no space left on the node's disk"
+        }
+        guard code < 128 else { return "restic \(verb) was interrupted by signal \(code - 128)" }
+        let line: Substring = output.split(separator: "\n").first ?? "exit code \(code)"
+        // The URL of the relay has its password.
+        let words: [Substring] = line.split(separator: " ").map {
+            $0.firstRange(of: "://") == nil ? $0 : "the repository"
+        }
+        return "restic \(verb) failed: " + words.joined(separator: " ").prefix(400)
+    }
+
+    /// Whether `restore --sparse` exists, which came with 0.15.
+    static func restoresSparseFiles() async throws -> Bool {
+        try await ResticProcess().run(["restore", "--help"]).output.firstRange(of: "--sparse")
+            != nil
+    }
+}

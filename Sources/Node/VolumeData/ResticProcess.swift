@@ -1,0 +1,91 @@
+internal import CProcess
+internal import Glibc
+internal import HostSystem
+internal import Primitives
+internal import Runtimes
+internal import Synchronization
+internal import VolumeProtocol
+
+/// One run of restic, which ends with this process.
+///
+/// SAFETY: the structure that describes the child lives until it has started.
+final class ResticProcess: Sendable {
+    private struct State {
+        var process: Int32?
+        var isStopped: Bool = false
+    }
+
+    private static let outputBytesMax: Int = 16 << 10
+
+    private let state: Mutex<State> = Mutex(State())
+
+    /// - Returns: its exit code, and the start of what it printed.
+    func run(
+        _ arguments: [String], environment: [String] = [], in directory: String = "/"
+    ) async throws -> (code: Int32, output: String) {
+        guard let path = Spawn.find("restic") else {
+            throw VolumeError("restic is not installed on the node: run apt-get install restic")
+        }
+        let result: (Int32, String) = try await withTaskCancellationHandler {
+            try await offPool { () throws(RuntimeFailure) in
+                do throws(HostFailure) {
+                    return try self.block(path, arguments, environment, directory)
+                } catch {
+                    throw .host(error)
+                }
+            }
+        } onCancel: {
+            stop()
+        }
+        try Task.checkCancellation()
+        return result
+    }
+
+    /// Kills it. A repository stays valid whenever restic ends.
+    func stop() {
+        state.withLock { state in
+            state.isStopped = true
+            if let process = state.process { kill(process, SIGKILL) }
+        }
+    }
+
+    private func block(
+        _ path: String, _ arguments: [String], _ environment: [String], _ directory: String
+    ) throws(HostFailure) -> (Int32, String) {
+        let (process, output): (Int32, Descriptor) = try Self.start(
+            path, arguments, environment, directory)
+        state.withLock { state in
+            state.process = process
+            if state.isStopped { kill(process, SIGKILL) }
+        }
+        var printed: Bytes = []
+        // A pipe that cannot be read has ended.
+        while let more = try? HostFiles.read(from: output.number, path: path, bytesMax: 4_096),
+            !more.isEmpty
+        {
+            if printed.count < Self.outputBytesMax { printed += more }
+        }
+        // Once it has been waited for, its number may be another process's.
+        state.withLock { $0.process = nil }
+        return (Spawn.wait(for: process), String(decoding: printed, as: UTF8.self))
+    }
+
+    private static func start(
+        _ path: String, _ arguments: [String], _ environment: [String], _ directory: String
+    ) throws(HostFailure) -> (Int32, Descriptor) {
+        let pipe: Pipe = try Pipe()
+        let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDONLY)
+        var spawn: Spawn = Spawn(
+            path: path, arguments: [path] + arguments,
+            standard: [nothing.number, pipe.writer.number, pipe.writer.number])
+        spawn.environment = environment
+        spawn.workingDirectory = directory
+        let started: keelson_start = unsafe spawn.start { process in
+            unsafe process.parent_death_signal = SIGKILL
+            return unsafe keelson_start_process(&process)
+        }
+        withExtendedLifetime((pipe, nothing)) {}
+        guard started.error == 0 else { throw HostFailure("exec", path, started.error) }
+        return (started.process, pipe.reader)
+    }
+}

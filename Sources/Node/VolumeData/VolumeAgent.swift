@@ -1,0 +1,274 @@
+package import APIClient
+internal import HostSystem
+package import Logging
+internal import Planning
+package import PodModel
+package import Reconciliation
+package import ResourceModel
+package import Runtimes
+internal import VolumeProtocol
+
+/// Asks the server what to do with each volume of this node, and does it: one backup and a few
+/// restores at a time. It also decides whether a pod may use a volume yet.
+package actor VolumeAgent {
+    private struct Entry {
+        var volume: PersistentVolume
+        var dueAt: ContinuousClock.Instant = .now
+        var isBusy: Bool = false
+        /// The server has nothing to restore into its missing directory.
+        var isCleared: Bool = false
+        var failures: Int = 0
+    }
+
+    private static let restoresMax: Int = 2
+
+    package nonisolated let kept: KeptVolumes
+    private let expiry: KeptExpiry
+    private let node: String
+    private let directory: String
+    private let transport: any APITransport
+    private let runtime: any ContainerRuntime
+    private let recorder: EventRecorder
+    private let log: Logger
+    private let activity: VolumeActivity = VolumeActivity()
+    private let wakeups: Wakeups = Wakeups()
+    private var entries: [String: Entry] = [:]
+    private var isBackingUp: Bool = false
+    private var restores: Int = 0
+
+    package init(
+        node: String, directory: String, transport: any APITransport,
+        runtime: any ContainerRuntime, recorder: EventRecorder, log: Logger
+    ) {
+        self.node = node
+        self.directory = directory
+        self.transport = transport
+        self.runtime = runtime
+        self.recorder = recorder
+        self.log = log
+        kept = KeptVolumes(nodeDirectory: directory)
+        expiry = KeptExpiry(
+            kept: kept, node: node, directory: directory,
+            client: ObjectClient(transport, manager: "volume-backup"), log: log)
+    }
+
+    /// Runs until the task is cancelled.
+    /// - Parameter pods: those of this node.
+    package func run(eviction: Eviction, pods: @escaping @Sendable () async -> [JSON]) async {
+        Freezer.thaw(journal: directory + "/restic/frozen")
+        // Each restore cleans its own place as well.
+        try? await VolumeFolders().remove(directory + "/volumes/.restoring")
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.expiry.run(eviction) }
+            group.addTask { [wakeups] in
+                repeat { wakeups.send() } while (try? await Task.sleep(for: .seconds(1))) != nil
+            }
+            for await _ in wakeups.stream {
+                for (name, entry) in entries where !entry.isBusy && entry.dueAt <= .now {
+                    entries[name]?.isBusy = true
+                    entries[name]?.dueAt = .now + .seconds(3_600)
+                    group.addTask { await self.reconcile(entry.volume, pods) }
+                }
+            }
+        }
+    }
+
+    /// Takes what an informer of PersistentVolumes says.
+    package func learn(_ news: Informer.News) {
+        switch news {
+        case .list(let volumes, _):
+            let names: Set<String> = Set(volumes.map { Resource($0).name })
+            for name in entries.keys where !names.contains(name) { forget(name) }
+            for volume in volumes { learn(volume) }
+        case .event(.added(let volume)), .event(.modified(let volume)): learn(volume)
+        case .event(.deleted(let volume)): forget(Resource(volume).name)
+        case .event(.bookmark): break
+        }
+    }
+
+    private func learn(_ json: JSON) {
+        let volume: PersistentVolume = PersistentVolume(json)
+        let hasLeft: Bool =
+            (volume.annotation(VolumeKeys.movedFrom) ?? "").split(separator: ",").contains(
+                node[...])
+            && HostFiles.isFolder("\(directory)/volumes/\(volume.name)")
+        guard volume.folder != nil, volume.nodeName == node || hasLeft, !volume.isTerminating else {
+            return forget(volume.name)
+        }
+        var entry: Entry = entries[volume.name] ?? Entry(volume: volume)
+        let isChanged: Bool =
+            entry.volume.uid != volume.uid || entry.volume.json["spec"] != json["spec"]
+            || entry.volume.annotation(VolumeKeys.request) != volume.annotation(VolumeKeys.request)
+        if isChanged { (entry.dueAt, entry.isCleared, entry.failures) = (.now, false, 0) }
+        entry.volume = volume
+        entries[volume.name] = entry
+        if entry.dueAt <= .now { wakeups.send() }
+    }
+
+    /// Sets aside the directory of a volume whose claim was deleted.
+    @Sendable package func keepDeleted(_ name: String) async throws {
+        forget(name)
+        try await kept.keep(name, .deleted, nowSeconds: HostClock.now() / 1_000_000_000)
+        // Before the volume goes, so that a restore finds one or the other. Both are repeated.
+        try? await expiry.expire()
+        try? await expiry.publish()
+    }
+
+    private func forget(_ name: String) {
+        entries[name] = nil
+        activity.forget(name)
+    }
+
+    /// Why no container may start on a volume of this node now; nil if one may.
+    package func obstacle(toUsing json: JSON) async -> String? {
+        let volume: PersistentVolume = PersistentVolume(json)
+        let name: String = volume.name
+        activity.noteUse(of: name)
+        if volume.annotation(VolumeKeys.hold) == nil {
+            if entries[name] == nil { learn(json) }
+            if let entry = entries[name], !entry.isCleared, !entry.isBusy, entry.failures == 0,
+                !HostFiles.isFolder("\(directory)/volumes/\(name)")
+            {
+                entries[name]?.dueAt = .now
+                wakeups.send()
+            }
+            // Most new volumes have nothing to wait for but one response.
+            for _ in 0..<200 {
+                if HostFiles.isFolder("\(directory)/volumes/\(name)") { return nil }
+                if entries[name]?.isCleared ?? true { return nil }
+                guard activity.text(for: name) == nil,
+                    (try? await Task.sleep(for: .milliseconds(10))) != nil
+                else { break }
+            }
+        }
+        return "volume \(name) is not ready: "
+            + (activity.text(for: name) ?? "waiting for its data")
+    }
+
+    /// A probe that fails because a backup froze the container says nothing about it.
+    package nonisolated func wasFrozen(
+        _ container: String, since start: ContinuousClock.Instant
+    ) -> Bool {
+        activity.wasFrozen(container, since: start)
+    }
+
+    private func reconcile(
+        _ volume: PersistentVolume, _ pods: @escaping @Sendable () async -> [JSON]
+    ) async {
+        let claim: JSON? = volume.json["spec"]["claimRef"]
+        let job: VolumeJob = VolumeJob(
+            client: VolumeClient(transport: transport, volume: volume.name),
+            nodeDirectory: directory,
+            users: VolumeUsers(
+                namespace: claim["namespace"].stringValue ?? "",
+                claim: claim["name"].stringValue ?? "", runtime: runtime, all: pods),
+            activity: activity)
+        var delay: Duration = .seconds(2)
+        do {
+            if volume.nodeName != node {
+                try await retire(job)
+            } else {
+                let hasData: Bool = HostFiles.isFolder(job.path)
+                let order: VolumeOrder = VolumeOrder(
+                    try await job.client.post("order", ["hasData": .bool(hasData)]))
+                delay = await perform(order, job, claim)
+            }
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            // A server of an earlier release knows no volume backups.
+            entries[volume.name]?.isCleared = true
+            delay = .seconds(30)
+        } catch {
+            log.debug("failed to check volume", metadata: ["reason": "\(error)"])
+        }
+        guard let entry = entries[volume.name] else { return }
+        entries[volume.name]?.dueAt = min(entry.dueAt, .now + delay)
+        entries[volume.name]?.isBusy = false
+        wakeups.send()
+    }
+
+    /// Sets aside this node's copy of a volume that has moved, once nothing runs on it.
+    private func retire(_ job: VolumeJob) async throws {
+        guard try await !job.users.containers().contains(where: \.state.isRunning) else { return }
+        try await kept.keep(job.name, .replaced, nowSeconds: HostClock.now() / 1_000_000_000)
+        forget(job.name)
+    }
+
+    /// - Returns: the time until the server is asked again.
+    private func perform(_ order: VolumeOrder, _ job: VolumeJob, _ claim: JSON?) async -> Duration {
+        let isRestore: Bool = order.action == .restore
+        entries[job.name]?.isCleared = !isRestore && !HostFiles.isFolder(job.path)
+        guard order.action != .idle else {
+            activity.show(nil, for: job.name)
+            return .seconds(order.checkSeconds)
+        }
+        guard isRestore ? restores < Self.restoresMax : !isBackingUp else {
+            if !order.request.isEmpty || isRestore { await job.show("waiting for other volumes") }
+            return .seconds(2)
+        }
+        if isRestore { restores += 1 } else { isBackingUp = true }
+        defer { if isRestore { restores -= 1 } else { isBackingUp = false } }
+        var report: JSON = [
+            "request": .string(order.request), "action": order.json["action"] ?? "",
+        ]
+        do {
+            let message: String? = try await work(order, job)
+            report["message"] = .string(message ?? "it has no backup, and starts empty")
+            if isRestore {
+                await tell(
+                    message == nil ? .warning : .normal,
+                    message == nil ? "VolumeNotRestored" : "VolumeRestored", report["message"],
+                    claim)
+            }
+            entries[job.name]?.isCleared = message == nil
+            entries[job.name]?.failures = 0
+            activity.show(nil, for: job.name)
+        } catch {
+            guard !Task.isCancelled else { return .zero }
+            let text: String =
+                "\(isRestore ? "restore" : "backup") failed: \(VolumeError.text(of: error))"
+            report["error"] = .string(text)
+            report["hasData"] = .bool(HostFiles.isFolder(job.path))
+            log.warning(
+                "volume job failed", metadata: ["volume": "\(job.name)", "reason": "\(text)"])
+            await tell(
+                .warning, isRestore ? "VolumeRestoreFailed" : "VolumeBackupFailed", .string(text),
+                claim)
+            entries[job.name]?.failures += 1
+            activity.show(text, for: job.name)
+        }
+        // Unless the server hears of it, the work is repeated.
+        for attempt in 0..<30 where (try? await Task.sleep(for: .seconds(min(attempt, 1)))) != nil {
+            do throws(APIFailure) {
+                try await job.client.post("report", report)
+                break
+            } catch {
+                if [403, 404].contains(error.code) { break }
+            }
+        }
+        let failures: Int = entries[job.name]?.failures ?? 0
+        return .seconds(failures == 0 ? 1 : min(300, 5 << min(failures, 6)))
+    }
+
+    private nonisolated func work(_ order: VolumeOrder, _ job: VolumeJob) async throws -> String? {
+        if order.action == .restore {
+            return try await RestoreJob(job: job, kept: kept, order: order).run()
+        }
+        let message: String = try await BackupJob(job: job).run()
+        guard order.action == .handOver else { return message }
+        // The backup above has shown that one can be made, and leaves little for this one.
+        try await job.stopPods()
+        return try await BackupJob(job: job).run()
+    }
+
+    private func tell(
+        _ type: EventNote.Kind, _ reason: String, _ message: JSON?, _ claim: JSON?
+    ) async {
+        let reference: ObjectReference = ObjectReference(
+            .persistentVolumeClaim, claim["namespace"].stringValue ?? "",
+            claim["name"].stringValue ?? "")
+        await recorder.tell(
+            EventNote(
+                about: reference, uid: claim["uid"].stringValue ?? "", type: type, reason: reason,
+                message: message.stringValue ?? "", component: "volume-backup"))
+    }
+}
