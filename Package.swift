@@ -79,7 +79,7 @@ let base: [Module] = [
     module(.base, "Wire", .vocabulary, "Primitives", hot: true),
     module(.base, "JSONModel", .vocabulary, "Primitives", hot: true),
     module(.base, "HostSystem", .library, "CProcess Primitives", release: "-Osize"),
-    module(.base, "Certificates", .library, "CCrypto Primitives"),
+    module(.base, "Certificates", .library, "CCrypto CTLS Primitives"),
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
@@ -180,6 +180,7 @@ let store: [Module] = [
 let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
     module(.api, "ServiceModel", .vocabulary),
+    module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
     module(.api, "CELTests", .tests, "CEL Primitives"),
     module(
@@ -191,6 +192,14 @@ let api: [Module] = [
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
     module(.api, "AdmissionControl", .pure, "CEL ResourceModel", release: "-Osize"),
     module(.api, "Authorization", .pure, "Primitives ResourceModel"),
+    module(.api, "FlowControl", .pure, "Authorization Primitives ResourceModel"),
+    module(.api, "FlowControlTests", .tests, "Authorization FlowControl Primitives ResourceModel"),
+    module(
+        .api, "OpenIDConnect", .pure,
+        "Authorization CEL Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .api, "OpenIDConnectTests", .tests, "Authorization Manifests OpenIDConnect ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
     module(.api, "Kinds", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
@@ -207,13 +216,14 @@ let api: [Module] = [
         .api, "APIServer", .library,
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
-        Environment HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore NIOPosix
-        ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
-        ZoneDatabase
+        Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
+        NIOPosix ObjectCoding OpenIDConnect Patching Primitives ResourceModel ServiceModel
+        StoreModel TimeZones Transport VolumeProtocol ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
-    module(.api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel"),
+    module(
+        .api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel VolumeProtocol"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ModelKinds ResourceModel"),
@@ -225,8 +235,8 @@ let api: [Module] = [
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix Primitives
-        ResourceModel Storage StoreModel Transport
+        APIServer Authorization Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix
+        Primitives ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
     module(
@@ -319,10 +329,18 @@ let node: [Module] = [
         release: "-Osize"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks ResourceModel ServiceModel", exclude: ["Recorded"]),
     module(
+        .node, "VolumeData", .library,
+        """
+        APIClient CProcess HostSystem Logging NIOCore NIOPosix Planning PodModel Primitives
+        Reconciliation ResourceModel Runtimes Transport VolumeProtocol
+        """,
+        release: "-Osize"),
+    module(
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
         NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
+        VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -334,6 +352,7 @@ let node: [Module] = [
         .node, "NodeAgentTests", .liveTests,
         """
         APIClient Environment Logging NodeAgent Planning Reconciliation ResourceModel ServiceModel
+        VolumeData
         """),
     module(
         .node, "ContainerTests", .liveTests,
@@ -417,6 +436,16 @@ let backup: [Module] = [
         ResourceModel StoreModel
         """),
     module(
+        .backup, "VolumeBackups", .library,
+        """
+        APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Primitives
+        ResourceModel StoreModel VolumeProtocol
+        """,
+        release: "-Osize"),
+    module(
+        .backup, "VolumeBackupsTests", .tests,
+        "BackupPolicies ResourceModel VolumeBackups VolumeProtocol"),
+    module(
         .backup, "BackupsTests", .liveTests,
         """
         BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
@@ -486,12 +515,13 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIClient APIServer ArgumentParser BackupArchive BackupPolicies BackupService CBuildInfo
-        Certificates Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient
-        EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
-        MachineInspection ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
-        NameServer NetworkAgent NodeAgent Planning PodModel Primitives Reconciliation ResourceModel
-        Runtimes ServiceModel Storage StoreCommands StoreModel Transport Wire
+        APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
+        CBuildInfo Certificates Console Containerd Controllers Encryption Environment EtcdAPI
+        EtcdClient EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging
+        MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning ModelSources
+        ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning PodModel
+        Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
@@ -511,16 +541,17 @@ let cli: [Module] = [
         """
         ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI
         EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix
-        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
+        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser BackupPolicies ClusterAccess Console Containerd Describing Drafting
-        EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds MachineChecks
-        MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching Planning
-        Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport Wire
+        APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
+        Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds
+        MachineChecks MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching
+        Planning Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport
+        VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -549,7 +580,7 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py", "Containers", "Scale"]),
+        exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),

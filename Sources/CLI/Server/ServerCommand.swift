@@ -14,12 +14,15 @@ internal import HostNetwork
 internal import HostSystem
 internal import Logging
 internal import ModelKinds
+internal import ModelPlanning
 internal import NIOCore
+internal import ResourceModel
 internal import Runtimes
 internal import ServiceModel
 internal import Storage
 internal import StoreCommands
 internal import StoreModel
+internal import VolumeBackups
 
 /// `keelson server`: the control plane on one machine: a store and an API server in one process.
 struct ServerCommand: ParsableCommand {
@@ -128,16 +131,20 @@ struct ServerCommand: ParsableCommand {
         var hooks: ClusterHooks = hooks
         hooks.staleAddresses = { address.problems }
         if api.host == "0.0.0.0" { hooks.outerAddress = { options.outerAddress(address) } }
+        hooks.volumes = { call, transport throws(APIFailure) in
+            try await VolumeService(store: store, transport: transport).respond(to: call)
+        }
         let pods = LocalPods()
         var surroundings: Surroundings = Self.surroundings
         surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
             settings: api, store: store, surroundings: surroundings, podStreams: pods,
-            hooks: hooks, added: ModelAPI.serverExtension, keelsonVersion: ServerVersion.keelson,
-            log: log)
+            hooks: hooks, added: kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let plane = ControlPlane(
             machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
-            isAlone: isAlone, log: log)
+            isAlone: isAlone,
+            housekeeping: { await VolumeService(store: store, transport: $0).sweepRegularly(log) },
+            log: log)
         let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
@@ -235,4 +242,10 @@ struct ServerCommand: ParsableCommand {
                 return generator.next()
             }, clock: ContinuousClock())
     }
+}
+
+private var kindExtension: KindExtension {
+    var added: KindExtension = ModelAPI.serverExtension
+    added.isGatewayReport = { GatewayContract.isReport($0, of: $1, on: $2) }
+    return added
 }
