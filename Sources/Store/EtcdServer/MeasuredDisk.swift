@@ -80,12 +80,14 @@ private final class MeasuredFile: DiskFile {
     }
 
     func preallocate(size: Int) throws(DiskError) {
-        do {
-            try file.preallocate(size: size)
-        } catch {
-            guard case .noSpace = error, reserve?.release(size + (64 << 10), to: .log) == true
-            else { throw error }
-            try file.preallocate(size: size)
+        // A commit or the next spare file may take the released room first.
+        while true {
+            do {
+                return try file.preallocate(size: size)
+            } catch {
+                guard case .noSpace = error, reserve?.release(size + (64 << 10), to: .log) == true
+                else { throw error }
+            }
         }
     }
 

@@ -130,6 +130,7 @@ extension StoreNode: PeerLinksOwner {
     }
 
     func received(_ message: PeerMessage) {
+        member.noteLog(isShort: reserve.isLogShort)
         member.receive(.peer(message))
         turn.schedule()
     }

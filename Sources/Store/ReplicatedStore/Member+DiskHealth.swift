@@ -113,7 +113,9 @@ extension Member {
 
     /// Whether a message would add to a disk that has no room.
     func shuns(_ message: Message) -> Bool {
-        guard isAside else { return false }
+        // It steps aside at its next tick, and a backlog can use up the reserve before that.
+        let isLeaving: Bool = diskHealth.isLogShort && diskHealth.stance == .following
+        guard isAside || (isLeaving && mayStepAside) else { return false }
         switch message.body {
         case .append, .snapshotChunk, .timeoutNow: return true
         default: return false

@@ -1,6 +1,7 @@
 """Members on small file systems that fill up. As root; it mounts them in a namespace of its own."""
 
 import os
+import signal
 import sys
 import unittest
 
@@ -52,7 +53,7 @@ class FullDisks(Case):
             # A put may be lost while the full member hands leadership over, but none is refused.
             self.assertNotEqual(self.put(other, f"k{next(keys)}", 100_000).get("code"), 8)
             return "stopped replicating" in full.log()
-        until("the member to step aside", steps_aside)
+        full.process.until("the member to step aside", steps_aside)
         for number in range(30):
             until("a put", lambda: "code" not in self.put(other, f"later{number}", 100_000))
         self.assertEqual(full.get("/readyz")[0], 503)
@@ -60,6 +61,23 @@ class FullDisks(Case):
         self.make_room(full)
         until("the member to return", lambda: "code" not in self.put(full, "back"))
         self.assertEqual(len(full.must("get", "later29", "--print-value-only")), 100_000)
+
+    def test_a_full_member_survives_a_backlog_larger_than_its_reserve(self):
+        members = self.members(3)
+        full, other = members[0], members[1]
+        self.mount(full)
+        # It joins late, so it does not lead.
+        for member in members[1:]:
+            member.launch(SEGMENTS)
+        other.ready()
+        self.fill(full.start(SEGMENTS))
+        full.process.send_signal(signal.SIGSTOP)
+        for number in range(60):
+            until("a put", lambda: other.ctl("put", f"k{number}", stdin="v" * 500_000)[0] == 0)
+        full.process.send_signal(signal.SIGCONT)
+        full.process.await_log("stopped replicating")
+        self.make_room(full)
+        full.process.until("the member to return", lambda: "code" not in self.put(full, "back"))
 
     def test_a_single_member_lives_on_its_reserve_starts_and_deletes(self):
         store = Store(self)
