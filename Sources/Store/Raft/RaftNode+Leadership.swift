@@ -76,7 +76,14 @@ extension RaftNode {
             isBehind = progress.matchIndex < last || progress.isInDoubt
         }
         // An append may have been lost: one that says where we stand finds out.
-        if isBehind { sendAppend(position, evenIfEmpty: true) }
+        if isBehind {
+            let progress = leadership.progress[position]
+            if progress.state == .replicate, progress.isPaused(configuration) {
+                sendEmptyAppend(position)
+            } else {
+                sendAppend(position, evenIfEmpty: true)
+            }
+        }
         confirmReads()
     }
 

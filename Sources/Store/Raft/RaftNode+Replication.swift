@@ -32,6 +32,17 @@ extension RaftNode {
         }
     }
 
+    /// For a member with the most bytes in flight. If they were all lost, only its rejection of this
+    /// append makes room again.
+    mutating func sendEmptyAppend(_ position: Int) {
+        let progress: Progress = leadership.progress[position]
+        let index: LogIndex = progress.nextIndex.previous
+        guard let term = log.term(at: index) else { return startSnapshot(position) }
+        let request: AppendRequest = AppendRequest(
+            previous: EntryID(index: index, term: term), entries: [], commitIndex: commitIndex)
+        send(.append(request), to: progress.peer)
+    }
+
     private mutating func note(_ entries: [Entry], sentTo position: Int) {
         let bytes = entries.reduce(0) { $0 + $1.sizeBytes }
         modifyProgress(position) { progress in

@@ -76,6 +76,20 @@ import Testing
         #expect(cluster.applied(2).count == 41)
     }
 
+    // A member with a full disk drops appends and still answers heartbeats.
+    @Test func `a follower catches up after all bytes in flight were lost`() {
+        var cluster = ledCluster {
+            $0.inflightBytesMax = 1_000
+            $0.appendBytesMax = 400
+        }
+        cluster.network.held = [Link(1, 2)]
+        for number in 0..<40 { cluster.propose(1, text(number)) }
+        cluster.drop(1, 2)
+        cluster.heal()
+        cluster.tickAll(5)
+        #expect(cluster.applied(2).count == 41)
+    }
+
     // A follower whose log is unknown is not flooded before it has answered.
     @Test func `a follower that has not answered is probed, not flooded`() {
         var cluster = RaftCluster(voters: 3)
