@@ -47,9 +47,13 @@ final class LocalPods: PodStreams {
                     try await way.runtime.stopSandbox(sandbox.id)
                 }
             }
-            try await way.daemon?.stopWithContainers()
         } catch {
             log.warning("failed to stop pods", metadata: ["reason": "\(error)"])
+        }
+        do throws(RuntimeFailure) {
+            try await way.daemon?.stopWithContainers()
+        } catch {
+            log.warning("failed to stop containerd's shims", metadata: ["reason": "\(error)"])
         }
     }
 

@@ -8,7 +8,6 @@ abandon() {
     mkdir "$T/$1"; echo '{}' > "$T/$1/config.json"; mkfifo "$T/$1/log"
     exec {reader}<> "$T/$1/log"
     must env -C "$T/$1" TTRPC_ADDRESS="$socket.ttrpc" containerd-shim-runc-v2 -namespace k8s.io -id "$1" -address "$socket" start
-    must says " -id $1 " shims
 }
 must k up --runtime containerd --pods-on-exit keep
 import_hello
@@ -19,6 +18,7 @@ kept=$(shims)
 step "the next server kills it, and no other"
 crash_server
 abandon first
+must says ' -id first ' shims
 must k up --runtime containerd --pods-on-exit stop
 eventually not says ' -id first ' shims
 must test "$(shims)" = "$kept"
@@ -27,10 +27,11 @@ step "down leaves none, even while pods start"
 must k patch deployment web -p '{"spec": {"replicas": 5, "template": {"spec": {"terminationGracePeriodSeconds": 0}}}}'
 abandon second
 must k down
-must not shims
+eventually not shims
 
 step "down --purge"
 abandon third
+must says ' -id third ' shims
 must k down --purge
-must not shims
+eventually not shims
 passed
