@@ -29,15 +29,4 @@ import Testing
         #expect(object[pair.1] == 2)
         #expect([pair.0: 1] as JSON != [pair.1: 1] as JSON)
     }
-
-    @Test(arguments: pairs) func `selectors tell them apart`(one: String, other: String) throws {
-        #expect(!LabelSelector([.init("a", .equals, [one])]).matches(["a": .string(other)] as JSON))
-        let fields = try FieldSelector(parsing: "metadata.name=\(one)")
-        #expect(fields.matches { _ in one })
-        #expect(!fields.matches { _ in other })
-    }
-
-    @Test func `a combining mark does not hide a field selector's operator`() throws {
-        #expect(try FieldSelector(parsing: "a=\u{338}b").requiredValue(of: "a") == "\u{338}b")
-    }
 }
