@@ -72,5 +72,8 @@ package struct NodePower: Sendable {
             safeguard:
                 "the cluster's ports and the machine's are reserved; Pod Security refuses `externalIPs`"
         ),
+        NodePower(
+            name: "volume-backups", power: "the node backs up and restores a claim's files",
+            safeguard: "[a tenant restores only its own namespace's backups](VOLUMES.md)"),
     ]
 }

@@ -48,6 +48,8 @@ must team apply -f - <<END
 {apiVersion: models.keelson.dev/v1alpha1, kind: ModelDeployment, metadata: {name: m}, spec: {nodeSelector: {kubernetes.io/hostname: a1},
   model: {format: {name: page}, uri: "http://$WEB/private", sha256: $DIGEST}}}
 END
+must team apply -f - <<< '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}'
 eventually says '^10\.' team get service m -o 'jsonpath={.spec.clusterIP}'; MODEL=http://$(cat "$T/heard")/model
 for node in s1 a1; do gives prediction other on-$node "$MODEL"; done
 
@@ -86,8 +88,6 @@ try_model_files() {
 }
 
 try_model_claims() {
-    must team apply -f - <<< '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
-        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}'
     # Without nodeName, so that the scheduler gives the claim its node.
     must team apply -f - <<< "$(pod linker '""' 'nodeSelector: {kubernetes.io/hostname: a1}, restartPolicy: Never,
         volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]' \
@@ -173,6 +173,19 @@ try_load_balancer() {
     must $CURL http://10.9.1.1:2222/page
     must fails_with externalIPs team patch service port6443 -p '{"spec": {"externalIPs": ["10.9.0.1"]}}'
     must team delete service port6443 port2222
+}
+
+try_volume_backups() {
+    mkdir "$T/backups"
+    must k create secret generic backup -n kube-system --from-literal "encryptionKey=$(openssl rand -base64 32)"
+    must k apply -f - <<< "{apiVersion: backup.keelson.dev/v1alpha1, kind: BackupPolicy, metadata: {name: default},
+        spec: {location: '$T/backups', secretName: backup, drill: {enabled: false}, volumes: {enabled: true}}}"
+    must fails_with Forbidden other volume list -n team
+    must fails_with Forbidden other volume restore data -n team
+    must other apply -f - <<< "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: copy, annotations: {volume.kubernetes.io/selected-node: a1,
+        backup.keelson.dev/restore-source: team/data/$(team get pvc data -o 'jsonpath={.metadata.uid}')}},
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}"
+    eventually says 'copy .*names another namespace' other volume list
 }
 
 rows=${*:2}
