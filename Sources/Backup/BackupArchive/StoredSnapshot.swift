@@ -9,6 +9,8 @@ package struct LocalSnapshot {
     package var wasEncrypted: Bool = false
     /// When the store was in this state, since 1970, if a revision or one snapshot was asked for.
     package var milliseconds: Int64?
+    /// How many later revisions its location has, also of clusters that were restored from it.
+    package var revisionsAhead: Int64 = 0
     /// Set if it is unpacked while it is read.
     package var pack: PackFile?
 

@@ -34,6 +34,7 @@ package actor BackupSupervisor {
     private let log: Logger
     private var seed: PolicySeed
     private var isPlanted: Bool = false
+    private var isStopped: Bool = false
     private var running: Running?
     /// Why the policy cannot be followed. What ran before goes on meanwhile.
     private var problem: (text: String, logged: ContinuousClock.Instant)?
@@ -56,7 +57,14 @@ package actor BackupSupervisor {
         self.drill = drill
     }
 
-    /// Runs until the task is cancelled, and then archives the last changes.
+    /// Archives the last changes. Call it before the member stops, and do not wait for `run` before
+    /// that: without a quorum, its request ends only with the member or a timeout.
+    package func stop() async {
+        isStopped = true
+        await stopService()
+    }
+
+    /// Runs until the task is cancelled.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.runDrills() }
@@ -78,7 +86,7 @@ package actor BackupSupervisor {
             try await adopt(try await ResolvedBackupPolicy.read(from: store))
             problem = nil
         } catch {
-            guard !Task.isCancelled else { return }
+            guard !Task.isCancelled, !isStopped else { return }
             let text: String = "\(error)"
             if let problem, problem.text == text, .now - problem.logged < .seconds(60) { return }
             problem = (text, .now)
@@ -123,6 +131,7 @@ package actor BackupSupervisor {
             }
         }
         await stopService()
+        guard !isStopped else { return }
         try await Self.offload { [node] in try service.start(node, publishes: true) }
         running = Running(service: service, resolved: resolved)
     }

@@ -98,17 +98,25 @@ struct ServerCommand: ParsableCommand {
         hooks.memberName = options.store.name
         let isPrivate: Bool =
             options.store.listenPeerURLs.isEmpty && options.store.listenClientURLs.isEmpty
-        try await serve(
-            options, on: node.client, hooks, until: signals, log, backups: backups,
-            spaceProblem: { node.spaceProblem },
-            isAlone: { isPrivate && !administration.acceptsPeers })
-        await administration.close()
-        await node.stop()
+        let (ready, isReady) = AsyncStream<Void>.makeStream()
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            // By then the store has the CA and the system's objects, for the first snapshot.
+            group.addTask { for await _ in ready { return await backups.run() } }
+            defer { group.cancelAll() }
+            try await serve(
+                options, on: node.client, hooks, until: signals, log, onReady: { isReady.yield() },
+                spaceProblem: { node.spaceProblem },
+                isAlone: { isPrivate && !administration.acceptsPeers })
+            await backups.stop()
+            await administration.close()
+            await node.stop()
+        }
     }
 
     private static func serve(
         _ given: ServerOptions, on raw: any KeyValueClient, _ hooks: ClusterHooks,
-        until signals: TerminationSignals, _ log: Logger, backups: BackupSupervisor? = nil,
+        until signals: TerminationSignals, _ log: Logger,
+        onReady: @escaping @Sendable () -> Void = {},
         spaceProblem: @escaping @Sendable () -> String? = { nil },
         isAlone: @escaping @Sendable () -> Bool = { false }
     ) async throws {
@@ -148,10 +156,9 @@ struct ServerCommand: ParsableCommand {
         let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
-                // By then the store has the CA and the system's objects, for the first snapshot.
                 guard let transport = await ready.first(where: { _ in true }) else { return }
+                onReady()
                 if options.wasRestored { await options.inviteServers(transport) }
-                await backups?.run()
             }
             group.addTask { await options.exitWhenSuperseded(store, log) }
             group.addTask { await address.run() }

@@ -43,10 +43,7 @@ extension ServerOptions {
             file = moved
         }
         if !hasName, let name = file?.name { store.name = name }
-        // A directory without node.json learns its node's name only from the store.
-        if mayTakeNodeName, file?.name == nil,
-            machine.hasNodeName
-                || machine.roles.contains(.node) && !NodeFile.isPredated(in: directory)
+        if mayTakeNodeName, file?.name == nil, machine.hasNodeName || machine.roles.contains(.node)
         {
             (store.name, isNamedForNode) = (machine.nodeName, true)
         }

@@ -78,7 +78,8 @@ extension ServerOptions {
         settings.clusterToken = JoinToken.randomHex(16)
         try disk.removeDirectory(settings.dataDirectory)
         log.info("restoring", metadata: ["from": "\(restore.location)"])
-        let moment: Int64 = try restore.perform(keys: keys, settings: settings)
+        let moment: Int64 = try restore.perform(
+            keys: keys, settings: settings, earlierRestores: formerStoreCount)
         let now: Int64 = Int64(Date().timeIntervalSince1970 * 1_000)
         let marker: JSON = [
             "request": .string(restore.text), "restoredTo": .string(ArchiveTime.text(moment)),
@@ -92,13 +93,19 @@ extension ServerOptions {
         try disk.removeDirectory(settings.dataDirectory)
     }
 
+    private func formerStore(_ number: Int) -> String {
+        "\(api.dataDirectory)/member.before-restore-\(number)"
+    }
+
+    private var formerStoreCount: Int {
+        (0...).first { !PrivateFiles.exists(formerStore($0 + 1)) } ?? 0
+    }
+
     /// Keeps the old store, which may hold writes that no backup has.
     func moveStoreAside(_ log: Logger) throws {
         let (member, disk): (String, PosixDisk) = (api.dataDirectory + "/member", PosixDisk())
         guard disk.exists(member) else { return }
-        var number: Int = 1
-        while disk.exists("\(member).before-restore-\(number)") { number += 1 }
-        let aside: String = "\(member).before-restore-\(number)"
+        let aside: String = formerStore(formerStoreCount + 1)
         do {
             try disk.rename(member, to: aside)
         } catch {

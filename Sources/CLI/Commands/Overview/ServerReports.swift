@@ -19,10 +19,11 @@ struct ServerReports {
         for (index, server) in servers.enumerated() {
             let url: String = server["url"].stringValue ?? ""
             let name: String = (server["node"] ?? server["name"]).stringValue ?? url
+            let title: String = server["name"].stringValue ?? name
             // The first is the one that the kubeconfig leads to.
             if index > 0 { options.server = url }
             guard let report = Self.get("status", options) else {
-                store.rows.append([name, "does not answer", url, "", ""])
+                store.rows.append([title, "does not answer", url, "", ""])
                 store.problems.append(
                     "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
                         + ". If its address has changed, restart it with --advertise-address"
@@ -45,7 +46,7 @@ struct ServerReports {
             }
             guard let member = report["member"] else { continue }
             store.rows.append([
-                name, member["isLeader"] == true ? "leader" : "follower", url,
+                title, member["isLeader"] == true ? "leader" : "follower", url,
                 StoreOverview.size(member["sizeBytes"].integerValue ?? 0),
                 "\(member["term"].integerValue ?? 0)",
             ])

@@ -191,6 +191,8 @@ struct BackupOpener {
             "using revision \(result.revision) of \(ArchiveTime.text(result.milliseconds)): "
                 + "\(result.base.text) and \(counted(result.segmentCount, "segment"))")
         if target != .newest { result.snapshot.milliseconds = result.milliseconds }
+        result.snapshot.revisionsAhead =
+            (all.map(\.newestRevision).max() ?? result.revision).rawValue - result.revision.rawValue
         return result.snapshot
     }
 

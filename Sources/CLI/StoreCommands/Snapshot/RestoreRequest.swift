@@ -37,13 +37,19 @@ package struct RestoreRequest: Sendable {
 
     /// Builds a store in the data directory of the settings. Blocks.
     /// - Returns: the moment that it has, in milliseconds since 1970.
-    package func perform(keys: BackupKeys, settings: StoreSettings) throws(Failure) -> Int64 {
+    package func perform(keys: BackupKeys, settings: StoreSettings, earlierRestores: Int)
+        throws(Failure) -> Int64
+    {
         do {
             let local: LocalSnapshot = try BackupOpener(keys: keys, isOnePass: true)
                 .snapshot(location, at: target, cluster: cluster)
+            var restoration: Restoration = Restoration(path: local.path)
+            // Agents that run on have seen the revisions of earlier restores, too.
+            restoration.revisionStep =
+                restoration.revisionStep * Int64(earlierRestores + 1) + local.revisionsAhead
             do {
                 _ = try StoreRestore(
-                    Restoration(path: local.path), settings: settings, disk: local.disk,
+                    restoration, settings: settings, disk: local.disk,
                     onFault: endOnFault()
                 ).run()
             } catch {

@@ -41,6 +41,7 @@ policy '{"continuous": true, "secretName": "absent"}'
 eventually says 'not in effect: the Secret kube-system/absent does not exist' k status
 policy '{"secretName": "keelson-backup"}'
 eventually k create configmap third; eventually archived third "$T/key"
+third=$(field configmap/third .metadata.resourceVersion)
 
 step "what cannot be restored changes nothing"
 must k snapshot save "$T/saved"
@@ -71,4 +72,12 @@ for n in 1 2 3; do must test -e "$T/s$n/member.before-restore-1" -a ! -e "$T/s$n
 for n in 1 2 3; do eventually at 10.9.0.$n get configmap third restored; done
 must says '^s1 s2 s3 $' eval 'k member list | cut -d, -f3 | sort | tr -d " " | tr "\n" " "'
 eventually archived restored "$T/key"
+
+step "a second restore of the first cluster passes the revisions of the one before"
+seen=$(field configmap/restored .metadata.resourceVersion)
+for n in 1 2 3; do stop s$n; done
+rm -rf "$T/s2"
+with_s3 start s2 $restore "$T/key" --to-revision "$third"
+must fails_with NotFound k get configmap restored
+must test "$(k create configmap again -o 'jsonpath={.metadata.resourceVersion}')" -gt $((seen + 1000000))
 passed

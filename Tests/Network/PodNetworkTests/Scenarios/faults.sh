@@ -8,7 +8,7 @@ plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 0 4
 bucket "${5:-}"; openssl rand -base64 32 > "$T/key"
 flags() { echo "--api-listen 10.9.0.$1:6443 --listen-client-urls http://10.9.0.$1:2379 --runtime containerd"; }
 disk() { mkdir -p "$T/s$1/member" && mount -t tmpfs -o size=400m,mode=700 tmpfs "$T/s$1/member"; }
-at_exit 'umount -ql "$T"/s?/member'
+at_exit 'umount -l "$T"/s?/member 2> /dev/null'
 ctl() { ETCDCTL_API=3 etcdctl --dial-timeout 1s --command-timeout 2s "$@"; }
 ENDPOINTS="http://10.9.0.1:2379 http://10.9.0.2:2379 http://10.9.0.3:2379"
 leader() { ctl --endpoints "${ENDPOINTS// /,}" endpoint status 2> /dev/null | sed -n 's/.*0\.\(.\):2379,.*B, true.*/\1/p' | grep -m1 .; }
@@ -135,7 +135,7 @@ eventually k create configmap last; eventually archived last "$T/key"
 for name in s1 s2 s3 a1; do kill -9 "${PIDS[$name]}"; done
 for name in s1 s2 s3 a1; do
     eventually is_down $name; must on $name "$KEELSON" down --purge --data-dir "$T/$name"
-    umount -q "$T/$name/member"; rm -rf "${T:?}/$name"
+    [ $name = a1 ] || umount "$T/$name/member"; rm -rf "${T:?}/$name"
 done
 export ${S3?}
 start s1 server $(flags 1) --restore-from s3://bucket/prod --encryption-key-file "$T/key"
