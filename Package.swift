@@ -570,8 +570,7 @@ let cli: [Module] = [
 
 let tools: [Module] = [
     module(
-        .tools, "simulate", .executable,
-        "AccessControl ArgumentParser HostSystem Paxos Primitives Simulator"),
+        .tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
     module(.tools, "Paxos", .pure, "Primitives", hot: true),
     module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(

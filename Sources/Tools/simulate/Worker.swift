@@ -1,5 +1,4 @@
 internal import Foundation
-internal import HostSystem
 internal import Simulator
 
 /// A process of this program that runs seeds, so that a broken invariant, which ends the process,
