@@ -10,6 +10,7 @@ enum Subject: String {
     case node = "Node"
     case network = "Network"
     case backup = "Backup"
+    case models = "Models"
     case cli = "CLI"
     case tools = "Tools"
 
@@ -18,13 +19,14 @@ enum Subject: String {
         switch self {
         case .base: []
         case .store: [.base]
-        case .api: [.base, .store, .network]
-        case .controllers: [.base, .api, .network]
+        case .api: [.base, .store]
+        case .controllers: [.base, .api]
+        case .network: [.base, .api, .controllers]
         case .node: [.base, .api, .controllers, .network]
-        case .network: [.base]
         case .backup: [.base, .store, .api]
-        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup]
-        case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .cli]
+        case .models: [.base, .api, .controllers, .node, .network]
+        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup, .models]
+        case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .cli]
         }
     }
 }
@@ -44,9 +46,18 @@ enum Kind {
     case tests
     /// Tests with real clocks, sockets or processes, which run a few at a time.
     case liveTests
+    /// Tests that drive the binary with stock clients. Only the CLI's count as part of their subject.
+    case endToEndTests
     case testSupport
     case testC
+
+    var hasTests: Bool { [.tests, .liveTests, .endToEndTests].contains(self) }
 }
+
+/// The modules whose coverage guides libFuzzer in `make fuzz`.
+let fuzzed: [String] =
+    Context.environment["KEELSON_FUZZ"] == nil
+    ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
 
 let base: [Module] = [
     module(.base, "CLMDB", .system, pkgConfig: "lmdb"),
@@ -60,14 +71,15 @@ let base: [Module] = [
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
     module(.base, "CMalloc", .system),
-    module(.base, "CSpawn", .system),
     module(.base, "CProcess", .c),
     module(.base, "CRE2", .c),
     module(.base, "RegularExpressions", .vocabulary, "CRE2"),
     module(.base, "Primitives", .vocabulary, "CChecksum CCrypto CPrefetch", hot: true),
     module(.base, "Environment", .vocabulary, "Primitives", hot: true),
     module(.base, "Wire", .vocabulary, "Primitives", hot: true),
-    module(.base, "Certificates", .library, "CCrypto Primitives"),
+    module(.base, "JSONModel", .vocabulary, "Primitives", hot: true),
+    module(.base, "HostSystem", .library, "CProcess Primitives", release: "-Osize"),
+    module(.base, "Certificates", .library, "CCrypto CTLS Primitives"),
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
@@ -80,6 +92,8 @@ let base: [Module] = [
     module(.base, "CDescriptors", .testC),
     module(.base, "TestThreads", .testSupport),
     module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
+    module(.base, "JSONModelTests", .tests, "JSONModel Primitives"),
+    module(.base, "HostSystemTests", .liveTests, "HostSystem"),
     module(.base, "PrimitivesTests", .tests, "Primitives"),
     module(
         .base, "TransportTests", .liveTests,
@@ -93,14 +107,15 @@ let base: [Module] = [
     module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
-    module(.base, "TestSupport", .testSupport, exclude: ["free_ports.py"]),
+    module(.base, "TestSupport", .testSupport, exclude: ["Harness"]),
+    module(.base, "EndToEndSupport", .testSupport, "TestSupport"),
 ]
 
 let store: [Module] = [
     module(.store, "StoreModel", .vocabulary, "Primitives", hot: true),
     module(.store, "Raft", .pure, "Primitives", hot: true),
     module(.store, "AccessControl", .pure, "Primitives StoreModel", hot: true),
-    module(.store, "EtcdGateway", .pure, "Primitives Wire"),
+    module(.store, "EtcdGateway", .pure, "JSONModel Primitives Wire"),
     module(.store, "CCredentials", .system, pkgConfig: "libcrypto"),
     module(.store, "MVCC", .pure, "AccessControl Environment Primitives StoreModel", hot: true),
     module(.store, "Watching", .pure, "Primitives StoreModel", hot: true),
@@ -122,8 +137,8 @@ let store: [Module] = [
         .store, "EtcdServer", .library,
         """
         AccessControl CCredentials CMalloc CYAML Certificates Console Environment EtcdAPI
-        EtcdGateway Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage StoreModel
-        Transport Wire
+        EtcdGateway JSONModel Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage
+        StoreModel Transport Wire
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
@@ -152,13 +167,20 @@ let store: [Module] = [
         """
         Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
         StoreCommands StoreModel Transport Wire
-        """),
-    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"]),
-    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire"),
+        """,
+        needs: "keelson"),
+    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"], needs: "keelson"),
+    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire", needs: "keelson"),
+    module(
+        .store, "StoreEndToEndTests", .endToEndTests,
+        "CNGHTTP2 EndToEndSupport EtcdAPI Primitives StoreModel Verification Wire",
+        needs: "keelson"),
 ]
 
 let api: [Module] = [
-    module(.api, "ResourceModel", .vocabulary, "Primitives", hot: true),
+    module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
+    module(.api, "ServiceModel", .vocabulary),
+    module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
     module(.api, "CELTests", .tests, "CEL Primitives"),
     module(
@@ -170,13 +192,21 @@ let api: [Module] = [
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
     module(.api, "AdmissionControl", .pure, "CEL ResourceModel", release: "-Osize"),
     module(.api, "Authorization", .pure, "Primitives ResourceModel"),
+    module(.api, "FlowControl", .pure, "Authorization Primitives ResourceModel"),
+    module(.api, "FlowControlTests", .tests, "Authorization FlowControl Primitives ResourceModel"),
+    module(
+        .api, "OpenIDConnect", .pure,
+        "Authorization CEL Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .api, "OpenIDConnectTests", .tests, "Authorization Manifests OpenIDConnect ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
     module(.api, "Kinds", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
         .api, "ClusterConnection", .library,
-        "APIClient CSpawn Console HTTPClient Manifests Primitives ResourceModel",
+        "APIClient Console HTTPClient HostSystem Manifests Primitives ResourceModel",
         release: "-Osize"),
     module(
         .api, "ClusterConnectionTests", .liveTests,
@@ -186,35 +216,42 @@ let api: [Module] = [
         .api, "APIServer", .library,
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
-        Environment HTTPClient Joining Kinds Logging Manifests NIOCore NIOPosix NameService
-        ObjectCoding Patching Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
-        ZoneDatabase
+        Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
+        NIOPosix ObjectCoding OpenIDConnect Patching Primitives ResourceModel ServiceModel
+        StoreModel TimeZones Transport VolumeProtocol ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
-    module(.api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel"),
-    module(.api, "ResourceModelTests", .tests, "Primitives ResourceModel"),
+    module(
+        .api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel VolumeProtocol"),
+    module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
-    module(.api, "AuthorizationTests", .tests, "Authorization Kinds ResourceModel"),
+    module(.api, "AuthorizationTests", .tests, "Authorization Kinds ModelKinds ResourceModel"),
     module(.api, "PatchingTests", .tests, "Patching Primitives ResourceModel"),
-    module(.api, "KindsTests", .tests, "Admission Kinds ResourceModel"),
+    module(.api, "KindsTests", .tests, "Admission Kinds ModelKinds ResourceModel"),
     module(.api, "ObjectCodingTests", .tests, "Kinds ObjectCoding Primitives ResourceModel Wire"),
     module(.api, "APIClientTests", .liveTests, "APIClient Primitives ResourceModel"),
     module(.api, "ManifestsTests", .tests, "Manifests Primitives ResourceModel"),
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Certificates EtcdServer Logging NIOCore NIOPosix Primitives ResourceModel Storage
-        StoreModel Transport
+        APIServer Authorization Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix
+        Primitives ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
+    module(
+        .api, "APIEndToEndTests", .endToEndTests,
+        "EndToEndSupport ResourceModel",
+        exclude: ["Python"],
+        needs: "keelson"),
 ]
 
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment GatewayModel Kinds Primitives ResourceModel TimeZones",
-        release: "-Osize", hot: true),
+        "Environment Kinds Primitives ResourceModel TimeZones",
+        release: "-Osize",
+        hot: true),
     module(
         .controllers, "Reconciliation", .library,
         "APIClient Environment Logging Planning ResourceModel",
@@ -249,84 +286,121 @@ let controllers: [Module] = [
         ResourceModel
         """),
     module(
+        .controllers, "PlanningSupport", .testSupport,
+        "Admission Environment Kinds ModelKinds Planning Primitives ResourceModel"),
+    module(
         .controllers, "PlanningTests", .tests,
-        """
-        Admission Environment GatewayModel Kinds Planning Primitives ResourceModel ZoneDatabase
-        """),
+        "Environment ModelPlanning Planning PlanningSupport Primitives ResourceModel ZoneDatabase"),
     module(
         .controllers, "ReconciliationTests", .liveTests,
         "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
     module(
         .controllers, "ControllersTests", .liveTests,
         """
-        APIClient APIServer Authorization Controllers Environment EtcdServer Kinds Logging NIOCore
-        NIOPosix Planning Primitives Reconciliation ResourceModel Storage StoreModel Transport
+        APIClient APIServer Authorization Controllers Environment EtcdServer Kinds Logging
+        ModelKinds ModelPlanning NIOCore NIOPosix Planning Primitives Reconciliation ResourceModel
+        Storage StoreModel Transport
         """),
+    module(
+        .controllers, "ControllersEndToEndTests", .endToEndTests,
+        "EndToEndSupport",
+        needs: "keelson copier websites KeelsonOperatorTesting"),
 ]
 
 let node: [Module] = [
     module(.node, "PodModel", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(
         .node, "Runtimes", .library,
-        "CProcess HTTPClient NIOCore NIOPosix PodModel Primitives ResourceModel Transport Wire",
+        """
+        CProcess HTTPClient HostSystem NIOCore NIOPosix PodModel Primitives ResourceModel Transport
+        Wire
+        """,
         release: "-Osize"),
     module(
         .node, "Containerd", .library,
-        "CZLIB Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
+        "CZLIB HostSystem Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
         release: "-Osize"),
     module(
         .node, "MachineChecks", .pure, "Primitives ResourceModel ServiceModel ServiceRules",
         release: "-Osize"),
     module(
         .node, "MachineInspection", .library,
-        "HostNetwork MachineChecks ResourceModel Runtimes ServiceModel ServiceRules",
+        "HostNetwork HostSystem MachineChecks ResourceModel Runtimes ServiceModel ServiceRules",
         release: "-Osize"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks ResourceModel ServiceModel", exclude: ["Recorded"]),
     module(
+        .node, "VolumeData", .library,
+        """
+        APIClient CProcess HostSystem Logging NIOCore NIOPosix Planning PodModel Primitives
+        Reconciliation ResourceModel Runtimes Transport VolumeProtocol
+        """,
+        release: "-Osize"),
+    module(
         .node, "NodeAgent", .library,
         """
-        APIClient Environment Gateway GatewayModel HTTPClient HostNetwork Logging NIOCore
-        NIOPosix NameServer NameService ObjectStorage Planning PodModel Primitives
-        Reconciliation ResourceModel Runtimes ServiceModel ServiceProxy ServiceRules
-        MachineChecks MachineInspection
+        APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
+        NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
+        VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
-    module(.node, "RuntimesTests", .liveTests, "PodModel Primitives ResourceModel Runtimes"),
+    module(
+        .node, "RuntimesTests", .liveTests,
+        "HostSystem PodModel ResourceModel Runtimes",
+        needs: "keelson"),
     module(
         .node, "NodeAgentTests", .liveTests,
         """
-        APIClient Environment HTTPClient Logging NodeAgent Planning PodModel Reconciliation
-        ResourceModel ServiceModel
-        """,
-        exclude: ["Support/server.py"]),
+        APIClient Environment Logging NodeAgent Planning Reconciliation ResourceModel ServiceModel
+        VolumeData
+        """),
     module(
-        .node, "ContainerTests", .liveTests, "Containerd Logging PodModel ResourceModel Runtimes",
-        exclude: ["Machine", "Support/proto_peer.py"]),
+        .node, "ContainerTests", .liveTests,
+        "Containerd Logging PodModel ResourceModel Runtimes",
+        exclude: ["Machine", "Support/proto_peer.py"],
+        needs: "keelson"),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
-    module(.node, "ModelServingTests", .liveTests, exclude: ["Scenarios"]),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
-    module(.node, "OpenFilesTests", .tests, "NIOCore NIOPosix Runtimes Transport"),
+    module(.node, "OpenFilesTests", .tests, "HostSystem NIOCore NIOPosix Runtimes Transport"),
+    module(.node, "NodeEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
 let network: [Module] = [
-    module(.network, "ServiceModel", .vocabulary),
     module(.network, "NameService", .pure, "Primitives ServiceModel", release: "-Osize"),
     module(
         .network, "NameServer", .library,
         "Console NIOCore NIOPosix NameService Primitives ServiceModel"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
-    module(.network, "HostNetwork", .library, "CSpawn ServiceModel ServiceRules", release: "-Osize"),
+    module(
+        .network, "HostNetwork", .library,
+        "HostSystem ServiceModel ServiceRules",
+        release: "-Osize"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
-    module(.network, "PodNetworkTests", .liveTests, "Primitives history", exclude: ["Scenarios"]),
-    module(.network, "GatewayModel", .pure, release: "-enforce-exclusivity=unchecked"),
+    module(
+        .network, "PodNetworkTests", .liveTests,
+        "Primitives history",
+        exclude: ["Scenarios"],
+        needs: "keelson"),
+    module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        "CNGHTTP2 Console GatewayModel NIOCore NIOHTTP1 NIOPosix Primitives Transport",
+        "Console GatewayModel JSONModel NIOCore NIOHTTP1 NIOPosix ResourceModel Transport",
         release: "-enforce-exclusivity=unchecked"),
-    module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .liveTests, exclude: ["Support/gateway.py"]),
+    module(
+        .network, "NetworkAgent", .library,
+        """
+        APIClient Environment Gateway GatewayModel HostNetwork HostSystem Logging NIOCore NIOPosix
+        NameServer NameService Planning Reconciliation ResourceModel ServiceModel ServiceProxy
+        ServiceRules
+        """,
+        release: "-Osize"),
+    module(.network, "GatewayModelTests", .tests, "GatewayModel Primitives"),
+    module(
+        .network, "GatewayTests", .liveTests,
+        "Gateway NIOCore",
+        exclude: ["Support/gateway.py"],
+        needs: "keelson"),
     module(.network, "NameServiceTests", .tests, "NameService Primitives ServiceModel"),
     module(
         .network, "ServiceProxyTests", .liveTests,
@@ -348,52 +422,136 @@ let backup: [Module] = [
         """),
     module(
         .backup, "Backups", .library,
-        "BackupArchive Environment Kinds MVCC Primitives ResourceModel Storage StoreModel"),
+        """
+        BackupArchive Environment Kinds MVCC Primitives ResourceModel ServiceModel Storage
+        StoreModel
+        """),
+    module(
+        .backup, "BackupPolicies", .library,
+        "BackupArchive EtcdServer Kinds ObjectStorage Primitives ResourceModel StoreModel"),
     module(
         .backup, "BackupService", .library,
-        "BackupArchive Backups Environment EtcdServer Logging Primitives ResourceModel StoreModel"),
+        """
+        BackupArchive BackupPolicies Backups Environment EtcdServer Logging ObjectStorage Primitives
+        ResourceModel StoreModel
+        """),
+    module(
+        .backup, "VolumeBackups", .library,
+        """
+        APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Primitives
+        ResourceModel StoreModel VolumeProtocol
+        """,
+        release: "-Osize"),
+    module(
+        .backup, "VolumeBackupsTests", .tests,
+        "BackupPolicies ResourceModel VolumeBackups VolumeProtocol"),
     module(
         .backup, "BackupsTests", .liveTests,
         """
-        BackupArchive BackupService Backups Environment EtcdServer Logging MVCC MockS3 ObjectStorage
-        Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage StoreModel
+        BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
+        MockS3 ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
+        StoreModel
+        """,
+        needs: "keelson"),
+    module(
+        .backup, "BackupEndToEndTests", .endToEndTests,
+        "EndToEndSupport MockS3 ResourceModel",
+        exclude: ["Python"],
+        needs: "keelson"),
+]
+
+let models: [Module] = [
+    module(.models, "ModelKinds", .pure, "Kinds Primitives ResourceModel", release: "-Osize"),
+    module(
+        .models, "ModelRouting", .pure,
+        "GatewayModel JSONModel",
+        release: "-enforce-exclusivity=unchecked"),
+    module(
+        .models, "ModelPlanning", .pure,
+        "GatewayModel ModelKinds ModelRouting Planning ResourceModel",
+        release: "-Osize"),
+    module(
+        .models, "ModelSources", .pure,
+        "ModelKinds PodModel Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .models, "ModelStorage", .library,
+        """
+        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NetworkAgent NodeAgent
+        ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
+        """,
+        release: "-Osize"),
+    module(
+        .models, "ModelGateway", .library,
+        """
+        Gateway GatewayModel JSONModel ModelPlanning ModelRouting NIOCore NetworkAgent Planning
+        ResourceModel
+        """,
+        release: "-enforce-exclusivity=unchecked"),
+    module(.models, "ModelKindsTests", .tests, "ModelKinds ResourceModel"),
+    module(.models, "ModelRoutingTests", .tests, "GatewayModel ModelRouting Primitives"),
+    module(
+        .models, "ModelPlanningTests", .tests,
+        """
+        GatewayModel ModelKinds ModelPlanning ModelRouting Planning PlanningSupport Primitives
+        ResourceModel
         """),
+    module(
+        .models, "ModelSourcesTests", .tests,
+        "HTTPClient ModelKinds ModelSources ModelStorage PodModel Primitives ResourceModel"),
+    module(
+        .models, "ModelStorageTests", .liveTests,
+        """
+        Environment HTTPClient HostSystem Logging ModelKinds ModelSources ModelStorage Planning
+        Primitives Reconciliation ResourceModel Runtimes
+        """,
+        exclude: ["Support/server.py"]),
+    module(.models, "ModelServingTests", .liveTests, exclude: ["Scenarios"], needs: "keelson"),
+    module(.models, "ModelsEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
 let cli: [Module] = [
     module(.cli, "CBuildInfo", .c),
     module(
-        .cli, "keelson", .executable,
+        .cli, "Server", .library,
         """
-        APIClient APIServer ArgumentParser BackupService CBuildInfo Certificates Commands Console
-        Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer Gateway
-        HTTPClient HostNetwork Joining Logging NIOCore NameServer NodeAgent Planning PodModel
-        MachineChecks MachineInspection StoreModel Transport Wire
-        Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
+        CBuildInfo Certificates Console Containerd Controllers Encryption Environment EtcdAPI
+        EtcdClient EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging
+        MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning ModelSources
+        ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning PodModel
+        Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        StoreModel Transport VolumeBackups Wire
         """,
+        release: "-Onone"),
+    module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
+    module(
+        .cli, "keelson", .executable,
+        "ArgumentParser Commands Console EtcdServer Server StoreCommands",
         release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "ResourceModel", release: "-Onone"),
     module(.cli, "Drafting", .pure, "Primitives ResourceModel", release: "-Onone"),
     module(
         .cli, "ClusterAccess", .library,
-        "APIClient ClusterConnection HTTPClient Kinds Primitives ResourceModel",
+        "APIClient ClusterConnection HTTPClient Kinds ModelKinds Primitives ResourceModel",
         release: "-Osize"),
     module(
         .cli, "StoreCommands", .library,
         """
-        BackupArchive ClusterConnection HTTPClient Logging
-        ArgumentParser Backups Console Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots Kinds
-        NIOCore NIOPosix Primitives ReplicatedStore ResourceModel Storage StoreModel Transport Wire
+        ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI
+        EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix
+        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser ClusterAccess Console Describing Drafting EtcdAPI EtcdClient
-        GatewayModel HTTPClient HostNetwork Kinds Manifests NIOCore NIOPosix Patching Planning
-        Primitives Printing ResourceModel Transport Wire
-        Containerd MachineChecks MachineInspection Runtimes ServiceModel ServiceRules
+        APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
+        Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds
+        MachineChecks MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching
+        Planning Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport
+        VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -401,16 +559,18 @@ let cli: [Module] = [
     module(.cli, "DraftingTests", .tests, "Drafting ResourceModel"),
     module(.cli, "ClusterAccessTests", .tests, "ClusterAccess HTTPClient Primitives ResourceModel"),
     module(
-        .cli, "EndToEndTests", .liveTests,
-        "CNGHTTP2 EtcdAPI MockS3 Primitives ResourceModel StoreModel Verification Wire",
+        .cli, "EndToEndTests", .endToEndTests,
+        "EndToEndSupport ResourceModel",
         exclude: [
             "Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a",
             "Released/959ea89",
-        ]),
+        ],
+        needs: "keelson"),
 ]
 
 let tools: [Module] = [
-    module(.tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
+    module(
+        .tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
     module(.tools, "Paxos", .pure, "Primitives", hot: true),
     module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(
@@ -419,7 +579,7 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py", "Containers", "Scale"]),
+        exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),
@@ -447,7 +607,15 @@ let tools: [Module] = [
         .tools, "SimulatorTests", .tests,
         "Paxos Primitives Raft ReplicatedStore Simulator StoreModel Verification"),
     module(.tools, "BenchmarkTests", .liveTests, "EtcdAPI Primitives StoreModel Wire benchmark"),
+    module(
+        .tools, "fuzz", .executable,
+        """
+        EtcdAPI Gateway GatewayModel Kinds Manifests NameService ObjectCoding Primitives
+        ResourceModel ServiceModel StoreModel Wire
+        """),
+    module(.tools, "FuzzTests", .tests, "Primitives fuzz"),
     module(.tools, "TidyTests", .tests),
+    module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
 // How the table becomes targets.
@@ -457,6 +625,7 @@ struct Module {
     let name: String
     let kind: Kind
     let dependencies: [String]
+    let needs: [String]
     let target: Target
 }
 
@@ -465,15 +634,16 @@ struct Module {
 ///   - release: Its optimisation level, if not `-O` (docs/decisions/0015-what-is-optimised.md).
 ///   - hot: Whether the simulator or the tests spend their time in it. `make test` optimises such
 ///     modules, with all checks of a debug build.
+///   - needs: The programs that its tests run, which are built when it or its subject is named.
 func module(
     _ subject: Subject, _ name: String, _ kind: Kind, _ imports: String = "",
     pkgConfig: String? = nil, release: String? = nil, hot: Bool = false, exclude: [String] = [],
-    packageAccess: Bool = true
+    needs: String = "", packageAccess: Bool = true
 ) -> Module {
-    let isTest: Bool = [.tests, .liveTests, .testSupport, .testC].contains(kind)
+    let isTest: Bool = kind.hasTests || kind == .testSupport || kind == .testC
     let path: String = "\(isTest ? "Tests" : "Sources")/\(subject.rawValue)/\(name)"
     var names: [String] = imports.split(whereSeparator: \.isWhitespace).map(String.init)
-    if kind == .tests || kind == .liveTests {
+    if kind.hasTests {
         names += ["CDescriptors", "TestSupport", "TestThreads"]
     }
     let dependencies: [Target.Dependency] = names.map(dependency)
@@ -491,6 +661,8 @@ func module(
         settings.append(
             .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
     }
+    let isFuzzed: Bool = fuzzed.contains(name)
+    if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
     let commit: CSetting = .define(
         "KEELSON_COMMIT", to: "\"\(Context.environment["KEELSON_COMMIT"] ?? "unknown")\"")
     let target: Target =
@@ -502,18 +674,22 @@ func module(
         case .executable:
             .executableTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
-                packageAccess: packageAccess, swiftSettings: settings)
+                packageAccess: packageAccess, swiftSettings: settings,
+                linkerSettings: isFuzzed
+                    ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])] : [])
         case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
         case .c, .testC:
             .target(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []))
-        case .tests, .liveTests:
+        case .tests, .liveTests, .endToEndTests:
             .testTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 swiftSettings: settings)
         }
-    return Module(subject: subject, name: name, kind: kind, dependencies: names, target: target)
+    return Module(
+        subject: subject, name: name, kind: kind, dependencies: names,
+        needs: needs.split(separator: " ").map(String.init), target: target)
 }
 
 func dependency(_ name: String) -> Target.Dependency {
@@ -531,11 +707,13 @@ func selected(from modules: [Module]) -> [Module] {
     guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else { return modules }
     var pending: [String] = only.split(separator: " ").flatMap { word -> [String] in
         let named: [Module] = modules.filter {
-            $0.name == word || $0.subject.rawValue.lowercased() == word
-                || (word == "tests" && [.tests, .liveTests].contains($0.kind))
+            let isOfSubject: Bool = $0.kind != .endToEndTests || $0.subject == .cli
+            return $0.name == word || (isOfSubject && $0.subject.rawValue.lowercased() == word)
+                || (word == "tests" && $0.kind.hasTests)
         }
         guard !named.isEmpty else { fatalError("KEELSON_ONLY: no module or subject \(word)") }
-        return named.map(\.name)
+        // `make test` runs all tests on the release binary.
+        return named.map(\.name) + (word == "tests" ? [] : named.flatMap(\.needs))
     }
     var names: Set<String> = []
     while let name = pending.popLast() {
@@ -546,7 +724,8 @@ func selected(from modules: [Module]) -> [Module] {
 }
 
 let modules: [Module] = selected(
-    from: [base, store, api, controllers, node, network, backup, cli, tools].flatMap { $0 })
+    from: [base, store, api, controllers, node, network, backup, models, cli, tools]
+        .flatMap { $0 })
 
 /// For controllers of one's own: docs/PLANNERS.md.
 let library: [String] = [

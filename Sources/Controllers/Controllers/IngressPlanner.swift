@@ -2,7 +2,8 @@ internal import Planning
 internal import ResourceModel
 
 /// Creates the gateway's IngressClass and Service when an Ingress needs them, and writes the
-/// Service's addresses into its status. The gateways read the rules themselves.
+/// Service's addresses into its status. It records who owns each host; the gateways read the rules
+/// themselves.
 struct IngressPlanner: Planner {
     static let name: String = "ingress-controller"
     static let reads: [GroupVersionKind] = [
@@ -29,15 +30,23 @@ struct IngressPlanner: Planner {
         let service: Resource? = observed.object(Self.entry)
         guard reference != Self.entry else {
             if let missing = Self.missingClass(in: observed) { plan.append(.create(missing)) }
-            let isNeeded: Bool = observed[IngressContract.ingress].all.contains {
+            let ours: [Resource] = observed[IngressContract.ingress].all {
                 IngressContract.isOurs($0, classes: classes)
             }
+            let isNeeded: Bool = !ours.isEmpty
             if isNeeded, service == nil { plan.append(.create(newService)) }
             // It would hold the nodes' ports 80 and 443 against another controller.
             if !isNeeded, let service, !service.isTerminating,
                 service.labels[Self.managerLabel].stringValue == Self.name
             {
                 plan.append(.delete(service.reference, uid: service.uid, .background))
+            } else if let service, IngressContract.isEntry(service) {
+                let record: String = IngressHosts(ours, entry: service).record
+                if service.annotation(IngressHosts.ownersAnnotation) ?? "{}" != record {
+                    let annotations: JSON = [IngressHosts.ownersAnnotation: .string(record)]
+                    plan.append(
+                        .patch(service.reference, ["metadata": ["annotations": annotations]]))
+                }
             }
             return plan
         }
@@ -47,7 +56,7 @@ struct IngressPlanner: Planner {
         guard IngressContract.isEntry(service) else {
             let text: String =
                 "Not served: Service \(service.key) lacks the annotation "
-                + "\(GatewayContract.endpointAnnotation): ingress"
+                + "\(ReleasedNames.endpointAnnotation): ingress"
             plan.append(.warning("ServiceNameTaken", text, about: ingress, by: Self.name))
             return plan
         }
@@ -95,7 +104,7 @@ struct IngressPlanner: Planner {
         let metadata: JSON = [
             "name": .string(Self.entry.name), "namespace": .string(Self.entry.namespace),
             "labels": [Self.managerLabel: .string(Self.name)],
-            "annotations": [GatewayContract.endpointAnnotation: "ingress"],
+            "annotations": [ReleasedNames.endpointAnnotation: "ingress"],
         ]
         let ports: JSON = [["name": "http", "port": 80], ["name": "https", "port": 443]]
         return [

@@ -5,6 +5,7 @@ internal import GatewayModel
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import ResourceModel
 
 /// The gateway process. It serves the routes that it last stored, whether or not a node agent is
 /// connected, so requests go on while the server restarts.
@@ -12,9 +13,6 @@ internal import NIOPosix
 /// SAFETY: `@unchecked Sendable` because after `init` it is used only on its event loop. Paths
 /// passed to the C library outlive the calls.
 package final class GatewayMain: @unchecked Sendable {
-    /// The hidden first argument of the program that makes it a gateway.
-    package static let verb: String = "model-gateway"
-
     /// How long a retiring gateway keeps listening, so that its successor can bind first.
     private static let handOverTime: TimeAmount = .seconds(5)
     private static let drainTime: TimeAmount = .minutes(10)
@@ -31,10 +29,13 @@ package final class GatewayMain: @unchecked Sendable {
     private var isReportDue: Bool = false
     private var isRetiring: Bool = false
     private var exitDeadline: NIODeadline?
+    private var termination: (any DispatchSourceSignal)?
 
     /// Runs the gateway if the program's arguments ask for one; then it does not return.
-    package static func runIfAsked(_ arguments: [String]) {
-        guard arguments.count == 3, arguments[1] == verb else { return }
+    package static func runIfAsked(
+        _ arguments: [String], with added: any GatewayExtension & Sendable
+    ) {
+        guard arguments.count == 3, arguments[1] == ReleasedNames.gatewayVerb else { return }
         _ = signal(SIGPIPE, SIG_IGN)
         var limit: rlimit = rlimit()
         let files: __rlimit_resource_t = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
@@ -54,20 +55,21 @@ package final class GatewayMain: @unchecked Sendable {
         _ = ftruncate(lock, 0)
         _ = unsafe pwrite(lock, pid, pid.utf8.count, 0)
         MultiThreadedEventLoopGroup.withCurrentThreadAsEventLoop { loop in
-            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock)
+            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock, added)
             loop.execute { gateway.start() }
         }
         exit(0)
     }
 
-    private init(loop: any EventLoop, lock: Int32) {
+    private init(loop: any EventLoop, lock: Int32, _ added: any GatewayExtension) {
         self.loop = loop
         self.lock = lock
-        server = GatewayServer(loop: loop)
+        server = GatewayServer(loop: loop, added: added)
     }
 
     private func start() {
         server.onUrgentReport = { self.reportSoon() }
+        drainOnSIGTERM()
         // Without a readable file there is nothing to serve until the agent sends the routes.
         if let stored = GatewayControl.storedConfiguration(in: ".") { server.apply(stored) }
         ServerBootstrap(group: loop)
@@ -99,18 +101,33 @@ package final class GatewayMain: @unchecked Sendable {
             if configuration != server.configuration { store(configuration) }
             server.apply(configuration)
             reportSoon()
-        case .retire:
-            guard !isRetiring else { return }
-            isRetiring = true
-            control?.close(promise: nil)
-            disk.sync {}
-            _ = lockf(lock, F_ULOCK, 0)
-            agent?.close(promise: nil)
-            loop.scheduleTask(in: Self.handOverTime) {
-                self.server.drain()
-                self.exitDeadline = .now() + Self.drainTime
+        case .retire: retire(after: Self.handOverTime)
+        }
+    }
+
+    private func retire(after delay: TimeAmount) {
+        guard !isRetiring else { return }
+        isRetiring = true
+        control?.close(promise: nil)
+        disk.sync {}
+        _ = lockf(lock, F_ULOCK, 0)
+        agent?.close(promise: nil)
+        loop.scheduleTask(in: delay) {
+            self.server.drain()
+            self.exitDeadline = .now() + Self.drainTime
+        }
+    }
+
+    /// An agent that is connected starts a successor, which must listen first.
+    private func drainOnSIGTERM() {
+        _ = signal(SIGTERM, SIG_IGN)
+        termination = DispatchSource.makeSignalSource(signal: SIGTERM, queue: disk)
+        termination?.setEventHandler {
+            self.loop.execute {
+                self.retire(after: self.agent?.isActive == true ? Self.handOverTime : .zero)
             }
         }
+        termination?.resume()
     }
 
     private func store(_ configuration: GatewayConfiguration) {

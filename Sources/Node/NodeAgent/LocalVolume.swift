@@ -1,4 +1,5 @@
 internal import APIClient
+internal import HostSystem
 internal import Planning
 internal import PodModel
 internal import ResourceModel
@@ -31,8 +32,8 @@ struct LocalVolume {
     var obstacle: String? {
         guard !isNew, !HostFiles.isFolder(path) else { return nil }
         return "volume \(volume.name) has been in use, but its directory is missing on node "
-            + "\(settings.name). Mount its disk, or put its data back at \(path). To start with an "
-            + "empty volume, run there: mkdir -p -m 777 \(path)"
+            + "\(settings.name). Mount its disk, put its data back at \(path), or run keelson volume "
+            + "restore. To start with an empty volume, run there: mkdir -p -m 777 \(path)"
     }
 
     /// Whether it has its directory, and the store does not say so yet.
@@ -45,14 +46,14 @@ struct LocalVolume {
     }
 }
 
-extension PodWorker {
+extension ContainerFactory {
     /// The storage behind a claim, with the directory of a new local volume made.
-    /// - Throws: `Delay` while the directory of a used one is missing.
+    /// - Throws: a delay while the directory of a used one is missing.
     func preparedStorage(ofClaim name: String) async throws -> VolumeContent? {
         guard let volume = try await volume(ofClaim: name) else { return nil }
         guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
-        if let obstacle = local.obstacle {
-            throw Delay(
+        if let obstacle = await node.volumes.obstacle(toUsing: volume.json) ?? local.obstacle {
+            throw PodFailure.delay(
                 reason: "FailedMount",
                 message: "persistentvolumeclaim \(GoText.quoted(name)): \(obstacle)",
                 milliseconds: 2_000)

@@ -1,6 +1,9 @@
+import ModelPlanning
 import Planning
 import ResourceModel
 import Testing
+
+@testable import PlanningSupport
 
 /// Everything that planners write is valid, and what the API server fills in makes no planner
 /// restless.

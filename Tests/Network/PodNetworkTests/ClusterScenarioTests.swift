@@ -1,3 +1,4 @@
+import Foundation
 import Primitives
 import TestSupport
 import TestThreads
@@ -6,11 +7,13 @@ import Testing
 @testable import history
 
 /// Clusters of several machines, each a network namespace.
-@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(
+    .ownThreads, .serialized, .tags(.allSubjects),
+    .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity",
+        "identity", "node-powers", "harness-checks", "recovery", "volumes",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
@@ -30,6 +33,15 @@ struct ClusterScenarioTests {
 
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterScenarioTests {
-    @Test(arguments: ["external-store", "pressure"])
+    @Test(arguments: ["external-store", "pressure", "backup-policy", "volume-failures"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(
+        .enabled(
+            if: ["seaweedfs/bin/weed", "postgresql/bin/postgres"].allSatisfy {
+                FileManager.default.isExecutableFile(atPath: BuiltPrograms.tools + "/" + $0)
+            }, "needs `make tools seaweedfs`"))
+    func `PostgreSQL outlives its namespace, its node and every disk`() throws {
+        try Scenario.run("volume-postgres")
+    }
 }

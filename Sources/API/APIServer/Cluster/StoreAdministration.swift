@@ -1,4 +1,5 @@
 package import ResourceModel
+package import VolumeProtocol
 
 /// The embedded store member, as far as joining and monitoring need it.
 package protocol StoreAdministration: Sendable {
@@ -58,6 +59,8 @@ package struct ClusterHooks: Sendable {
     package var administration: (any StoreAdministration)?
     /// Identifies the key that encrypts Secrets; empty for none. Joining servers must have it.
     package var encryptionKey: String = ""
+    /// The name of this server's store member.
+    package var memberName: String?
     package var audit: (any AuditSink)?
     /// The background jobs of this process that keep failing, each with its last error.
     package var failingJobs: @Sendable () -> [String] = { [] }
@@ -65,6 +68,9 @@ package struct ClusterHooks: Sendable {
     package var staleAddresses: @Sendable () -> [String] = { [] }
     /// For a server on all addresses, the one at which other machines reach it now.
     package var outerAddress: (@Sendable () -> String)?
+    /// Serves volume backups, with an administrator's access to the API.
+    package var volumes:
+        (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
 
     package init() {}
 }

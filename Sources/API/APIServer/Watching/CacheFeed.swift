@@ -123,6 +123,7 @@ final class CacheDirectory {
     let addressesInUse = AddressesInUse()
     /// What the caches of roles and bindings say of the rights of people.
     let rightsInForce = RightsInForce()
+    let watchPermits: WatchPermits = WatchPermits()
 
     /// Caches, and so feeds, that may exist.
     static let cachesMax = 10_000
@@ -171,4 +172,17 @@ final class CacheDirectory {
 
     /// How many watches are open.
     var sessionCount: Int { caches.values.reduce(0) { $0 + $1.sessionCount } }
+}
+
+extension NIOLoopBound<CacheDirectory> {
+    /// Runs code on the event loop, where the caches are.
+    func onLoop<Result: Sendable>(
+        _ body: @escaping @Sendable (CacheDirectory) -> Result
+    ) async throws(APIFailure) -> Result {
+        do {
+            return try await eventLoop.submit { body(value) }.get()
+        } catch {
+            throw .stopping
+        }
+    }
 }

@@ -19,7 +19,10 @@ struct keelson_process {
     const char *path;
     char *const *arguments;
     char *const *environment;
+    /* Empty keeps the caller's. */
     const char *working_directory;
+    /* Whether it stays in the caller's session, with its terminal. */
+    int keeps_session;
     /* Become descriptors 0, 1 and 2; every other one is closed. */
     int standard[3];
     /* Whether standard[0] becomes the controlling terminal. */
@@ -76,12 +79,15 @@ struct keelson_start {
     int index;
 };
 
-/* Starts a process in a session of its own. On failure nothing is left of it. */
+/* Starts a process. On failure nothing is left of it. */
 struct keelson_start keelson_start_process(const struct keelson_process *process);
 
 /* Lets the caller have so many files open, or as many as the system allows. For the start of a
    program; the processes that it starts may have as many as it could before. */
 void keelson_allow_open_files(unsigned long count);
+
+/* Frees a range of a file, which then reads as zeros. Glibc hides fallocate from Swift. */
+int keelson_punch_hole(int descriptor, long offset, long count);
 
 /* A descriptor that becomes readable when the process ends; -1 with errno set. */
 int keelson_open_process(pid_t process);

@@ -4,6 +4,7 @@ internal import EtcdClient
 internal import FoundationEssentials
 internal import HostNetwork
 internal import Kinds
+internal import ModelKinds
 internal import Printing
 internal import ResourceModel
 
@@ -42,6 +43,7 @@ struct StatusCommand: ClusterCommand {
             let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
             version = answer["gitVersion"].stringValue
             overview = try self.overview(session)
+            problems += try ClaimVolume.problems(session.client)
             backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
         } catch {
             // What the store has said may be the reason.
@@ -50,6 +52,7 @@ struct StatusCommand: ClusterCommand {
         Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
         show("Backups", BackupOverview.columns, backups.rows)
+        if let drill = backups.drill { Standard.say("  " + PlainText.line(drill)) }
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
         show(
             "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],
@@ -103,7 +106,7 @@ struct StatusCommand: ClusterCommand {
         overview.nodes = try list("nodes")
         overview.pods = try list("pods")
         // Jobs come last, and also explain the CronJobs that own them.
-        for kind in BuiltInKinds.all where kind.traits.isWorkload && kind.kind != "Job" {
+        for kind in BuiltInKinds.served where kind.traits.isWorkload && kind.kind != "Job" {
             overview.workloads += try list(kind.resource).filter { !isOwned($0) }
         }
         overview.jobs = try list("jobs")

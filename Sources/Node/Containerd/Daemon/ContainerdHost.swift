@@ -1,4 +1,5 @@
 internal import Glibc
+package import HostSystem
 package import Logging
 package import Runtimes
 
@@ -110,7 +111,7 @@ package enum ContainerdHost {
             }
         }
         if isOwn {
-            await daemon.stop()
+            try await daemon.stopWithContainers()
             try PodFolders.remove(daemon.paths.run)
             try HostMounts.detachAll(below: daemon.paths.root)
         }

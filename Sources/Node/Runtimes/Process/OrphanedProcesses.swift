@@ -1,5 +1,7 @@
 internal import Glibc
+internal import HostSystem
 internal import Primitives
+internal import ResourceModel
 
 /// Processes that outlive a server, found by their arguments when its data directory is gone.
 package enum OrphanedProcesses {
@@ -7,6 +9,10 @@ package enum OrphanedProcesses {
     package static func arguments(of process: Int32) -> [String] {
         let bytes: Bytes = (try? HostFiles.read("/proc/\(process)/cmdline")) ?? []
         return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    package static func children(of process: Int32) -> [Int32] {
+        (ProcessTable.families()[process] ?? []).filter { !$0.isZombie }.map(\.identity.process)
     }
 
     /// The matching processes of our mount namespace. In another, an equal path is another file.
@@ -21,7 +27,7 @@ package enum OrphanedProcesses {
     /// - Parameter directories: the spellings of the node's directory.
     /// - Returns: how many of them were running.
     package static func endAll(ofNode directories: [String]) -> Int {
-        let verbs: [String] = [ContainerShim.verb, "model-gateway", "dns-server"]
+        let verbs: [String] = [ContainerShim.verb, ReleasedNames.gatewayVerb, "dns-server"]
         let found: [Int32] = find { words in
             words.count >= 3 && verbs.contains(words[1])
                 && directories.contains { words[2].utf8.starts(with: ($0 + "/").utf8) }

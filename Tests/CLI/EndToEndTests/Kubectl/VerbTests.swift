@@ -2,6 +2,8 @@ import Foundation
 import TestThreads
 import Testing
 
+@testable import EndToEndSupport
+
 /// Every verb of the program is recorded on a pipe and on a terminal, and is told of in
 /// docs/compatibility/kubectl.md, beside every verb of kubectl.
 @Suite(.ownThreads) struct VerbTests {
@@ -12,7 +14,14 @@ import Testing
         "agent": "serves until it is ended; ClusterScenarioTests run it",
         "token create": "prints random tokens; ClusterScenarioTests run it",
         "token list": "prints random tokens; ClusterScenarioTests run it",
+        "volume list": "prints ages; ClusterScenarioTests run it",
+        "volume backup": "needs a node and restic; ClusterScenarioTests run it",
+        "volume restore": "needs a node and restic; ClusterScenarioTests run it",
+        "volume move": "needs two nodes; ClusterScenarioTests run it",
         "token delete": "needs a random token; ClusterScenarioTests run it",
+        "node admit": "needs several machines; ClusterScenarioTests run it",
+        "create kubeconfig": "prints a random key; UserTests run it",
+        "create tenant": "UserTests run it",
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",
@@ -28,6 +37,7 @@ import Testing
         "member remove": "EtcdClientTests compare what it prints with etcdctl's",
         "member update": "EtcdClientTests compare what it prints with etcdctl's",
         "member promote": "EtcdClientTests compare what it prints with etcdctl's",
+        "set alias": "ModelServingTests move an alias back",
     ]
     /// Where verbs are recorded.
     private static let recordings = "Tests/CLI/EndToEndTests/Kubectl/Keelson/*.txt"

@@ -81,6 +81,18 @@ patch '{"loadBalancerSourceRanges": ["10.244.0.0/16"]}'
 eventually says 'timed out|Timeout' on outside $CURL --max-time 1 http://192.0.2.2
 must says '^[ab] ' on c $CURL http://192.0.2.2
 
+step "a LoadBalancer takes no port of the cluster, and none on which the machine listens"
+python3 -m http.server --directory "$HERE" 2222 > /dev/null 2>&1 &
+eventually says '2222/TCP' k get nodes -o yaml
+for port in 6443 2222; do
+    must k create service loadbalancer "port$port" --tcp "$port"
+    eventually says "PortInUse.*$port/TCP" k get events
+    must says '<pending>' k get service "port$port"
+done
+must on outside $CURL http://192.0.2.2:2222/
+must k delete service port6443 port2222
+kill $!
+
 step "a pod reaches itself, and a UDP client follows the endpoints"
 endpoints 10.244.0.201
 eventually says '^a$' reached
@@ -108,8 +120,8 @@ step "pods leave with the node's address, and nothing for the cluster's ranges l
 on outside $PEER serve outside &
 eventually says '^outside 192.0.2.2$' on c $CURL http://192.0.2.1:8080
 for address in 10.96.200.1 10.244.200.1; do
-    must not on c $CURL --max-time 2 "http://$address"
-    must not $CURL --max-time 2 "http://$address"
+    must fails_with 'curl: \((7|28)\)' on c $CURL --max-time 2 "http://$address"
+    must fails_with 'curl: \((7|28)\)' $CURL --max-time 2 "http://$address"
 done
 must says 'packets 0 ' on outside nft list counter ip watch leaks
 
@@ -135,5 +147,5 @@ eventually on c $CURL --max-time 1 "http://$WEB"
 step "a deleted Service leaves no rule"
 must k delete service web
 eventually not says "$WEB|30080" nft list ruleset
-must not says 'cannot set up' cat "$DATA/server.log" "$DATA/server.log.1"
+must not says 'cannot set up' cat "$DATA"/server.log*
 passed

@@ -22,7 +22,7 @@ must says "needs sudo, or a copy of $D/kubeconfig" as_user keelson get nodes
 must says 'ermission denied' as_user keelson get nodes --kubeconfig $D/kubeconfig
 must says 'systemctl stop keelson-server' inside keelson down
 must says 'systemd manages this server' inside keelson down --data-dir $D
-must says 'cannot listen on 127.0.0.1:6443: Address already in use' inside keelson up
+must says 'cannot listen on 127.0.0.1:6443: [Aa]ddress already in use' inside keelson up
 
 step "pods outlive a restart"
 pods=$(inside pgrep --exact httpd)
@@ -40,6 +40,16 @@ must inside keelson image import /tmp/hello.tar
 eventually hello_responds
 for pod in $pods; do must inside test ! -e "/proc/$pod"; done
 
+step "restore the server with --restore-from, which a restart does not repeat"
+must inside keelson create configmap later
+must inside sh -c "echo 'KEELSON_FLAGS=\"--restore-from /tmp/server.snapshot\"' > /etc/default/keelson-server"
+must inside systemctl restart keelson-server
+must fails_with NotFound inside keelson get configmap later
+must inside keelson create configmap later
+must inside systemctl restart keelson-server
+must inside keelson get configmap later
+eventually hello_responds
+
 step "restore the store, which runs as another user"
 must inside etcdctl put answer 42
 must inside keelson snapshot save /tmp/store.snapshot --endpoints 127.0.0.1:2379
@@ -53,8 +63,8 @@ step "an upgrade stops nothing; a removal stops everything and keeps the data"
 must inside dpkg --install /tmp/keelson.deb
 must inside systemctl is-active keelson-server
 must inside dpkg --remove keelson
-eventually not inside pgrep 'keelson|containerd|pause|httpd'
-must not inside ip link show kbr0
+eventually not says 'keelson|containerd|pause|httpd' inside ps -e -o comm=
+must fails_with 'does not exist' inside ip link show kbr0
 must not says keelson inside ls /etc/systemd/system/multi-user.target.wants
 must inside test -d $D/member
 passed

@@ -1,0 +1,133 @@
+internal import AdmissionControl
+internal import Primitives
+internal import ResourceModel
+
+/// The stage that changes an object before it is validated.
+struct MutatingAdmission: Sendable {
+    let external: AdmissionHooks
+
+    private static let accountKeys: RegistryKeys = RegistryKeys(
+        group: "", resource: "serviceaccounts", isNamespaced: true)
+
+    /// LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
+    func mutated(
+        _ given: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
+    ) async throws(APIFailure) -> JSON {
+        let webhooks: [Webhook] = external.hooks(for: call).mutating
+        let isPod: Bool = call.isOfPods && call.address.subresource == nil
+        guard isPod || !webhooks.isEmpty else { return given }
+        var object: JSON = given
+        if let namespace = call.address.namespace, (object["metadata"]["namespace"] ?? "") == "" {
+            object["metadata", default: .emptyObject]["namespace"] = .string(namespace)
+        }
+        let ranges: [JSON] =
+            isPod && old == nil
+            ? external.admission.objects(.limitRanges, in: call.address.namespace ?? "") : []
+        if !webhooks.isEmpty || !ranges.isEmpty {
+            ObjectAdmission.setDefaults(&object, call.resource)
+        }
+        var request: AdmissionRequest = try await external.request(
+            old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
+        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
+        let before: JSON? = request.object
+        try await external.mutate(&request, by: webhooks, call)
+        guard request.object != before else {
+            return call.isOfScale ? given : request.object ?? given
+        }
+        if call.isOfScale, let paths = call.kind.scale {
+            object.setValue(request.object["spec"]["replicas"] ?? 0, at: paths.specReplicas)
+            return object
+        }
+        // Containers that a webhook has added get their defaults too.
+        if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
+        return request.object ?? given
+    }
+
+    private func mutatePod(
+        _ request: inout AdmissionRequest, _ ranges: LimitRanges, _ call: ResourceCall
+    ) async throws(APIFailure) {
+        guard var pod = request.object else { return }
+        ranges.setDefaults(in: &pod)
+        request.object = pod
+        try await completePod(&request, call)
+        try PodPriority.admit(&request, classes: external.admission.objects(.priorityClasses))
+        try PodRuntimeClass.admit(&request, classes: external.admission.objects(.runtimeClasses))
+    }
+
+    private func completePod(_ request: inout AdmissionRequest, _ call: ResourceCall)
+        async throws(APIFailure)
+    {
+        guard var spec = request.object["spec"], spec.objectValue != nil else { return }
+        let name: String = PodAdditions.accountName(in: spec)
+        if let old = request.oldObject["spec"] {
+            var account: JSON?
+            if spec["imagePullSecrets"] != old["imagePullSecrets"] {
+                account = try await serviceAccount(name, in: request.namespace, call)
+            }
+            PodAdditions.restore(in: &spec, from: old, account: account)
+            request.object?["spec"] = spec
+            return
+        }
+        let metadata: JSON? = request.object["metadata"]
+        // A kubelet's static pod has no credentials.
+        if metadata["annotations"]["kubernetes.io/config.mirror"] == nil {
+            var account: JSON? = try await serviceAccount(name, in: request.namespace, call)
+            // A controller is about to create it, with no settings.
+            if account == nil, name == "default" { account = JSON.emptyObject }
+            if account == nil { try missingAccount(name, request, call) }
+            PodAdditions.add(account: account, volumeName: Self.volumeName(metadata), to: &spec)
+        }
+        PodAdditions.addTolerations(to: &spec)
+        request.object?["spec"] = spec
+    }
+
+    /// The new object with its managed fields, which `record` sets.
+    func recording(
+        _ object: JSON, given: JSON, _ call: ResourceCall,
+        _ record: (JSON) throws(APIFailure) -> JSON
+    ) throws(APIFailure) -> JSON {
+        guard call.isOfPods, let spec = object["spec"] else { return try record(object) }
+        var own: JSON = object
+        own["spec"] = PodAdditions.removing(from: spec, given: given["spec"])
+        own = try record(own)
+        own["spec"] = spec
+        return own
+    }
+
+    /// A controller tries again, so it is refused as in Kubernetes. A pod of a manifest may come
+    /// before its account, or in a dry run with it.
+    private func missingAccount(_ name: String, _ request: AdmissionRequest, _ call: ResourceCall)
+        throws(APIFailure)
+    {
+        let problem: String = "serviceaccount \(GoText.quoted(name)) not found"
+        let owners: [JSON] = request.object["metadata"]["ownerReferences"].arrayValue ?? []
+        guard request.object["spec"]["automountServiceAccountToken"] == nil else { return }
+        if owners.contains(where: { $0["controller"] == true }) {
+            throw request.forbidden(
+                "error looking up service account \(request.namespace)/\(name): \(problem)")
+        }
+        call.warnings.add([
+            "\(problem): on a Keelson node the pod waits for it; on a kubelet it gets no token"
+        ])
+    }
+
+    private func serviceAccount(_ name: String, in namespace: String, _ call: ResourceCall)
+        async throws(APIFailure)
+        -> JSON?
+    {
+        let stored: VersionedObject? = try await call.store.object(
+            Self.accountKeys.key(namespace: namespace, name: name))
+        return stored.flatMap { try? JSON(parsing: $0.bytes) }
+    }
+
+    /// Derived from the pod's name, where Kubernetes draws it at random: a pod that is created
+    /// again, or in a dry run, then shows no difference.
+    private static func volumeName(_ metadata: JSON?) -> String {
+        let name: String =
+            metadata["name"].stringValue ?? metadata["generateName"].stringValue ?? ""
+        let hash: UInt64 = name.utf8.reduce(0xCBF2_9CE4_8422_2325) {
+            ($0 ^ UInt64($1)) &* 0x100_0000_01B3
+        }
+        return GeneratedName.name(TokenVolume.namePrefix, random: hash)
+    }
+}

@@ -1,0 +1,181 @@
+internal import AdmissionControl
+internal import FlowControl
+internal import ResourceModel
+internal import ServiceModel
+internal import StoreModel
+internal import ZoneDatabase
+
+/// The stage that may refuse a valid object. Quotas follow, in the transaction that stores it.
+struct ValidatingAdmission: Sendable {
+    let external: AdmissionHooks
+    let settledNetwork: SettledNetwork
+    let added: KindExtension
+
+    /// Besides the kinds that have a pod template.
+    static let checkedKinds: Set<String> = [
+        "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
+        "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
+        "Service", "CertificateSigningRequest", "FlowSchema", "PriorityLevelConfiguration",
+    ]
+
+    /// Pods that are examined when a namespace gets a stricter level.
+    private static let existingPodsMax: Int = 3_000
+
+    /// LimitRange bounds, Pod Security, ValidatingAdmissionPolicies, then validating webhooks.
+    func validate(_ object: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool)
+        async throws(APIFailure)
+    {
+        let hooks: AdmissionState.Hooks = external.hooks(for: call)
+        let hasBuiltIn: Bool =
+            call.address.subresource != "status" && !call.resource.isCustom
+            && (call.kind.traits.podSpecPath != nil || Self.checkedKinds.contains(call.kind.kind)
+                || added.has(call.kind))
+        guard hasBuiltIn || !hooks.isEmpty else { return }
+        let request: AdmissionRequest = try await external.request(
+            old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
+        if hasBuiltIn, !call.isOfScale { try await checkBuiltIn(request, call) }
+        try await external.check(request, hooks, call)
+    }
+
+    private func checkBuiltIn(_ request: AdmissionRequest, _ call: ResourceCall)
+        async throws(APIFailure)
+    {
+        guard let object = request.object else { return }
+        var errors: [FieldError] = []
+        switch call.kind.kind {
+        case "Pod":
+            if request.oldObject == nil || request.subresource == "resize" {
+                try checkLimits(request) { $0.problems(ofPod: object) }
+            }
+            guard request.oldObject.map({ PodSecurity.isSignificant(object, old: $0) }) ?? true
+            else { return }
+            if let complaint = PodSecurity("enforce", namespace: request.namespaceObject).complaint(
+                about: object, added)
+            {
+                throw request.forbidden("violates \(complaint)")
+            }
+            warn(about: object, request, call)
+        case _ where added.has(call.kind):
+            func complaint(_ mode: String) -> String? {
+                PodSecurity(mode, namespace: request.namespaceObject)
+                    .complaint(about: object, old: request.oldObject, of: added)
+            }
+            if let text = complaint("enforce") { throw request.forbidden("violates \(text)") }
+            if let text = complaint("warn") { call.warnings.add(["would violate \(text)"]) }
+            if let text = complaint("audit") {
+                external.audit("would violate \(text)", request, call)
+            }
+        case "PersistentVolumeClaim":
+            if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
+                try checkLimits(request) { $0.problems(ofClaim: object) }
+            }
+        case "Namespace":
+            let before: [FieldError] = PodSecurity.problems(ofNamespace: request.oldObject)
+            errors = PodSecurity.problems(ofNamespace: object).filter { !before.contains($0) }
+            if errors.isEmpty, request.oldObject != nil {
+                try await warnOfExistingPods(request, call)
+            }
+        case "PriorityClass":
+            try PodPriority.check(
+                class: request, among: external.admission.objects(.priorityClasses))
+        case "ValidatingAdmissionPolicy": errors = ValidatingPolicy(object).problems
+        case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
+            errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
+                Webhook($1).problems(at: "webhooks[\($0)]")
+            }
+        case "Service":
+            if let complaint = PodSecurity("enforce", namespace: request.namespaceObject)
+                .complaint(aboutService: object, old: request.oldObject)
+            {
+                throw request.forbidden("violates \(complaint)")
+            }
+        case "CertificateSigningRequest":
+            if request.oldObject == nil { try CertificateSigner.check(object, call.kind) }
+        case "FlowSchema", "PriorityLevelConfiguration":
+            errors = DefaultFlows.problems(of: object)
+            if let level = object["spec"]["priorityLevelConfiguration"]["name"].stringValue,
+                external.admission.object(.priorityLevels, named: level) == nil
+            {
+                call.warnings.add([
+                    "this FlowSchema matches no request until the PriorityLevelConfiguration "
+                        + "\(GoText.quoted(level)) exists"
+                ])
+            }
+        case "NetworkPolicy":
+            if settledNetwork.network.mode != .pod, object["spec"] != request.oldObject["spec"] {
+                call.warnings.add([
+                    "Keelson does not enforce NetworkPolicy in loopback mode: all traffic passes. "
+                        + "Enforcement needs the pod network (--runtime containerd)"
+                ])
+            }
+        default:
+            if let zone = object["spec"]["timeZone"].stringValue,
+                request.oldObject["spec"]["timeZone"] != .string(zone),
+                ZoneDatabase.zone(named: zone) == nil
+            {
+                errors = [.invalid("spec.timeZone", .string(zone), "unknown time zone \(zone)")]
+            }
+            let path: Substring = (call.kind.traits.podSpecPath ?? "").dropLast(".spec".count)
+            if let template = object.value(at: String(path)) {
+                warn(about: template, request, call)
+            }
+        }
+        guard errors.isEmpty else { throw .invalid(call.kind, request.name, errors) }
+    }
+
+    private func checkLimits(_ request: AdmissionRequest, _ check: (LimitRanges) -> [String])
+        throws(APIFailure)
+    {
+        let problems: [String] = check(
+            LimitRanges(external.admission.objects(.limitRanges, in: request.namespace)))
+        guard !problems.isEmpty else { return }
+        throw request.forbidden(
+            problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
+    }
+
+    private func warn(about pod: JSON, _ request: AdmissionRequest, _ call: ResourceCall) {
+        if let complaint = PodSecurity("warn", namespace: request.namespaceObject).complaint(
+            about: pod, added)
+        {
+            call.warnings.add(["would violate \(complaint)"])
+        }
+        if let complaint = PodSecurity("audit", namespace: request.namespaceObject).complaint(
+            about: pod, added)
+        {
+            external.audit("would violate \(complaint)", request, call)
+        }
+    }
+
+    private func warnOfExistingPods(_ request: AdmissionRequest, _ call: ResourceCall)
+        async throws(APIFailure)
+    {
+        let level: PodSecurity = PodSecurity("enforce", namespace: request.object)
+        guard level.level != .privileged,
+            level != PodSecurity("enforce", namespace: request.oldObject)
+        else { return }
+        var pods: [String: [String]] = [:]
+        var seen: Int = 0
+        try await call.store.forEachObject(
+            RegistryKeys(group: "", resource: "pods", isNamespaced: true), in: request.name
+        ) {
+            seen += 1
+            guard seen <= Self.existingPodsMax, let pod = try? JSON(parsing: $0.value) else {
+                return
+            }
+            let controls: String = level.violations(of: pod, added).map(\.control).joined(
+                separator: ", ")
+            if !controls.isEmpty {
+                pods[controls, default: []].append(pod["metadata"]["name"].stringValue ?? "")
+            }
+        }
+        guard !pods.isEmpty else { return }
+        let lines: [String] = pods.map { controls, names in
+            let others: String = " (and \(names.count - 1) other pod\(names.count == 2 ? "" : "s"))"
+            return "\(names[0])\(names.count > 1 ? others : ""): \(controls)"
+        }
+        let heading: String =
+            "existing pods in namespace \(GoText.quoted(request.name)) violate the new PodSecurity "
+            + "enforce level \(level.title)"
+        call.warnings.add([heading] + lines.sorted())
+    }
+}

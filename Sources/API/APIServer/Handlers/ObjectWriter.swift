@@ -1,0 +1,288 @@
+internal import Admission
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+
+/// Create, update, patch and apply. `createObject` and `modify` lead an object through the stages:
+/// mutate, default and check the schema, authorize its content, allocate, validate, store.
+struct ObjectWriter: Sendable {
+    let decoder: RequestDecoder
+    let mutation: MutatingAdmission
+    let access: RequestAuthorizer
+    let allocator: ServiceAllocator
+    let validation: ValidatingAdmission
+    let committer: ObjectCommitter
+    let observer: WriteObserver
+    let encoder: ResponseEncoder
+    let registry: ResourceRegistry
+    let surroundings: Surroundings
+
+    /// Creates an object.
+    func create(_ call: ResourceCall) async throws(APIFailure) -> Answer {
+        guard call.address.name == nil else { throw .methodNotAllowed(call.kind, "create") }
+        let options = try WriteOptions(call.request, type: "CreateOptions")
+        let view = try encoder.view(call)
+        let body = try decoder.object(of: call, options)
+        let object = try await createObject(call, body.object, options) {
+            (created: JSON) throws(APIFailure) in
+            recorded(call, created, old: nil, options, .main)
+        }
+        return Answer(
+            status: 201, headers: body.warningHeaders,
+            body: view.bytes(of: object) + [UInt8(ascii: "\n")])
+    }
+
+    /// Replaces an object, or a part of it.
+    func update(
+        _ call: ResourceCall, _ part: ObjectAdmission.Part = .main
+    ) async throws(APIFailure) -> Answer {
+        let body = try updateBody(call)
+        return try await modified(call, body.options, part, body.warnings) {
+            (present: JSON?) throws(APIFailure) in try replacement(body, of: present, call)
+        }
+    }
+
+    /// The body of a PUT and its options.
+    private func updateBody(_ call: ResourceCall) throws(APIFailure) -> UpdateBody {
+        let options = try WriteOptions(call.request, type: "UpdateOptions")
+        let body = try decoder.object(of: call, options)
+        guard let name = body.object["metadata"]["name"].stringValue else {
+            throw .badRequest(
+                "name must be provided; the name of the object does not match the name on the URL "
+                    + "(\(call.name))")
+        }
+        guard name == call.name else {
+            throw .badRequest(
+                "the name of the object (\(name)) does not match the name on the URL "
+                    + "(\(call.name))")
+        }
+        return UpdateBody(object: body.object, options: options, warnings: body.warningHeaders)
+    }
+
+    /// What a PUT brings in place of what there is. Some kinds want to be told the version of
+    /// that; where there is nothing, there is no version either.
+    private func replacement(
+        _ body: UpdateBody, of present: JSON?, _ call: ResourceCall
+    ) throws(APIFailure) -> JSON {
+        let isFree = present == nil || call.kind.strategy.allowsUnconditionalUpdate
+        guard isFree || ObjectMetadata.version(of: body.object) != nil else {
+            throw .invalid(
+                call.kind, call.name,
+                [
+                    .invalid(
+                        "metadata.resourceVersion", 0, "must be specified for an update")
+                ])
+        }
+        return body.object
+    }
+
+    /// What a PUT brings.
+    private struct UpdateBody {
+        var object: JSON
+        var options: WriteOptions
+        var warnings: [(name: String, value: String)]
+    }
+
+    /// Makes a new object out of what there is, and answers with it.
+    func modified(
+        _ call: ResourceCall, _ options: WriteOptions, _ part: ObjectAdmission.Part,
+        _ headers: [(name: String, value: String)] = [],
+        _ change: (JSON?) throws(APIFailure) -> JSON
+    ) async throws(APIFailure) -> Answer {
+        let view = try encoder.view(call)
+        let (object, isNew) = try await modify(call, options, part, isApply: false, change)
+        return Answer(
+            status: isNew ? 201 : 200, headers: headers,
+            body: view.bytes(of: object) + [UInt8(ascii: "\n")])
+    }
+
+    /// Creates an object; `record` sets its managed fields.
+    func createObject(
+        _ call: ResourceCall, _ sent: JSON, _ options: WriteOptions,
+        record: (JSON) throws(APIFailure) -> JSON
+    ) async throws(APIFailure) -> VersionedObject {
+        let namespace = call.address.namespace
+        let kind = call.kind
+        guard !call.resource.isEnding else { throw .definitionEnds(kind) }
+        let given = try await mutation.mutated(sent, old: nil, call, isDryRun: options.isDryRun)
+        let prefix = given["metadata"]["generateName"].stringValue ?? ""
+        let isGenerated =
+            (given["metadata"]["name"].stringValue ?? "").isEmpty && !prefix.isEmpty
+        var takenNames = 0
+        for _ in 0..<ServiceAllocator.writesMax(call.resource) {
+            var object = given
+            if isGenerated {
+                object["metadata", default: .emptyObject]["name"] = .string(
+                    GeneratedName.name(prefix, random: surroundings.random()))
+            }
+            try ObjectMetadata.prepareForCreate(&object, kind, surroundings.birth(in: namespace))
+            object = try ObjectAdmission.admitted(
+                object, old: nil, call.resource, .main, warnings: call.warnings)
+            var conditions = try await committer.checkNamespace(
+                call, of: object["metadata"]["name"].stringValue ?? "")
+            conditions += try await committer.checkDefinition(of: call.resource)
+            object = try completed(object, old: nil, call.resource)
+            object = try await access.authorized(object, old: nil, call)
+            object = try mutation.recording(object, given: sent, call, record)
+            let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: nil, call, .main)
+            defer { allocator.writeQueues.release(ticket) }
+            conditions += try await allocator.giveAddress(to: &object, old: nil, call, .main)
+            try await validation.validate(object, old: nil, call, isDryRun: options.isDryRun)
+            let name = object["metadata"]["name"].stringValue ?? ""
+            let key = call.resource.keys.key(namespace: namespace, name: name)
+            let stored = VersionedObject(stored(object, call.resource))
+            let outcome = try await committer.commit(
+                stored, object, old: nil, to: key, call, given: conditions,
+                isDryRun: options.isDryRun)
+            if options.isDryRun {
+                if try await call.store.object(key) == nil { return stored }
+            } else if let outcome {
+                if case .done(let revision) = outcome {
+                    await observer.resourceChanged(call.resource, object, at: revision, isGone: false)
+                    return stored.at(revision)
+                }
+                // The name is free: it is the namespace or the definition that has changed, and may
+                // be going.
+                if case .changed(.none) = outcome { continue }
+            }
+            takenNames += 1
+            guard isGenerated, takenNames < Self.generationsMax else {
+                throw .alreadyExists(kind, name)
+            }
+        }
+        // Who is told that an object exists takes it for made. Clients repeat this by themselves.
+        throw .serverTimeout(
+            kind.groupVersionResource.groupResource, "create", retryAfterSeconds: 1)
+    }
+
+    /// Attempts at a generated name that is not taken.
+    private static let generationsMax = 8
+
+    /// Changes an object, again for as long as others come in between. Without a change nothing
+    /// is written, unless the store lacks a later default.
+    func modify(
+        _ call: ResourceCall, _ options: WriteOptions, _ part: ObjectAdmission.Part, isApply: Bool,
+        _ change: (JSON?) throws(APIFailure) -> JSON
+    ) async throws(APIFailure) -> (VersionedObject, isNew: Bool) {
+        let kind = call.kind
+        var known = try await call.store.object(call.key)
+        for _ in 0..<ServiceAllocator.writesMax(call.resource) {
+            guard let present = known else {
+                guard isApply || kind.strategy.allowsCreateOnUpdate, part == .main else {
+                    throw .notFound(kind, call.name)
+                }
+                let object = try change(nil)
+                try await access.authorizeCreation(call)
+                do throws(APIFailure) {
+                    let new = try await createObject(call, object, options) {
+                        (created: JSON) throws(APIFailure) in
+                        isApply
+                            ? created
+                            : recorded(call, created, old: nil, options, part)
+                    }
+                    return (new, true)
+                } catch where error.reason == .alreadyExists {
+                    // Somebody else was faster: now there is something to change.
+                    known = try await call.store.object(call.key)
+                    continue
+                }
+            }
+            let bare = try kind.parsed(present)
+            var old = bare
+            if call.resource.isCustom {
+                // A schema may have lost fields since. Who changes others has not set them.
+                old = try call.resource.rules.decode(old, .ignore).object
+            }
+            call.resource.laterDefaults?.set(in: &old)
+            // An earlier release may have stored it with other zeros and defaults: that is no change.
+            if kind.traits.strategyCoversSchema { kind.strategy.setDefaults(&old) }
+            var object = try change(old)
+            object = try await mutation.mutated(object, old: old, call, isDryRun: options.isDryRun)
+            object = try prepared(object, old: old, call, part)
+            object = try completed(object, old: old, call.resource)
+            object = try await access.authorized(object, old: old, call)
+            if !isApply { object = recorded(call, object, old: old, options, part) }
+            let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: old, call, part)
+            defer { allocator.writeQueues.release(ticket) }
+            let others = try await allocator.giveAddress(to: &object, old: old, call, part)
+            try await validation.validate(object, old: old, call, isDryRun: options.isDryRun)
+            guard Self.differs(object, from: bare) else { return (present, false) }
+            let next = VersionedObject(stored(object, call.resource), revision: present.revision)
+            let outcome: ObjectStore.Outcome?
+            if Deletion.isDue(object), !options.isDryRun {
+                outcome = try await call.store.delete(call.key, expecting: present.revision)
+            } else {
+                outcome = try await committer.commit(
+                    next, object, old: old, to: call.key, call, given: others,
+                    isDryRun: options.isDryRun)
+            }
+            guard let outcome else { return (next, false) }
+            switch outcome {
+            case .done(let revision):
+                await observer.resourceChanged(
+                    call.resource, object, at: revision, isGone: Deletion.isDue(object))
+                return (next.at(revision), false)
+            case .changed(let now): known = now
+            }
+        }
+        throw .modified(kind, call.name)
+    }
+
+    /// Joins what a request may write with what it may not.
+    private func prepared(
+        _ given: JSON, old: JSON, _ call: ResourceCall, _ part: ObjectAdmission.Part
+    ) throws(APIFailure) -> JSON {
+        let kind = call.kind
+        var object = given
+        try ObjectMetadata.prepareForUpdate(&object, old: old, kind, call.name)
+        object = part.merged(object, into: old, call.resource)
+        object = try ObjectAdmission.admitted(
+            object, old: old, call.resource, part, warnings: call.warnings)
+        if part == .main || part.writesPodSpec {
+            ObjectMetadata.countGeneration(&object, old: old, kind)
+        }
+        return object
+    }
+
+    /// Whether there is more than new times in the managed fields.
+    private static func differs(_ object: JSON, from old: JSON) -> Bool {
+        func plain(_ object: JSON) -> JSON {
+            var object = object
+            object["metadata"]["managedFields"] = .array(
+                (object["metadata"]["managedFields"].arrayValue ?? []).map { entry in
+                    var entry = entry
+                    entry["time"] = nil
+                    return entry
+                })
+            return object
+        }
+        return plain(object) != plain(old)
+    }
+
+    /// The object in the version in which it is stored.
+    private func stored(_ object: JSON, _ resource: ServedResource) -> JSON {
+        // `ConvertingClient` does it for these.
+        guard resource.conversion == nil else { return object }
+        var object = object
+        object["apiVersion"] = .string(resource.storedAPIVersion)
+        return object
+    }
+
+    /// Completes what only this server can know of an object, and checks it.
+    private func completed(
+        _ object: JSON, old: JSON?, _ resource: ServedResource
+    ) throws(APIFailure) -> JSON {
+        guard resource.isDefinition else { return object }
+        let name = object["metadata"]["name"].stringValue ?? ""
+        let read = CustomDefinition(object, metadata: registry.metadataSchema)
+        var errors = DefinitionChecks.errors(of: object, old: old)
+        if errors.isEmpty { errors = read.errors }
+        if registry.isBuiltIn(read.name) {
+            errors.append(
+                .invalid(
+                    "spec.names.plural", .string(read.name.name), "is served by the server itself"))
+        }
+        guard errors.isEmpty else { throw .invalid(resource.kind, name, errors) }
+        return DefinitionStatus.accepted(object, nowSeconds: surroundings.now())
+    }
+}

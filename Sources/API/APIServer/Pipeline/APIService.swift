@@ -1,0 +1,298 @@
+internal import Authorization
+internal import Logging
+internal import NIOCore
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+
+/// The path of a request. `APIRouter` limits how many are in flight; then each passes the stages
+/// in `outcome(of:_:)`: authenticate, limit, authorize, route to a handler. `ObjectWriter` has the further
+/// stages of a write.
+final class APIService: Sendable {
+    let store: ObjectStore
+    let registry: ResourceRegistry
+    let caches: NIOLoopBound<CacheDirectory>
+    let surroundings: Surroundings
+    let facts: ServerFacts
+    let metrics: APIMetrics
+    let eventLeases: EventLeases
+    let webhooks: WebhookClient
+    let settledNetwork: SettledNetwork
+    let log: Logger
+    let authenticator: Authenticator
+    let limiter: RequestLimiter
+    let access: RequestAuthorizer
+    let external: AdmissionHooks
+    let committer: ObjectCommitter
+    let observer: WriteObserver
+    let reader: ObjectReader
+    let writer: ObjectWriter
+    let deleter: ObjectDeleter
+    let usage: ResourceUsage
+    let subresources: Subresources
+    let reviews: Reviews
+    let aggregation: AggregatedAPIs
+    let cluster: ClusterService
+    let pages: Pages
+    let connections: PodConnections
+    let bootstrap: Bootstrap
+    let feed: AdmissionFeed
+
+    /// Gives each stage its inputs.
+    init(
+        store: ObjectStore, authentication: Authentication, accounts: AccountTokens,
+        caches: NIOLoopBound<CacheDirectory>, surroundings: Surroundings, facts: ServerFacts,
+        podStreams: any PodStreams, added: KindExtension,
+        wakeHousekeeper: @escaping @Sendable () -> Void, log: Logger
+    ) {
+        (self.store, self.caches, self.surroundings) = (store, caches, surroundings)
+        (self.facts, self.log, webhooks) = (facts, log, caches.value.webhooks)
+        (registry, metrics, settledNetwork) = (
+            .builtIn(adding: added.kinds), APIMetrics(), SettledNetwork()
+        )
+        eventLeases = EventLeases(
+            client: store.client, ttlSeconds: ObjectCommitter.eventSeconds, now: surroundings.now)
+        let loop: any EventLoop = caches.eventLoop
+        let authorizer: Authorizer = Authorizer(loop: loop, caches: caches)
+        let (admission, writeQueues): (AdmissionState, WriteQueues) = (
+            AdmissionState(), WriteQueues()
+        )
+        let encoder: ResponseEncoder = ResponseEncoder(surroundings: surroundings)
+        let decoder: RequestDecoder = RequestDecoder(registry: registry)
+        authenticator = Authenticator(
+            authentication: authentication, accounts: accounts, authorizer: authorizer,
+            store: store, registry: registry, caches: caches, surroundings: surroundings)
+        limiter = RequestLimiter(objects: admission, loop: loop, surroundings: surroundings)
+        access = RequestAuthorizer(
+            authorizer: authorizer, store: store, caches: caches, decoder: decoder, added: added)
+        external = AdmissionHooks(
+            admission: admission, store: store, registry: registry, decoder: decoder,
+            authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
+        let mutation: MutatingAdmission = MutatingAdmission(external: external)
+        let validation: ValidatingAdmission = ValidatingAdmission(
+            external: external, settledNetwork: settledNetwork, added: added)
+        committer = ObjectCommitter(
+            admission: admission, registry: registry, store: store, writeQueues: writeQueues,
+            loop: loop, eventLeases: eventLeases, surroundings: surroundings, log: log)
+        observer = WriteObserver(
+            admission: admission, registry: registry, store: store, caches: caches,
+            wakeHousekeeper: wakeHousekeeper)
+        reader = ObjectReader(
+            registry: registry, caches: caches, encoder: encoder, surroundings: surroundings)
+        let allocator: ServiceAllocator = ServiceAllocator(
+            store: store, reader: reader, caches: caches, settledNetwork: settledNetwork,
+            writeQueues: writeQueues)
+        writer = ObjectWriter(
+            decoder: decoder, mutation: mutation, access: access, allocator: allocator,
+            validation: validation, committer: committer, observer: observer, encoder: encoder,
+            registry: registry, surroundings: surroundings)
+        deleter = ObjectDeleter(
+            store: store, registry: registry, decoder: decoder, encoder: encoder, reader: reader,
+            external: external, observer: observer, surroundings: surroundings)
+        let tokens: TokenIssuer = TokenIssuer(
+            accounts: accounts, store: store, registry: registry, decoder: decoder,
+            surroundings: surroundings)
+        usage = ResourceUsage(
+            store: store, registry: registry, reader: reader, decoder: decoder,
+            surroundings: surroundings)
+        subresources = Subresources(
+            store: store, registry: registry, decoder: decoder, access: access, reader: reader,
+            writer: writer, deleter: deleter, tokens: tokens, usage: usage,
+            surroundings: surroundings)
+        reviews = Reviews(decoder: decoder, authorizer: authorizer, authenticator: authenticator)
+        aggregation = AggregatedAPIs(
+            admission: admission, webhooks: webhooks, store: store, registry: registry,
+            surroundings: surroundings, log: log)
+        cluster = ClusterService(
+            facts: facts, store: store, authorizer: authorizer, decoder: decoder,
+            settledNetwork: settledNetwork, surroundings: surroundings, log: log)
+        pages = Pages(
+            limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,
+            store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster)
+        connections = PodConnections(
+            store: store, facts: facts, loop: loop, podStreams: podStreams,
+            settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log
+        )
+        bootstrap = Bootstrap(
+            store: store, registry: registry, tokens: tokens, facts: facts,
+            settledNetwork: settledNetwork, added: added, surroundings: surroundings, log: log)
+        feed = AdmissionFeed(admission: admission, store: store, surroundings: surroundings)
+    }
+
+    /// Answers a request, whatever becomes of it.
+    func answer(_ given: Exchange) async {
+        var exchange: Exchange = given
+        let start = surroundings.monotonic()
+        let request = exchange.request
+        let entry: AuditEntry? = facts.cluster?.hooks.audit.map {
+            AuditEntry(
+                request, id: surroundings.uid(), policy: facts.cluster?.settings.auditPolicy,
+                sink: $0, decoder: access.decoder)
+        }
+        func count(_ code: Int) {
+            metrics.addInFlight(request, -1)
+            metrics.count(
+                APIMetrics.Labels(request, served: registry.contents), code,
+                nanoseconds: surroundings.monotonic() - start)
+        }
+        metrics.addInFlight(request, 1)
+        do throws(APIFailure) {
+            switch try await outcome(of: &exchange, entry) {
+            case .answer(let answer):
+                entry?.responded(status: answer.status, body: answer.body)
+                count(answer.status)
+                exchange.answer(answer)
+            case .stream:
+                exchange.seat?.release()
+                // A streamed list is complete by now.
+                let isList = APIMetrics.Labels(request, served: registry.contents).verb == "LIST"
+                entry?.responded(status: 200, isStream: !isList)
+                count(200)
+            }
+        } catch {
+            if error.code >= 500 {
+                log.warning(
+                    "request failed",
+                    metadata: [
+                        "method": "\(request.method)", "path": "\(request.path)",
+                        "reason": "\(error.message)",
+                    ])
+            }
+            entry?.responded(status: error.code, failure: error)
+            count(error.code)
+            exchange.answer(Answer(error))
+        }
+    }
+
+    private func outcome(of exchange: inout Exchange, _ entry: AuditEntry?) async throws(APIFailure)
+        -> Outcome
+    {
+        let request: HTTPRequest = exchange.request
+        let user: UserInfo = try await authenticator.user(of: request, entry)
+        let (attributes, address): (AccessAttributes, ResourceAddress?) = try Self.subject(
+            of: request)
+        entry?.received(attributes)
+
+        exchange.seat = try await limiter.admit(
+            attributes, of: user, bodyBytes: request.decodedBodyBytes)
+
+        guard let address else {
+            if let answer = try await cluster.clusterAnswer(to: request, from: user) {
+                return .answer(answer)
+            }
+            try await access.authorizer.require(attributes, user)
+            if try await aggregation.proxy(exchange, for: user) { return .stream }
+            return .answer(try await pages.page(request))
+        }
+        try await access.authorize(attributes, user, request)
+        entry?.authorized()
+        if try await aggregation.proxy(exchange, for: user) { return .stream }
+        return try await outcome(at: address, attributes.verb, exchange, user)
+    }
+
+    /// What a request asks for; the address is nil for a path that names no resource.
+    private static func subject(of request: HTTPRequest) throws(APIFailure)
+        -> (AccessAttributes, ResourceAddress?)
+    {
+        guard case .resource(let address) = ResourcePath(request.segments) else {
+            return (AccessAttributes(verb: request.method.lowercased(), path: request.path), nil)
+        }
+        // The query of a proxied request is the backend's.
+        let isWatch = address.isOfProxy ? false : try request.query.flag("watch") ?? false
+        guard let verb = address.verb(method: request.method, isWatch: isWatch) else {
+            throw .methodNotAllowed(
+                GroupName(address.resource, group: address.group), request.method)
+        }
+        return (RequestAuthorizer.attributes(of: address, verb, request), address)
+    }
+
+    private func outcome(
+        at address: ResourceAddress, _ verb: String, _ exchange: Exchange, _ user: UserInfo
+    ) async throws(APIFailure) -> Outcome {
+        let request: HTTPRequest = exchange.request
+        if address.group == ResourceMetrics.group {
+            return .answer(try await usage.resourceMetrics(address, verb, request, user))
+        }
+        let resource = registry.contents.resource(
+            group: address.group, version: address.version, resource: address.resource)
+        guard let resource, address.remainder.isEmpty || address.isOfProxy else {
+            throw .pageNotFound
+        }
+        // Also `namespaces/NAME/namespaces`: rights in one namespace are none to all of them.
+        guard resource.kind.isNamespaced || address.namespace == nil else { throw .pageNotFound }
+        let call = ResourceCall(
+            address: address, resource: resource, request: request, user: user,
+            store: store.converting(resource, webhooks))
+        if let deprecation = resource.deprecation { call.warnings.add([deprecation]) }
+        var answer: Answer
+        do throws(APIFailure) {
+            guard case .answer(let found) = try await outcome(of: call, verb, exchange)
+            else {
+                return .stream
+            }
+            answer = found
+        } catch {
+            guard error.code < 500, !call.warnings.headers.isEmpty else { throw error }
+            answer = Answer(error)
+        }
+        answer.headers += call.warnings.headers
+        return .answer(answer)
+    }
+
+    private func outcome(
+        of call: ResourceCall, _ verb: String, _ exchange: Exchange
+    ) async throws(APIFailure) -> Outcome {
+        if call.address.isOfProxy { return try await connections.proxySubresource(call, exchange) }
+        if call.resource.isComponentStatuses {
+            return .answer(try await reader.componentStatuses(call, verb))
+        }
+        if call.resource.isVirtual {
+            guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
+            guard call.kind.kind == "Binding" else {
+                return .answer(try await reviews.review(call))
+            }
+            try await external.admit(subresource: "", call, verb)
+            return .answer(try await subresources.bind(call))
+        }
+        if let subresource = call.address.subresource {
+            try await external.admit(subresource: subresource, call, verb)
+            return try await outcome(of: subresource, call, verb, exchange)
+        }
+        guard call.address.name != nil || !["update", "patch"].contains(verb) else {
+            throw .methodNotAllowed(call.kind, verb)
+        }
+        let needsNamespace = call.resource.kind.isNamespaced && call.address.namespace == nil
+        if needsNamespace, !["list", "watch", "create"].contains(verb) {
+            throw verb == "deletecollection"
+                ? .methodNotAllowed(call.kind, verb) : .pageNotFound
+        }
+        switch verb {
+        case "get": return .answer(try await reader.get(call))
+        case "list": return try await reader.list(call, exchange)
+        case "watch":
+            try await reader.watch(call, exchange)
+            return .stream
+        case "create": return .answer(try await writer.create(call))
+        case "update": return .answer(try await writer.update(call))
+        case "patch": return .answer(try await writer.patch(call))
+        case "delete": return .answer(try await deleter.delete(call))
+        case "deletecollection" where call.resource.verbs.contains(verb):
+            return .answer(try await deleter.deleteCollection(call))
+        default: throw .methodNotAllowed(call.kind, verb)
+        }
+    }
+
+    private func outcome(
+        of subresource: String, _ call: ResourceCall, _ verb: String, _ exchange: Exchange
+    ) async throws(APIFailure) -> Outcome {
+        let isOfPod = call.kind.kind == "Pod" && call.kind.group.isEmpty
+        switch subresource {
+        case "log" where isOfPod: try await connections.log(call, verb, exchange)
+        case "exec" where isOfPod: try await connections.exec(call, verb, exchange)
+        case "attach" where isOfPod: try await connections.attach(call, verb, exchange)
+        case "portforward" where isOfPod: try await connections.forwardPorts(call, verb, exchange)
+        default: return .answer(try await subresources.answer(subresource: subresource, call, verb))
+        }
+        return .stream
+    }
+}

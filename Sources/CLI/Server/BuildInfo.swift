@@ -1,0 +1,6 @@
+internal import CBuildInfo
+
+package enum BuildInfo {
+    // SAFETY: the C function returns a string literal.
+    package static let commit: String = unsafe String(cString: keelson_commit())
+}

@@ -1,0 +1,40 @@
+package import GatewayModel
+internal import ModelPlanning
+internal import ModelRouting
+internal import NetworkAgent
+package import Planning
+package import ResourceModel
+
+/// Tells a node's gateway agent which Services are models', and how to report on them.
+package struct ModelRoutePolicy: RoutePolicy {
+    private let node: String
+
+    package init(node: String) { self.node = node }
+
+    package func route(of service: Resource) -> Route? {
+        var route: Route? = GatewayContract.route(of: service)
+        route?.node = node
+        return route
+    }
+
+    package func serves(_ service: Resource) -> Bool {
+        service.annotation(GatewayContract.settingsAnnotation) != nil
+    }
+
+    package func isNamespaceEntry(_ service: Resource) -> Bool {
+        service.annotation(ReleasedNames.endpointAnnotation) == "openai"
+    }
+
+    package func isUrgent(_ report: RouteReport, after previous: RouteReport) -> Bool {
+        (report.queued > 0 && previous.queued == 0 && previous.inFlight < 1)
+            || report.trial?.verdict != previous.trial?.verdict
+            || report.trial?.checksPassed != previous.trial?.checksPassed
+            || (report.trial?.needsStable == true && previous.trial?.needsStable != true)
+    }
+
+    package func lease(
+        _ report: RouteReport, of service: Resource, on node: String, at now: WallTime
+    ) -> JSON? {
+        GatewayContract.lease(report, of: service, on: node, at: now)
+    }
+}

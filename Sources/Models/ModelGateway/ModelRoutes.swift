@@ -1,0 +1,46 @@
+internal import FoundationEssentials
+package import Gateway
+internal import GatewayModel
+internal import JSONModel
+internal import ModelRouting
+
+/// What models add to the gateway: trials, metrics and the OpenAI-style endpoint.
+package struct ModelRoutes: GatewayExtension, Sendable {
+    package init() {}
+
+    package func observer(of route: LiveRoute) -> any RouteObserver { TrialObserver(route) }
+
+    package func intercept(
+        _ request: MessageHead, on client: any MessageStream, at route: LiveRoute
+    ) -> Bool {
+        Self.servePage(request, on: client) { [route] }
+    }
+
+    package func serve(
+        _ request: MessageHead, on client: any MessageStream, routes: @escaping () -> [LiveRoute]
+    ) {
+        guard !Self.servePage(request, on: client, routes) else { return }
+        OpenAIEndpoint(models: routes).serve(request, on: client)
+    }
+
+    private static func servePage(
+        _ request: MessageHead, on client: any MessageStream, _ routes: () -> [LiveRoute]
+    ) -> Bool {
+        guard request.method == "GET" else { return false }
+        switch request.path {
+        case "/-/metrics":
+            let seconds: Int64 = Int64(Date().timeIntervalSince1970)
+            let text: String = GatewayMetrics.text(
+                routes().map {
+                    let codes: GatewayMetrics.Codes = ($0.observer as? TrialObserver)?.codes ?? [:]
+                    return ($0.balancer.route, $0.report(wallSeconds: seconds), codes)
+                })
+            client.respond(status: 200, type: "text/plain; version=0.0.4", text)
+        case "/-/replicas":
+            let targets: JSON = GatewayMetrics.targets(routes().map(\.balancer.route))
+            client.respond(status: 200, type: "application/json", targets.encodedText + "\n")
+        default: return false
+        }
+        return true
+    }
+}

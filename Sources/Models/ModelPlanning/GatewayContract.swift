@@ -1,0 +1,153 @@
+package import GatewayModel
+internal import ModelRouting
+package import Planning
+package import ResourceModel
+
+/// How the controller and the gateways talk through the API. Settings go down in annotations of
+/// the model's Service. Counts come back in one Lease for each deployment and node.
+package enum GatewayContract {
+    package static let settingsAnnotation: String = "keelson.dev/gateway"
+    package static let reportAnnotation: String = "models.keelson.dev/report"
+    package static let deploymentLabel: String = "models.keelson.dev/deployment"
+
+    /// A gateway with requests in flight writes more often than this; an older load is stale.
+    private static let loadSeconds: Int64 = 30
+
+    /// The route of a model's Service, without replicas; nil for any other Service.
+    package static func route(of service: Resource) -> Route? {
+        guard let settings = parsed(service.annotation(settingsAnnotation)) else { return nil }
+        var route: Route = Route()
+        (route.namespace, route.name) = (service.namespace, service.name)
+        route.model = settings["model"].stringValue ?? service.name
+        route.deployment = settings["deployment"].stringValue ?? service.name
+        route.concurrencyLimit = number(settings["concurrency"]).flatMap { $0 > 0 ? $0 : nil }
+        route.timeoutSeconds = number(settings["timeoutSeconds"])
+        route.queueLimit = number(settings["queueLimit"]) ?? 0
+        route.queueSeconds = number(settings["queueSeconds"]) ?? 0
+        let shares: JSON? = parsed(service.annotation(EndpointSlicePlanner.trafficAnnotation))
+        for member in shares.objectValue?.members ?? [] {
+            route.shares[member.name] = number(member.value)
+        }
+        guard let json = settings["trial"] else { return route }
+        var trial: Trial = Trial(
+            id: json["id"].stringValue ?? "", candidate: json["candidate"].stringValue ?? "",
+            stable: json["stable"].stringValue ?? "")
+        trial.read(optionsOf: json)
+        trial.margins = margins(json["analysis"])
+        route.trial = trial
+        return route
+    }
+
+    /// The deployment's own name, unless that is none for a Service, as `qwen2.5-7b` is not.
+    package static func serviceName(of deployment: String) -> String {
+        let isLabel: Bool =
+            deployment.utf8.count <= 63 && !deployment.contains(".")
+            && deployment.first?.isLetter == true
+        guard !isLabel else { return deployment }
+        let start: String = deployment.first?.isLetter == true ? "" : "m"
+        let stem: String = String((start + deployment.map { $0 == "." ? "-" : $0 }).prefix(50))
+        return stem + "-" + ChildNames.hash(.string(deployment), collisions: 0)
+    }
+
+    /// Reads `spec.rollout.analysis`.
+    static func margins(_ json: JSON?) -> RolloutMargins {
+        var margins: RolloutMargins = RolloutMargins()
+        margins.errorPercent = number(json["maxErrorRateIncrease"]) ?? margins.errorPercent
+        margins.latencyPercent = number(json["maxLatencyIncreasePercent"])
+        margins.disagreementPercent = number(json["maxDisagreementPercent"])
+        return margins
+    }
+
+    /// The Lease in which a node reports on the ModelDeployment that owns a Service.
+    package static func lease(
+        _ report: RouteReport, of service: Resource, on node: String, at now: WallTime
+    ) -> JSON? {
+        guard var owner = service.controller?.json else { return nil }
+        owner["blockOwnerDeletion"] = nil
+        let suffix: String = "gateway-" + ChildNames.hash(.string(node), collisions: 0)
+        return [
+            "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+            "metadata": [
+                "name": .string("\(service.name)-\(suffix)"),
+                "namespace": .string(service.namespace),
+                "labels": [deploymentLabel: .string(service.name)],
+                "annotations": [reportAnnotation: .string(json(report).encodedText)],
+                "ownerReferences": [owner],
+            ],
+            "spec": [
+                "holderIdentity": .string(node),
+                "renewTime": .string(Timestamp.text(microseconds: now.seconds * 1_000_000)),
+            ],
+        ]
+    }
+
+    /// Whether a Lease is the one that `node` writes about a model's Service. So a node has one voice,
+    /// and none for another deployment.
+    package static func isReport(_ given: JSON, of service: JSON, on node: String) -> Bool {
+        let model: Resource = Resource(service)
+        guard route(of: model) != nil,
+            let own = lease(RouteReport(), of: model, on: node, at: WallTime(seconds: 0))
+        else { return false }
+        func owners(of lease: JSON) -> [JSON?] {
+            (lease["metadata"]["ownerReferences"].arrayValue ?? []).map { $0["uid"] }
+        }
+        return given["metadata"]["name"] == own["metadata"]["name"]
+            && owners(of: given) == owners(of: own)
+            && given["metadata"]["labels"][deploymentLabel]
+                == own["metadata"]["labels"][deploymentLabel]
+    }
+
+    /// The sum of the nodes' reports. Counts of another trial than `trial` are left out.
+    package static func total(of leases: [Resource], trial: String?, at now: WallTime)
+        -> RouteReport
+    {
+        var total: RouteReport = RouteReport()
+        var trials: TrialReport?
+        for lease in leases {
+            guard var report = parsed(lease.annotation(reportAnnotation)).map(report) else {
+                continue
+            }
+            if let part = report.trial, part.id == trial {
+                trials = trials ?? TrialReport(id: part.id)
+                trials?.add(part)
+            }
+            if now.seconds > report.lastActive + loadSeconds {
+                (report.inFlight, report.queued) = (0, 0)
+            }
+            total.add(report)
+        }
+        total.trial = trials
+        return total
+    }
+
+    private static func json(_ report: RouteReport) -> JSON {
+        var result: JSON = [
+            "inFlight": .number(report.inFlight), "queued": JSON(count: report.queued),
+            "refused": JSON(count: report.refused), "lastActive": .integer(report.lastActive),
+        ]
+        for (name, counts) in report.revisions.sorted(by: { $0.key < $1.key }) {
+            result["revisions"][name] = counts.json
+        }
+        result["trial"] = report.findings?.json
+        return result
+    }
+
+    private static func report(_ json: JSON) -> RouteReport {
+        var report: RouteReport = RouteReport()
+        report.inFlight = min(max(0, json["inFlight"].numberValue ?? 0), 1e9)
+        report.queued = number(json["queued"]) ?? 0
+        report.refused = number(json["refused"]) ?? 0
+        report.lastActive = Int64(json["lastActive"].count)
+        for member in json["revisions"].objectValue?.members ?? [] {
+            report.revisions[member.name] = RequestCounts(member.value)
+        }
+        report.findings = json["trial"].map(CodableJSON.init)
+        return report
+    }
+
+    private static func number(_ json: JSON?) -> Int? {
+        json.integerValue.map { Int(min(max(0, $0), Int64(Int32.max))) }
+    }
+
+    private static func parsed(_ text: String?) -> JSON? { text.flatMap { try? JSON(parsing: $0) } }
+}

@@ -1,0 +1,272 @@
+internal import ModelKinds
+internal import Planning
+import ResourceModel
+
+/// One version of a model on one version of its runtime: what a Deployment of its own runs. Its
+/// name says what it is, so that equal ones are made once.
+struct ModelRevision {
+    static let deploymentLabel = "models.keelson.dev/deployment"
+    static let revisionLabel = "models.keelson.dev/revision"
+    static let versionAnnotation = "models.keelson.dev/version"
+    static let uriAnnotation = "models.keelson.dev/uri"
+    static let sha256Annotation = "models.keelson.dev/sha256"
+    /// The name of the Model, if there is one.
+    static let modelAnnotation = "models.keelson.dev/model"
+    static let portName = "http"
+
+    let owner: ModelDeployment
+    /// The name of the revision and of its Deployment.
+    let name: String
+    /// The fields of the spec that make this revision, with the version that was resolved.
+    let pinnedSpec: JSON
+    private let template: JSON
+
+    /// - Parameter existing: the names of the revisions that have a Deployment.
+    init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: Set<String>) {
+        owner = deployment
+        var template = Self.template(of: deployment, resolution)
+        let names: [String] = [template, Self.withoutEmptyResources(template)].map {
+            ChildNames.name(of: deployment, ChildNames.hash($0, collisions: 0))
+        }
+        name = existing.contains(names[0]) ? names[0] : names[1]
+        for label in [Self.revisionLabel, EndpointSlicePlanner.groupLabel] {
+            template["metadata"]["labels"][label] = .string(name)
+        }
+        Self.complete(&template, resolution)
+        Self.completeLifecycle(&template, of: deployment, resolution)
+        self.template = template
+        var spec: JSON = .emptyObject
+        for field in ModelDeploymentPlanner.revisionFields {
+            spec[field] = deployment.json["spec"][field]
+        }
+        (spec["model"]["alias"], spec["model"]["stableVersion"]) = (nil, nil)
+        if resolution.object != nil { spec["model"]["version"] = .string(resolution.version) }
+        pinnedSpec = spec
+    }
+
+    /// Whether a runtime was stored with `resources: {}` or without depends on the release that
+    /// stored it, and must not make another revision.
+    private static func withoutEmptyResources(_ template: JSON) -> JSON {
+        var template: JSON = template
+        template["spec"]["containers"]?.withItems { containers in
+            for index in containers.indices where containers[index]["resources"] == .emptyObject {
+                containers[index]["resources"] = nil
+            }
+        }
+        return template
+    }
+
+    /// Adds what is not part of the revision's name. Anything that applies to existing manifests
+    /// belongs here: a changed name would restart every model server after an upgrade.
+    private static func complete(_ template: inout JSON, _ resolution: ModelResolution) {
+        let given: [JSON] = resolution.runtime.json["spec"]["containers"].arrayValue ?? []
+        template["spec"]["containers"]?.withItems { containers in
+            for (index, original) in given.enumerated() {
+                if original["image"] == nil { containers[index]["image"] = "host" }
+                containers[index]["terminationMessagePolicy"] = "FallbackToLogsOnError"
+            }
+        }
+        template["metadata"]["annotations"][uriAnnotation] = .string(
+            ModelVolume.redacted(resolution.uri))
+        guard resolution.isFetched, !resolution.version.isEmpty else { return }
+        var volume: ModelVolume = resolution.volume
+        volume.version = "\(resolution.name):\(resolution.version)"
+        template["spec"]["volumes"]?.withItems { $0[$0.count - 1] = volume.json }
+    }
+
+    private static func completeLifecycle(
+        _ template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
+    ) {
+        let words: [String: String] = words(of: deployment, resolution)
+        template["spec"]["containers"]?.withItems { containers in
+            for index in containers.indices {
+                containers[index]["env"]?.withItems { variables in
+                    for place in variables.indices {
+                        variables[place]["value"] = variables[place]["value"].map { fill($0, words) }
+                    }
+                }
+            }
+        }
+        // Requests have nine tenths of the grace period to end.
+        if template["spec"]["terminationGracePeriodSeconds"] == nil,
+            let timeout = deployment.json["spec"]["timeoutSeconds"].integerValue, timeout > 20
+        {
+            template["spec"]["terminationGracePeriodSeconds"] = .integer(
+                min(timeout, Int64(Int32.max)) * 10 / 9 + 8)
+        }
+        // A replica on a lost node is replaced after this, not after the usual five minutes.
+        var tolerations: [JSON] = template["spec"]["tolerations"].arrayValue ?? []
+        for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"]
+        where !tolerations.contains(where: { $0["key"].stringValue ?? key == key }) {
+            tolerations.append([
+                "key": .string(key), "operator": "Exists", "effect": "NoExecute",
+                "tolerationSeconds": 30,
+            ])
+        }
+        template["spec"]["tolerations"] = .array(tolerations)
+    }
+
+    private static func words(of deployment: ModelDeployment, _ resolution: ModelResolution)
+        -> [String: String]
+    {
+        [
+            "Name": resolution.name, "Version": resolution.version, "Format": resolution.format,
+            "URI": resolution.uri, "Deployment": deployment.name,
+            // Known to the node alone, which says it in this variable.
+            "Path": resolution.isFetched ? "$(MODEL_PATH)" : "",
+        ]
+    }
+
+    /// Port 80 for the serving port, and each other named TCP port under its own number.
+    var servicePorts: [JSON] {
+        let ports: [JSON] = (template["spec"]["containers"].arrayValue ?? [])
+            .flatMap { $0["ports"].arrayValue ?? [] }
+            .filter { $0["name"] != nil && $0["protocol"].stringValue ?? "TCP" == "TCP" }
+        let http: JSON = .string(Self.portName)
+        let main: JSON = ports.contains { $0["name"] == http } ? http : ports.first["name"] ?? http
+        var result: [JSON] = [["name": http, "port": 80, "protocol": "TCP", "targetPort": main]]
+        for port in ports {
+            guard let name = port["name"], let number = port["containerPort"],
+                !result.contains(where: { $0["name"] == name || $0["port"] == number })
+            else { continue }
+            result.append(["name": name, "port": number, "protocol": "TCP", "targetPort": name])
+        }
+        return result
+    }
+
+    /// Its Deployment.
+    func deployment(replicas: Int) -> JSON {
+        let labels: JSON = [
+            Self.deploymentLabel: .string(owner.name), Self.revisionLabel: .string(name),
+        ]
+        return [
+            "apiVersion": "apps/v1", "kind": "Deployment",
+            "metadata": [
+                "name": .string(name), "namespace": .string(owner.namespace), "labels": labels,
+                "annotations": template.value(at: "metadata.annotations") ?? [:],
+                "ownerReferences": [owner.controllerReference],
+            ],
+            "spec": [
+                "replicas": .integer(Int64(replicas)), "selector": ["matchLabels": labels],
+                "progressDeadlineSeconds": .integer(Int64(owner.progressDeadlineSeconds)),
+                "template": template,
+            ],
+        ]
+    }
+
+    private static func template(
+        of deployment: ModelDeployment, _ resolution: ModelResolution
+    ) -> JSON {
+        let runtime = resolution.runtime.json["spec"]
+        let spec = deployment.json["spec"]
+        var pod = JSON.emptyObject
+        for name in [
+            "nodeSelector", "tolerations", "volumes", "serviceAccountName",
+            "terminationGracePeriodSeconds",
+        ] {
+            pod[name] = spec[name] ?? runtime[name]
+        }
+        let containers = runtime["containers"].arrayValue ?? []
+        pod["containers"] = .array(
+            containers.enumerated().map { index, container in
+                Self.container(container, isFirst: index == 0, deployment, resolution)
+            })
+        var annotations: JSON = [
+            versionAnnotation: .string(resolution.version), uriAnnotation: .string(resolution.uri),
+        ]
+        if let hash = resolution.sha256, !hash.isEmpty {
+            annotations[sha256Annotation] = .string(hash)
+        }
+        annotations[modelAnnotation] = resolution.object.map(JSON.string)
+        annotations["kubectl.kubernetes.io/restartedAt"] = spec["restartedAt"]
+        if resolution.isFetched {
+            var added: [JSON] = [resolution.volume.json]
+            // Not mounted: it brings the pod to the node that has the claim's volume.
+            if let claim = resolution.volume.claimName {
+                let source: JSON = ["claimName": .string(claim), "readOnly": true]
+                added.insert(["name": "model-source", "persistentVolumeClaim": source], at: 0)
+            }
+            pod["volumes"] = .array((pod["volumes"].arrayValue ?? []) + added)
+        }
+        return [
+            "metadata": [
+                "labels": [deploymentLabel: .string(deployment.name)], "annotations": annotations,
+            ],
+            "spec": pod,
+        ]
+    }
+
+    /// A container of the runtime; the first is the one that serves.
+    private static func container(
+        _ container: JSON, isFirst: Bool, _ deployment: ModelDeployment,
+        _ resolution: ModelResolution
+    ) -> JSON {
+        var container = container
+        let words = words(of: deployment, resolution)
+        if isFirst, let extra = deployment.json["spec"]["args"].arrayValue, !extra.isEmpty {
+            container["args"] = .array((container["args"].arrayValue ?? []) + extra)
+        }
+        for field in ["command", "args"] {
+            container[field]?.withItems { items in
+                items = items.map { fill($0, words) }
+            }
+        }
+        let own = ["NAME": "Name", "VERSION": "Version", "FORMAT": "Format", "URI": "URI"]
+            .sorted { $0.key < $1.key }
+        let added = own.map { name, word -> JSON in
+            ["name": .string("MODEL_" + name), "value": .string(words[word] ?? "")]
+        }
+        // A runtime may be a program of the node itself; pods must name an image all the same.
+        container["image"] = container["image"] ?? .string(resolution.runtime.name)
+        let given = deployment.json.value(at: "spec.env").arrayValue ?? []
+        let names = Set((added + given).compactMap { $0["name"].stringValue })
+        let kept = (container["env"].arrayValue ?? []).filter {
+            !names.contains($0["name"].stringValue ?? "")
+        }
+        container["env"] = .array(added + kept + given)
+        guard isFirst else { return container }
+        if let resources = deployment.json.value(at: "spec.resources") {
+            container["resources"] = resources
+        }
+        serve(resolution.name, by: &container)
+        return container
+    }
+
+    /// Names the port and asks for the model's readiness as the Open Inference Protocol has it,
+    /// where the runtime does not say otherwise.
+    private static func serve(_ model: String, by container: inout JSON) {
+        var ports = container["ports"].arrayValue ?? []
+        if ports.isEmpty { ports = [["containerPort": 8080]] }
+        ports[0]["name"] = ports[0]["name"] ?? .string(portName)
+        container["ports"] = .array(ports)
+        guard container["readinessProbe"] == nil else { return }
+        container["readinessProbe"] = [
+            "httpGet": [
+                "path": .string("/v2/models/\(model)/ready"), "port": ports[0]["name"] ?? 8080,
+            ],
+            "periodSeconds": 2,
+        ]
+    }
+
+    /// Puts words where `{{.Word}}` stands.
+    private static func fill(_ value: JSON, _ words: [String: String]) -> JSON {
+        guard let text = value.stringValue, text.utf8.contains(UInt8(ascii: "{")) else {
+            return value
+        }
+        var filled = ""
+        var rest = Substring(text)
+        while let open = rest.firstRange(of: "{{.") {
+            filled += rest[..<open.lowerBound]
+            rest = rest[open.upperBound...]
+            guard let close = rest.firstRange(of: "}}"),
+                let word = words[String(rest[..<close.lowerBound])]
+            else {
+                filled += "{{."
+                continue
+            }
+            filled += word
+            rest = rest[close.upperBound...]
+        }
+        return .string(filled + rest)
+    }
+}

@@ -1,0 +1,164 @@
+package import APIClient
+package import ModelKinds
+internal import ModelSources
+package import NetworkAgent
+package import NodeAgent
+package import PodModel
+package import ResourceModel
+
+/// Gives pods their models, from the node's cache.
+package actor ModelVolumeDriver: VolumeDriver {
+    /// How often the progress of a download is reported.
+    private static let progressInterval: Duration = .seconds(2)
+
+    private struct PodModels {
+        /// By volume name.
+        var directories: [String: String] = [:]
+        /// The last Event of each model.
+        var told: [ModelVolume: String] = [:]
+    }
+
+    private let cache: ModelCache
+    private let client: ObjectClient
+    private let network: ServiceAgent
+    /// By UID.
+    private var pods: [String: PodModels] = [:]
+
+    package init(_ cache: ModelCache, _ transport: any APITransport, network: ServiceAgent) {
+        (self.cache, self.network) = (cache, network)
+        client = ObjectClient(transport, manager: "kubelet")
+    }
+
+    package func open() async { await cache.open() }
+
+    package func run() async { await cache.run() }
+
+    package func retain(for pod: JSON) async {
+        await cache.use(ModelVolume.all(of: pod).map(\.volume), by: Self.uid(of: pod))
+    }
+
+    package func release(_ uid: String) async {
+        pods[uid] = nil
+        await cache.release(uid)
+    }
+
+    package func prepare(
+        _ pod: JSON, _ inputs: any VolumeInputs, now: Duration, wake: @escaping @Sendable () -> Void
+    ) async -> DrivenVolumes? {
+        let wanted: [(name: String, volume: ModelVolume)] = ModelVolume.all(of: pod)
+        guard !wanted.isEmpty else { return nil }
+        let uid: String = Self.uid(of: pod)
+        var own: PodModels = pods[uid] ?? PodModels()
+        defer { pods[uid] = own }
+        let wasFetched: Bool = ModelReport(of: pod)?.isFetched == true
+        for (name, volume) in wanted where own.directories[name] == nil {
+            if case .fetched(let digest, _) = ModelReport(of: pod) {
+                await cache.adopt(volume, isConfined: true, had: digest)
+            }
+            let report: ModelReport
+            do throws(ModelFailure) {
+                if let access = try await access(to: volume, for: pod, inputs) {
+                    await cache.grant(access, to: volume)
+                    continue
+                }
+                report = .fetching("\(volume.shortURI): waiting for the pod network")
+            } catch {
+                report = .failed("\(volume.shortURI): \(error)")
+            }
+            // A pod that has its model needs no credentials, also after a restart of the agent.
+            if await cache.has(volume), wasFetched { continue }
+            var result: DrivenVolumes = DrivenVolumes(report)
+            result.recheck = Self.progressInterval
+            return result
+        }
+        let volumes: [ModelVolume] = wanted.map(\.volume)
+        let states: [ModelShelf.State] = await cache.look(at: volumes, for: uid, wake: wake)
+        var result: DrivenVolumes = DrivenVolumes(
+            ModelReport(zip(volumes, states).map { ($0, $1) }))
+        for ((name, volume), state) in zip(wanted, states) {
+            switch state {
+            case .present(let model): result.directories[name] = cache.folder(of: model)
+            case .fetching:
+                result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
+            case .failed(_, let retryAt):
+                result.recheck = min(result.recheck ?? retryAt - now, retryAt - now)
+            }
+            if let note = Self.news(of: state, volume, &own.told[volume], wasFetched: wasFetched) {
+                result.notes.append(note)
+            }
+        }
+        own.directories = result.directories
+        return result
+    }
+
+    /// Where a container finds the pod's first model.
+    package nonisolated func variables(of container: JSON, in pod: JSON, _ volumes: DrivenVolumes)
+        -> [String: String]
+    {
+        guard let name = ModelVolume.all(of: pod).first?.name,
+            let directory = volumes.directories[name]
+        else { return [:] }
+        return ["MODEL_PATH": ModelVolume.path(in: container, volume: name, folder: directory)]
+    }
+
+    private static func uid(of pod: JSON) -> String { pod["metadata"]["uid"].stringValue ?? "" }
+
+    /// Nil until the node knows the NetworkPolicies.
+    private func access(to volume: ModelVolume, for pod: JSON, _ inputs: any VolumeInputs)
+        async throws(ModelFailure) -> ModelAccess?
+    {
+        let (reach, namespace): (PodReach?, JSON)
+        do { reach = try await network.reach(of: pod) } catch { return nil }
+        var access: ModelAccess = ModelAccess()
+        var secret: [String: String]? = [:]
+        do throws(APIFailure) {
+            namespace = try await client.get(
+                ObjectClient.Address(.coreNamespace, name: volume.namespace))
+            if !volume.secretName.isEmpty { secret = try await inputs.secret(volume.secretName) }
+            if let claim = volume.claimName {
+                access.claimDirectory = try await inputs.directory(ofClaim: claim)
+            }
+        } catch {
+            throw .unavailable(error.message)
+        }
+        guard let secret else {
+            throw .unavailable("Secret \(GoText.quoted(volume.secretName)) not found")
+        }
+        access.secret = secret
+        try access.confine(to: namespace, reach)
+        return access
+    }
+
+    private static func news(
+        of state: ModelShelf.State, _ volume: ModelVolume, _ told: inout String?, wasFetched: Bool
+    ) -> PodNote? {
+        let (uri, before): (String, String?) = (volume.shortURI, told)
+        switch state {
+        case .fetching:
+            told = before ?? "fetching"
+            return before == nil ? .normal("FetchingModel", "Fetching model \(uri)") : nil
+        case .failed(let failure, let retryAt):
+            told = "failed \(retryAt)"
+            return told == before ? nil : .warning("FailedToFetchModel", "Model \(uri): \(failure)")
+        case .present(let model):
+            told = "present"
+            guard told != before, before != nil || !wasFetched else { return nil }
+            let what: String =
+                before == nil
+                ? "Model \(uri) is already cached on this node" : "Fetched model \(uri)"
+            return .normal(
+                "FetchedModel", "\(what): \(model.sizeBytes) bytes, sha256 \(model.sha256)")
+        }
+    }
+}
+
+extension DrivenVolumes {
+    package init(_ report: ModelReport) {
+        self.init(conditionType: ModelReport.type, reason: report.reason, message: report.message)
+        switch report {
+        case .fetching: waitingReason = "FetchingModel"
+        case .failed: waitingReason = "ModelFetchBackOff"
+        case .fetched: break
+        }
+    }
+}

@@ -1,0 +1,367 @@
+package import APIClient
+internal import Environment
+internal import Gateway
+internal import GatewayModel
+internal import HostSystem
+package import Logging
+internal import Planning
+package import Reconciliation
+internal import ResourceModel
+internal import ServiceModel
+internal import ServiceRules
+internal import Synchronization
+
+/// The node's side of its gateway: keeps the process running while there is something to serve,
+/// sends it the routes, and writes what it reports to the API.
+package actor GatewayAgent {
+    private static let publishMilliseconds: Int64 = 2_000
+    private static let certificateMilliseconds: Int64 = 5_000
+
+    private let client: ObjectClient
+    nonisolated let policy: any RoutePolicy
+    private let node: String
+    private let directory: String
+    private let program: String
+    private let clockwork: Clockwork
+    private let log: Logger
+
+    private var caches: [GroupVersionKind: ObjectCache] = [:]
+    private var bridge: String?
+    private var networkPolicies: NetworkPolicies = NetworkPolicies()
+    private var configuration: GatewayConfiguration
+    private var control: GatewayControl?
+    private var status: GatewayStatus?
+    private var children: [Int32] = []
+    private var published: [String: (report: RouteReport, next: MonotonicInstant)] = [:]
+    /// The listeners on the bridge. Those of the last run count from the start, so that the rules
+    /// of a restarted server lead to the gateway without a gap.
+    private let fronts: Mutex<[GatewayListener.Target: GatewayListener]>
+    private let secrets: IngressCertificates
+    private var certificates: [ObjectKey: IngressCertificates.Entry] = [:]
+    private var certificatesDue: MonotonicInstant?
+    private var problems: Set<IngressRules.Problem> = []
+    private var toldProblems: Set<IngressRules.Problem> = []
+    private let recorder: EventRecorder
+    private let changes: Wakeups = Wakeups()
+    private let reports: Wakeups = Wakeups()
+
+    private static let watched: [GroupVersionKind] = [
+        .service, .endpointSlice, IngressContract.ingress, IngressContract.ingressClass,
+    ]
+
+    /// - Parameter program: the executable that becomes the gateway.
+    package init(
+        _ transport: any APITransport, node: String, directory: String, program: String,
+        policy: any RoutePolicy, clockwork: Clockwork, log: Logger
+    ) {
+        self.policy = policy
+        let client: ObjectClient = ObjectClient(transport, manager: "keelson-gateway")
+        self.client = client
+        (self.node, self.directory, self.program) = (node, directory, program)
+        (self.clockwork, self.log) = (clockwork, log)
+        let stored: GatewayConfiguration =
+            GatewayControl.storedConfiguration(in: directory) ?? GatewayConfiguration()
+        configuration = stored
+        fronts = Mutex(Self.fronts(of: stored))
+        secrets = IngressCertificates(client: client, directory: directory + "/certificates")
+        recorder = EventRecorder(client: client, instance: node, clockwork: clockwork, log: log)
+    }
+
+    private static func fronts(of configuration: GatewayConfiguration)
+        -> [GatewayListener.Target: GatewayListener]
+    {
+        let listeners: [GatewayListener] = configuration.listeners.filter {
+            !$0.address.hasPrefix("127.")
+        }
+        return Dictionary(listeners.map { ($0.target, $0) }) { first, _ in first }
+    }
+
+    /// Runs until the task is cancelled; the gateway goes on after that.
+    package func run(beside services: ServiceAgent) async {
+        await withDiscardingTaskGroup { group in
+            for kind in Self.watched {
+                let informer: Informer = Informer(client, kind, clockwork: clockwork, log: log)
+                group.addTask { await informer.run { await self.learn($0, of: kind, services) } }
+            }
+            group.addTask { await self.supervise() }
+            group.addTask { for await _ in self.reports.stream { await self.publish() } }
+            while !Task.isCancelled {
+                await clockwork.pause(milliseconds: 1_000)
+                await tick(services)
+            }
+        }
+    }
+
+    /// Makes a Service lead to the gateway. On loopback the gateway listens on the
+    /// Service's own address, which the proxy leaves free when there are no endpoints.
+    nonisolated func redirect(_ record: ServiceRecord, of service: Resource) -> ServiceRecord {
+        guard policy.isGateway(service) else { return record }
+        var record: ServiceRecord = record
+        (record.endpoints, record.shares) = ([], [:])
+        for port in record.ports where !GatewayRoutes.isOnLoopback(service) {
+            let target: GatewayListener.Target = policy.target(of: service, port: port.name)
+            guard port.protocol == .tcp, let front = fronts.withLock({ $0[target] }),
+                let address = IPv4Address(front.address)
+            else { continue }
+            if record.endpoints.isEmpty { record.endpoints = [Endpoint(address: address)] }
+            record.endpoints[0].ports[port.name] = UInt16(clamping: front.port)
+        }
+        return record
+    }
+
+    /// Waits until the gateway has no requests at an address and sends it no more.
+    package func drain(_ address: String, atMostMilliseconds: Int64) async {
+        let deadline: MonotonicInstant = clockwork.monotonic().adding(
+            milliseconds: atMostMilliseconds)
+        while isInUse(address), clockwork.monotonic() < deadline, !Task.isCancelled {
+            await clockwork.pause(milliseconds: 20)
+        }
+    }
+
+    /// Whether an address is a replica, ready or not, of a route that every node's gateway has.
+    package func isReplica(_ address: String) -> Bool {
+        caches[.endpointSlice]?.all { slice in
+            let service: String = slice.labels["kubernetes.io/service-name"].stringValue ?? ""
+            return configuration.routes["\(slice.namespace)/\(service)"].map {
+                $0.policy != .emptyObject
+            } == true
+                && (slice.json["endpoints"].arrayValue ?? []).contains {
+                    $0["addresses"][0].stringValue == address
+                }
+        }.isEmpty == false
+    }
+
+    private func isInUse(_ address: String) -> Bool {
+        status?.addressesInUse.contains(address) == true
+            || configuration.routes.values.contains {
+                $0.replicas.contains { $0.address == address }
+            }
+    }
+
+    // MARK: Routes
+
+    private var isListed: Bool { caches.count == Self.watched.count }
+
+    private func learn(_ news: Informer.News, of kind: GroupVersionKind, _ services: ServiceAgent)
+        async
+    {
+        let isFirst: Bool = caches[kind] == nil
+        let changed: [ObjectCache.Change] = caches[kind, default: ObjectCache()].take(news)
+        if isFirst || changed.contains(where: matters) { await refresh(services) }
+    }
+
+    func enforce(_ policies: NetworkPolicies, beside services: ServiceAgent) async {
+        networkPolicies = policies
+        if !configuration.listeners.isEmpty { await refresh(services) }
+    }
+
+    /// Most Services and EndpointSlices have nothing to do with the gateway.
+    private func matters(_ change: ObjectCache.Change) -> Bool {
+        let object: Resource
+        switch change {
+        case .added(let one), .removed(let one), .changed(_, let one): object = one
+        case .stale: return false
+        }
+        guard object.kind == .endpointSlice else {
+            return object.kind != .service || policy.isGateway(object)
+                || !configuration.listeners.isEmpty
+        }
+        let service: String = object.labels["kubernetes.io/service-name"].stringValue ?? ""
+        return configuration.routes["\(object.namespace)/\(service)"] != nil
+    }
+
+    private func tick(_ services: ServiceAgent) async {
+        children.removeAll(where: GatewayProcess.hasEnded)
+        reports.send()
+        let address: String? = await services.bridgeAddress?.description
+        let isRenewed: Bool = await renewCertificates()
+        if address != bridge || status?.problems.isEmpty == false || isRenewed {
+            await refresh(services)
+        }
+        await tellProblems()
+    }
+
+    // MARK: Ingress
+
+    private var ingresses: [Resource] {
+        let classes: ObjectCache = caches[IngressContract.ingressClass] ?? ObjectCache()
+        return caches[IngressContract.ingress]?.all { IngressContract.isOurs($0, classes: classes) }
+            ?? []
+    }
+
+    /// - Returns: whether any has changed.
+    private func renewCertificates() async -> Bool {
+        guard isListed, certificatesDue.map({ $0 <= clockwork.monotonic() }) ?? true else {
+            return false
+        }
+        certificatesDue = clockwork.monotonic().adding(milliseconds: Self.certificateMilliseconds)
+        let wanted: Set<ObjectKey> = IngressCertificates.secrets(of: ingresses)
+        certificates = certificates.filter { wanted.contains($0.key) }
+        // Nothing is on its way to the disk while all are known.
+        if certificates.count == wanted.count {
+            let known: [String] = certificates.values.compactMap {
+                if case .file(let path) = $0 { path } else { nil }
+            }
+            let served: [String: String] = configuration.ingress?.certificates ?? [:]
+            secrets.removeFiles(except: Set(known).union(served.values))
+        }
+        var hasChanged: Bool = false
+        for key in wanted {
+            guard let entry = await secrets.fetch(key), entry != certificates[key] else { continue }
+            certificates[key] = entry
+            hasChanged = true
+        }
+        return hasChanged
+    }
+
+    /// At a tick, not at once: a manifest's Service and Secret may follow its Ingress.
+    private func tellProblems() async {
+        let new: Set<IngressRules.Problem> = problems.subtracting(toldProblems)
+        toldProblems = problems
+        for problem in new {
+            await recorder.tell(
+                EventNote(
+                    about: problem.ingress, uid: problem.uid, type: .warning,
+                    reason: problem.reason, message: problem.message, component: "keelson-gateway"))
+        }
+    }
+
+    // MARK: The configuration
+
+    private func refresh(_ services: ServiceAgent) async {
+        for key in IngressCertificates.secrets(of: ingresses) where certificates[key] == nil {
+            if let entry = await secrets.fetch(key) { certificates[key] = entry }
+        }
+        let network: NodeNetwork? = await services.nodeNetwork
+        bridge = network?.gateway.description
+        guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
+            return
+        }
+        let served: [Resource] = all.all(where: policy.isGateway)
+        // Until the pod network is up, a running gateway keeps the listeners that it has.
+        guard
+            bridge != nil
+                || served.allSatisfy({
+                    $0.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
+                })
+        else { return }
+        var routes: GatewayRoutes = GatewayRoutes(
+            policy: policy, slices: slices, bridge: bridge, previous: configuration,
+            taken: Set((status?.problems ?? [:]).keys))
+        for service in served { routes.listen(for: service) }
+        let ours: [Resource] = ingresses
+        let rules: IngressRules = IngressRules(
+            ours, services: all, certificates: certificates, routes: &routes)
+        problems = rules.problems
+        if !ours.isEmpty { routes.configuration.ingress = rules.table }
+        // Until a Secret can be read, its hosts keep the certificate that they have.
+        if IngressCertificates.secrets(of: ours).contains(where: { certificates[$0] == nil }) {
+            let old: [String: String] = configuration.ingress?.certificates ?? [:]
+            routes.configuration.ingress?.certificates.merge(old) { new, _ in new }
+        }
+        if let network, !served.isEmpty {
+            routes.configuration.clients = networkPolicies.clientPolicy(
+                for: Array(routes.configuration.routes.values), on: node, network: network)
+        }
+        if routes.configuration != configuration {
+            configuration = routes.configuration
+            control?.send(.apply(configuration))
+        }
+        changes.send()
+        let new: [GatewayListener.Target: GatewayListener] = Self.fronts(of: configuration)
+        guard fronts.withLock({ exchange(&$0, with: new) }) != new else { return }
+        for service in served {
+            await services.refresh(ServiceKey(namespace: service.namespace, name: service.name))
+        }
+    }
+
+    // MARK: The process
+
+    private func supervise() async {
+        var failures: Int = 0
+        for await _ in changes.stream {
+            repeat {
+                if let connected = try? await GatewayControl(directory: directory) {
+                    failures = 0
+                    await follow(connected)
+                } else if !configuration.listeners.isEmpty {
+                    // A new process gets a second to listen before another is started.
+                    if failures % 50 == 0 { start(isRepeated: failures >= 500) }
+                    failures += 1
+                    await clockwork.pause(milliseconds: 20)
+                }
+            } while !configuration.listeners.isEmpty && !Task.isCancelled
+        }
+    }
+
+    private func start(isRepeated: Bool) {
+        if isRepeated {
+            log.warning("the gateway does not start", metadata: ["log": "\(directory)/log"])
+        }
+        do {
+            children.append(
+                try GatewayProcess.start(
+                    program: program, verb: ReleasedNames.gatewayVerb, directory: directory))
+        } catch {
+            log.warning("failed to start the gateway", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    private func follow(_ connected: GatewayControl) async {
+        control = connected
+        connected.send(.apply(configuration))
+        for await new in connected.statuses {
+            for (place, problem) in new.problems where status?.problems[place] == nil {
+                log.warning(
+                    "the gateway cannot listen",
+                    metadata: ["address": "\(place)", "reason": "\(problem)"])
+            }
+            status = new
+            reports.send()
+            if new.build != GatewayControl.build { connected.send(.retire) }
+            // A gateway with nothing to serve exits when its agent hangs up.
+            if configuration.listeners.isEmpty, new.addressesInUse.isEmpty { break }
+        }
+        connected.close()
+        (control, status) = (nil, nil)
+    }
+
+    // MARK: Reports
+
+    private func publish() async {
+        published = published.filter { configuration.routes[$0.key] != nil }
+        for (key, report) in status?.routes ?? [:] {
+            let before: RouteReport = published[key]?.report ?? RouteReport()
+            let isUrgent: Bool = policy.isUrgent(report, after: before)
+            let isDue: Bool = published[key].map { $0.next <= clockwork.monotonic() } ?? true
+            guard report != before, isUrgent || isDue, let route = configuration.routes[key],
+                route.policy != .emptyObject,
+                let service = caches[.service]?[ObjectKey(route.namespace, route.name)],
+                let lease = policy.lease(
+                    report, of: service, on: node, at: clockwork.wall())
+            else { continue }
+            do throws(APIFailure) {
+                try await write(Resource(lease))
+                published[key] = (
+                    report, clockwork.monotonic().adding(milliseconds: Self.publishMilliseconds)
+                )
+            } catch {
+                guard !Task.isCancelled else { return }
+                log.warning(
+                    "failed to report traffic",
+                    metadata: ["service": "\(key)", "reason": "\(error.message)"])
+            }
+        }
+    }
+
+    private func write(_ lease: Resource) async throws(APIFailure) {
+        do throws(APIFailure) {
+            _ = try await client.patch(
+                ObjectClient.Address(.leaseResource, namespace: lease.namespace, name: lease.name),
+                lease.json)
+        } catch  where error.reason == .notFound {
+            _ = try await client.create(
+                lease.json, at: ObjectClient.Address(.leaseResource, namespace: lease.namespace))
+        }
+    }
+}

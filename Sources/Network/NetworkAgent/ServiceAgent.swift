@@ -1,0 +1,292 @@
+package import APIClient
+package import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import NameServer
+internal import NameService
+internal import Planning
+package import Reconciliation
+package import ResourceModel
+package import ServiceModel
+internal import ServiceProxy
+internal import ServiceRules
+
+/// Makes services reachable on a machine: nftables rules or, in loopback mode, a proxy serve their
+/// addresses, and a DNS server answers for their names, as the API has it at the moment.
+package actor ServiceAgent {
+    private let client: ObjectClient
+    private let settings: ServiceAgentSettings
+    private let clockwork: Clockwork
+    private let log: Logger
+    package nonisolated let gateway: GatewayAgent?
+    private var services = ObjectCache()
+    private var slices = ObjectCache()
+    /// What the proxy and the zone have.
+    private var served: [ServiceKey: ServiceRecord] = [:]
+    private var zone: Zone?
+    private var proxy: TrafficProxy?
+
+    private var healthCheckPorts: [ServiceKey: UInt16] = [:]
+    /// Nil in the pod network, whose DNS server is a process of its own.
+    private var names: DNSServer?
+    /// Nil in loopback mode.
+    private var podNetwork: PodNetworkAgent?
+    private var policies: NetworkPolicyWatcher?
+    private var nodes: ObjectCache = ObjectCache()
+    /// Nothing is served before both parts are listed: it would be served without its endpoints.
+    private var listed: Set<Part> = []
+
+    private enum Part {
+        case service
+        case slice
+    }
+
+    private static let resolvConfMilliseconds: Int64 = 10_000
+
+    package init(
+        _ transport: any APITransport, settings: ServiceAgentSettings, clockwork: Clockwork,
+        log: Logger, gateway: GatewayAgent? = nil
+    ) {
+        self.gateway = gateway
+        client = ObjectClient(transport, manager: "kube-proxy")
+        self.settings = settings
+        self.clockwork = clockwork
+        self.log = log
+    }
+
+    /// The address at which pods and the machine reach this node; nil in loopback mode, and until
+    /// the bridge is up.
+    package var bridgeAddress: IPv4Address? {
+        get async { await podNetwork?.bridgeAddress }
+    }
+
+    var nodeNetwork: NodeNetwork? {
+        get async { await podNetwork?.network }
+    }
+
+    /// Where NetworkPolicies let a pod of this node connect; nil if none is enforced.
+    /// - Throws: until the node knows them.
+    package func reach(of pod: JSON) async throws(APIFailure) -> PodReach? {
+        guard settings.network.mode == .pod else { return nil }
+        guard let known = await policies?.current, let network = await nodeNetwork,
+            listed.count == 2
+        else { throw .serviceUnavailable("the node has not set up the pod network yet") }
+        guard known.policies.count > 0 else { return nil }
+        // Without the list of devices, the addresses of the Nodes remain.
+        let own: [String] = ((try? System.enumerateDevices()) ?? []).compactMap {
+            $0.address?.ipAddress
+        }
+        let others: [String] = nodes.all.flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }
+            .compactMap { $0["address"].stringValue }
+        return PodReach(
+            pod: Resource(pod), policies: known, services: services, slices: slices,
+            network: network, nodeAddresses: Set((own + others).compactMap { IPv4Address($0) }),
+            routes: gateway?.policy)
+    }
+
+    /// Runs until the task is cancelled; then nothing listens any more.
+    package func run() async {
+        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let proxy = TrafficProxy(loop: group.next())
+        self.proxy = proxy
+        makeNames(on: group.next())
+        await withDiscardingTaskGroup { tasks in
+            if settings.network.mode == .pod {
+                let agent: PodNetworkAgent = PodNetworkAgent(
+                    settings, proxy: proxy, clockwork: clockwork, log: log)
+                podNetwork = agent
+                let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
+                let policies: NetworkPolicyWatcher = NetworkPolicyWatcher(
+                    client, node: settings.nodeName, agent: agent, clockwork: clockwork, log: log
+                ) { await self.gateway?.enforce($0, beside: self) }
+                self.policies = policies
+                tasks.addTask { await agent.run() }
+                tasks.addTask { await policies.run() }
+                tasks.addTask { await informer.run { await self.learnOfNodes($0) } }
+            }
+            if names != nil { tasks.addTask { await self.followResolvConf() } }
+            for (kind, part) in [
+                (GroupVersionKind.service, Part.service), (.endpointSlice, .slice),
+            ] {
+                let informer = Informer(client, kind, clockwork: clockwork, log: log)
+                tasks.addTask { await informer.run { await self.learn($0, part) } }
+            }
+        }
+        self.proxy = nil
+        do {
+            try await proxy.close().get()
+            try await names?.close().get()
+            try await group.shutdownGracefully()
+        } catch {
+            log.warning("failed to stop the Service proxy", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    /// Serves a Service anew after something outside the API has changed its record.
+    package func refresh(_ key: ServiceKey) async {
+        if listed.count == 2 { await serve([key]) }
+    }
+
+    /// Waits until no service leads to an address and the connections to it have ended, at most
+    /// so long: then who has it can go without anybody noticing.
+    package func drain(_ address: String, atMostMilliseconds: Int64) async {
+        guard let address = IPv4Address(address) else { return }
+        let deadline = clockwork.monotonic().adding(milliseconds: atMostMilliseconds)
+        if let podNetwork { return await podNetwork.drain(address, until: deadline) }
+        while isServed(address), clockwork.monotonic() < deadline, !Task.isCancelled {
+            await clockwork.pause(milliseconds: Self.drainPollMilliseconds)
+        }
+        guard let proxy, !isServed(address) else { return }
+        let (unused, isUnused) = AsyncStream<Void>.makeStream()
+        proxy.whenUnused(address).whenComplete { _ in isUnused.finish() }
+        await withTaskGroup { group in
+            group.addTask { for await _ in unused {} }
+            group.addTask { [clockwork] in await clockwork.wait(deadline) }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
+    /// Waits until no gateway, on this node or another, has a request at a pod or sends it one.
+    /// Those of other nodes show that by closing their connections.
+    package func drainGateways(_ address: String, atMostMilliseconds: Int64) async {
+        let deadline = clockwork.monotonic().adding(milliseconds: atMostMilliseconds)
+        let isReplica: Bool = await gateway?.isReplica(address) == true
+        await gateway?.drain(address, atMostMilliseconds: atMostMilliseconds)
+        guard isReplica, let replica = IPv4Address(address) else { return }
+        await podNetwork?.drainOtherNodes(replica, until: deadline)
+    }
+
+    /// How often it is looked whether a service has let go of an address.
+    private static let drainPollMilliseconds: Int64 = 10
+
+    private func isServed(_ address: IPv4Address) -> Bool {
+        served.values.contains { record in
+            record.endpoints.contains { $0.address == address }
+        }
+    }
+
+    private func makeNames(on loop: any EventLoop) {
+        let network: ClusterNetwork = settings.network
+        guard let domain = DNSName("cluster.local"),
+            let zone = try? Zone(
+                domain: domain, serverAddress: network.dnsAddress,
+                reverseRanges: network.mode == .pod ? [network.pods, network.services] : [.local])
+        else { return }
+        self.zone = zone
+        guard network.mode == .loopback else { return }
+        names = DNSServer(loop: loop, zone: zone, upstreams: upstreams())
+    }
+
+    /// The file changes with the network that the machine is on.
+    private func followResolvConf() async {
+        while !Task.isCancelled {
+            await clockwork.pause(milliseconds: Self.resolvConfMilliseconds)
+            names?.forward(to: upstreams())
+        }
+    }
+
+    private func upstreams() -> [SocketAddress] {
+        DNSServer.upstreams(inFile: settings.resolvConf, except: settings.network.dnsAddress)
+    }
+
+    private func listenOnLoopback() async {
+        let host: String = settings.network.dnsAddress.description
+        do {
+            _ = try await names?.bind(host: host, port: 53).get()
+        } catch {
+            log.warning(
+                "the DNS server cannot listen yet",
+                metadata: ["address": "\(host):53", "reason": "\(error)"])
+            _ = names?.bindOnceFree(host: host, port: 53)
+        }
+    }
+
+    private func learnOfNodes(_ news: Informer.News) async {
+        if !nodes.take(news).isEmpty { await podNetwork?.follow(nodes: nodes.all) }
+    }
+
+    private func learn(_ news: Informer.News, _ part: Part) async {
+        let changes = part == .service ? services.take(news) : slices.take(news)
+        let isFirst: Bool = listed.insert(part).inserted
+        guard listed.count == 2 else { return }
+        var changed: Set<ServiceKey> = isFirst ? Set(services.all.map(\.serviceKey)) : []
+        for change in changes {
+            for object in change.objects {
+                let key = part == .service ? object.serviceKey : object.sliceOf
+                if let key { changed.insert(key) }
+            }
+        }
+        if isFirst || !changed.isEmpty { await serve(changed) }
+        if isFirst, podNetwork == nil { await listenOnLoopback() }
+    }
+
+    private func serve(_ keys: Set<ServiceKey>) async {
+        for key in keys.sorted() { await serve(key) }
+        if let zone { names?.serve(zone) }
+        await podNetwork?.serve(served, healthCheckPorts: healthCheckPorts)
+    }
+
+    private func serve(_ key: ServiceKey) async {
+        let service = services[ObjectKey(key.namespace, key.name)]
+        let record = service.flatMap { self.record(of: $0) }
+        healthCheckPorts[key] = service?.healthCheckPort
+        guard record != served[key] else { return }
+        served[key] = record
+        await podNetwork?.names.set(record, for: key)
+        let proxy: TrafficProxy? = podNetwork == nil ? proxy : nil
+        do {
+            guard let record else {
+                zone?.remove(key)
+                try await proxy?.remove(key).get()
+                return
+            }
+            try zone?.replace(record)
+            // Pods are given the API server's own address, so they do without this one.
+            let isOptional: Bool = record.form == .virtual(settings.network.apiAddress)
+            for problem in try await proxy?.update(record).get() ?? [] {
+                log.log(
+                    level: isOptional ? .debug : .warning, "cannot serve a port of a Service",
+                    metadata: ["service": "\(key)", "reason": "\(problem)"])
+            }
+        } catch {
+            log.warning(
+                "cannot serve a Service", metadata: ["service": "\(key)", "reason": "\(error)"])
+        }
+    }
+
+    /// The service as it is to be served; nil while it has no address.
+    private func record(of service: Resource) -> ServiceRecord? {
+        ServiceRecord(service: service, slices: slices).map {
+            gateway?.redirect($0, of: service) ?? $0
+        }
+    }
+}
+
+extension Resource {
+    /// As the proxy names a service.
+    fileprivate var serviceKey: ServiceKey { ServiceKey(namespace: namespace, name: name) }
+
+    fileprivate var healthCheckPort: UInt16? {
+        let number: Int64 = json["spec"]["healthCheckNodePort"].integerValue ?? 0
+        return number == 0 ? nil : UInt16(exactly: number)
+    }
+
+    /// The service to which a slice belongs.
+    fileprivate var sliceOf: ServiceKey? {
+        labels["kubernetes.io/service-name"].stringValue.map {
+            ServiceKey(namespace: namespace, name: $0)
+        }
+    }
+}
+
+extension ObjectCache.Change {
+    /// The object as it was and as it is, as far as there is one.
+    fileprivate var objects: [Resource] {
+        switch self {
+        case .added(let object), .removed(let object): [object]
+        case .changed(let old, let new): [old, new]
+        case .stale: []
+        }
+    }
+}
