@@ -40,6 +40,8 @@ package struct PodSituation: Sendable {
     package var inLostSandbox: Set<String> = []
     /// The containers whose latest run is of an image that the pod does not name any more.
     package var withOldImage: Set<String> = []
+    /// The containers whose latest attempt was created and never started.
+    package var unstarted: Set<String> = []
 
     /// Nothing known.
     package init() {}
@@ -106,7 +108,9 @@ package enum PodPlan {
             guard let purpose = situation.failedProbes[name] else { return [] }
             return [.stop(container: name, reason: .probeFailed(purpose))]
         }
-        guard let end = container.termination ?? container.lastTermination else {
+        guard !situation.unstarted.contains(name),
+            let end = container.termination ?? container.lastTermination
+        else {
             // It could not be made; it is tried again as if for the first time.
             return restart(name, attempt: container.restartCount, situation)
         }

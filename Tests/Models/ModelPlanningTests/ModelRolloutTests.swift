@@ -177,7 +177,9 @@ import Testing
         cluster.pass(seconds: 90)
         #expect(cluster.state == ["1 0% 0", "2 100% 1"])
         #expect(cluster["modelStatus.transitionStatus"] == "UpToDate")
-        try cluster.report(requests: 20, errors: errors)
+        try cluster.report(requests: 26)
+        #expect(cluster["fallback"] != nil)
+        try cluster.report(requests: 27, errors: errors)
         #expect(cluster.state == state && cluster["fallback"] == nil)
     }
 

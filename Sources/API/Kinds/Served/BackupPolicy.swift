@@ -119,7 +119,7 @@ extension ObjectSchema {
             Field(3, "schedule", .text, "Cron schedule in UTC, instead of an interval."),
             Field(4, "continuous", .boolean, "Archives every change between snapshots."),
             Field(5, "segmentInterval", .text, "Time between archive segments; 1s if unset."),
-            Field(6, "compression", .oneOf("zstd", "none"), "Of snapshots; zstd if unset."),
+            Field(6, "compression", .oneOf("none", "zstd"), "Of snapshots; zstd if unset."),
             Field(7, "retention", .object(backupRetention), "Which backups are kept."),
             Field(
                 8, "secretName", .text,

@@ -270,6 +270,7 @@ package struct PodLife: Sendable {
             if hasEngine, let image = latest?.image, image != self[name].image ?? image {
                 situation.withOldImage.insert(name)
             }
+            if case .waiting? = latest?.state { situation.unstarted.insert(name) }
             if self[name].hasFailedHook { situation.failedHooks.insert(name) }
             situation.failedProbes[name] = self[name].prober?.failedProbe
             situation.waits[name] = wait(of: name, after: latest)
