@@ -108,7 +108,7 @@ import Testing
         // It ends by itself, without a signal.
         let log = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
         process.waitUntilExit()
-        #expect(log.contains("cannot start") && log.contains("Address already in use"), "\(log)")
+        #expect(log.contains("cannot start") && log.contains("address already in use"), "\(log)")
         #expect(process.terminationStatus == 1)
     }
 

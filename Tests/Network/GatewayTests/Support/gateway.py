@@ -209,7 +209,7 @@ class Splitting(Case):
         names = [self.ask(client=client)[1] for _ in range(100)]
         self.assertEqual((names.count("a"), names.count("b")), (80, 20))
         self.assertIn(
-            'keelson_model_requests_total{namespace="n",deployment="m",model="llm",revision="b"} 20\n',
+            'keelson_model_requests_total{namespace="n",deployment="m",model="llm",node="",revision="b"} 20\n',
             self.ask("/-/metrics", None, method="GET")[1])
 
     def test_one_grpc_channel_is_split(self):

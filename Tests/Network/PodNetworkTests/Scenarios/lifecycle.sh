@@ -65,7 +65,7 @@ eventually says '^127.64.0.1$' field service/kubernetes .spec.clusterIP
 eventually $CURL --cacert "$DATA/pki/ca.crt" https://127.64.0.1/readyz
 eventually k get serviceaccount/default configmap/kube-root-ca.crt -n kube-public
 eventually says ' leader ' k status
-must says 'started, default' k member list
+must says "started, $(k get nodes -o name | cut -d/ -f2)," k member list
 must k endpoint health
 must k snapshot save "$T/loopback.snapshot"
 must k snapshot save "$T/named.snapshot" --kubeconfig "$DATA/kubeconfig"
