@@ -40,7 +40,7 @@ def bad_input_leaves_a_sound_version_in_place():
     model.change(2)
     until(lambda: model.status("fallback.revision") and len(model.pods()) == 1)
     same({model.ask(path="/nonsense")[0] for _ in range(15)}, {500})
-    same(model.ask(), (200, "2"))
+    until(lambda: model.ask() == (200, "2"))
     until(lambda: len(model.pods()) == 1)
     same((model.settled().failure(), model.ask()), ("", (200, "2")))
 

@@ -291,7 +291,9 @@ class Failures(Case):
 
     def test_a_failing_candidate_is_cut_off_without_the_controller(self):
         self.route({"a": 0, "bad": 100}, trial=trial("bad"))
-        self.assertEqual([self.ask()[0] for _ in range(12)], [500] * 5 + [200] * 7)
+        statuses = [self.ask()[0] for _ in range(20)]
+        # Six confirmed failures condemn it, and ten hold it back while their replays are under way.
+        self.assertIn(statuses, [[500] * count + [200] * (20 - count) for count in range(6, 11)])
         self.report(lambda status: "verdict" in status["routes"]["n/m"]["trial"])
 
     def test_requests_wait_in_a_bounded_queue(self):

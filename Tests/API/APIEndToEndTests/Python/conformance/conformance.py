@@ -35,7 +35,7 @@ GATED_FIELDS = re.compile(r"""(^|.*\.)(
 )$""", re.VERBOSE)
 # Kubernetes' notes on deprecations and on legal but unusual values, and Keelson's own.
 IGNORED_WARNINGS = re.compile(
-    r"deprecated|Keelson|is ignored|will be ignored|matching no pod|not enforced in loopback")
+    r"deprecated|Keelson|is ignored|will be ignored|matching no pod|not enforced in loopback|matches no request")
 # The known differences of docs/compatibility/objects.md, by the title of a seeded change.
 KNOWN_DIFFERENCES = re.compile(r"""
     .*\.(azureDisk|cinder|flexVolume|scaleIO|storageos|cephfs|rbd|glusterfs|fc|iscsi|quobyte)\b
@@ -44,7 +44,7 @@ KNOWN_DIFFERENCES = re.compile(r"""
   | .*containers\.0\.restartPolicy\ zero
   | ControllerRevision\ update | warned\ ReplicationController\ update
 """, re.VERBOSE)
-OWN_RESOURCES = re.compile(r"(models\.keelson\.dev|metrics\.k8s\.io)/")
+OWN_RESOURCES = re.compile(r"((models|backup)\.keelson\.dev|metrics\.k8s\.io)/")
 # Only tried as dry runs: once stored, they would make a server call out or change later verdicts.
 NEVER_STORED = re.compile(r".*Webhook|APIService|ValidatingAdmission|LimitRange|ResourceQuota"
                           r"|FlowSchema|PriorityLevel|ServiceCIDR")
