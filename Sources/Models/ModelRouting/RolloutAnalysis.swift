@@ -98,7 +98,11 @@ package enum RolloutAnalysis {
         guard evidence.blamed >= errorsMin else { return false }
         let (stable, samples): (Double, Int) = stableRate(evidence)
         func exceeds(_ failures: Int, of total: Int, _ baseline: Double, _ samples: Int) -> Bool {
-            let (count, other): (Double, Double) = (Double(total), Double(max(5, samples)))
+            // Without a record or replays, the stable revision is taken to be sound.
+            let isUnknown: Bool = samples < samplesMin && evidence.replays == 0
+            let (count, other): (Double, Double) = (
+                Double(total), Double(max(5, isUnknown ? total : samples))
+            )
             let margin: Double = Double(margins.errorPercent) / 100
             let pooled: Double = (Double(failures) + baseline * other) / (count + other)
             let allowed: Double = min(pooled + margin, max(pooled, 0.5))
