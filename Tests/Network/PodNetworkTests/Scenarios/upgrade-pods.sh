@@ -40,11 +40,13 @@ for item in objects["items"]:
 json.dump(objects, open(sys.argv[1], "w"))
 END
 must unchanged "$T/before.json"
-must test "$(processes)" = "$PROCESSES"
+# A node that starts checks its runtime with a sandbox of its own, which comes and goes.
+is_same() { [ "$("${@:2}")" = "$1" ]; }
+eventually is_same "$PROCESSES" processes
 must test "$(containers)" = "$CONTAINERS"
 
 step "a container that exits restarts in its old sandbox"
-SANDBOXES=$(pgrep -xf /pause) ADDRESSES=$(field pods '.items[*].status.podIP')
+SANDBOXES=$(pgrep -xf /pause | grep -Fx "$PROCESSES") ADDRESSES=$(field pods '.items[*].status.podIP')
 for pod in $(k get pods -l 'app in (web,journal,each)' -o name); do k exec "$pod" -- touch /tmp/exit; done
 # Not the canary, whose crash would roll it back.
 for process in $(pgrep -f '^python3 -ISc'); do
@@ -53,7 +55,7 @@ done
 restarted_once() { [ "$(field pods '.items[*].status.containerStatuses[*].restartCount' | tr ' ' '\n' | grep -cx 1)" = 7 ]; }
 eventually restarted_once
 serves 2
-must test "$(pgrep -xf /pause)" = "$SANDBOXES"
+eventually is_same "$SANDBOXES" pgrep -xf /pause
 must test "$(field pods '.items[*].status.podIP')" = "$ADDRESSES"
 must unchanged "$T/before.json"
 
