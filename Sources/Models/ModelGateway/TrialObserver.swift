@@ -108,7 +108,7 @@ final class TrialObserver: RouteObserver {
         let isFailure: Bool = request.outcome != .success
         tracks[request.revision, default: Track()]
             .record(kind, isFailure: isFailure, microseconds: request.microseconds)
-        // Requests that ask for a revision are somebody's experiments.
+        // Requests pinned to a revision are a biased sample.
         guard let trial = judge?.trial, request.head[Self.revisionHeader] == nil else { return }
         if request.revision == trial.stable {
             judge?.recordStable(kind, isFailure: isFailure, microseconds: request.microseconds)

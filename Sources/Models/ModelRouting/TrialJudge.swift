@@ -83,7 +83,7 @@ package struct TrialJudge<Request> {
             }
     }
 
-    /// Whether the candidate gets no requests for now.
+    /// Whether the candidate is withheld from traffic.
     package var holdsBack: Bool {
         verdict != nil || hasDoubtfulStreak && (hasStable || heldSeconds < Self.holdSecondsMax)
     }
