@@ -218,7 +218,7 @@ let api: [Module] = [
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
         Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
         NIOPosix ObjectCoding OpenIDConnect Patching Primitives ResourceModel ServiceModel
-        StoreModel TimeZones Transport VolumeProtocol ZoneDatabase
+        StoreModel TimeZones Transport VolumeProtocol Wire ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),

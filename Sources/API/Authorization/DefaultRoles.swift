@@ -54,6 +54,13 @@ package enum DefaultRoles {
             role("system:basic-user", questions),
             role("system:discovery", [discovery]),
             role("system:public-info-viewer", [health]),
+            role(
+                "system:service-account-issuer-discovery",
+                [
+                    PolicyRule(
+                        verbs: ["get"],
+                        nonResourceURLs: ["/.well-known/openid-configuration", "/openid/v1/jwks"])
+                ]),
         ]
         // What is put together is told in the roles as well, for those who look at them.
         var policy = AccessPolicy()
@@ -76,6 +83,7 @@ package enum DefaultRoles {
         binding("system:discovery", to: "system:authenticated"),
         binding(
             "system:public-info-viewer", to: "system:authenticated", "system:unauthenticated"),
+        binding("system:service-account-issuer-discovery", to: "system:serviceaccounts"),
     ]
 
     /// A present object with what it lacks of the one that the server would make: nobody can lock

@@ -11,6 +11,8 @@ package struct TokenKey: Sendable {
     package let identifier: String
     /// `PRIVATE KEY` (PKCS #8), the contents of a PEM file.
     package let pem: String
+    /// The coordinates of the public key, big-endian.
+    package let point: (x: Bytes, y: Bytes)
 
     /// Makes a new key.
     package init() throws(CertificateError) {
@@ -30,6 +32,8 @@ package struct TokenKey: Sendable {
         var digest = Digest()
         digest.update(try key.publicInformation)
         identifier = digest.text
+        let both: Bytes = try key.publicInformation.suffix(2 * Self.numberBytes)
+        point = (Bytes(both[..<Self.numberBytes]), Bytes(both[Self.numberBytes...]))
     }
 
     /// Signs bytes: two numbers, big-endian, of 32 bytes each.

@@ -257,6 +257,10 @@ package final class HTTPConnection: @unchecked Sendable {
     ) throws(HTTPFailure) -> UnsafeMutablePointer<curl_slist>? {
         // Nobody is to be asked whether a body may come.
         var list = unsafe curl_slist_append(nil, "Expect:")
+        // libcurl would call a body without a type a form.
+        if !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
+            unsafe list = curl_slist_append(list, "Content-Type:")
+        }
         for header in headers {
             let text = header.name + ": " + header.value
             guard !text.utf8.contains(where: { $0 < 0x20 && $0 != 0x09 || $0 == 0x7F }) else {

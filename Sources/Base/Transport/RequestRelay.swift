@@ -26,6 +26,8 @@ package final class RequestRelay: StreamReceiver {
         package var identity: TLSContext.Identity?
         /// Set where the other server is not one of the cluster's own.
         package var backend: Backend?
+        /// Replaces `authorities` and `identity`.
+        package var mutualTLS: MutualTLS?
 
         /// Names a server.
         package init(host: String, port: Int, authorities: Bytes) {
@@ -35,11 +37,38 @@ package final class RequestRelay: StreamReceiver {
         }
     }
 
+    /// How a server is verified that wants a client certificate. All but the name is PEM.
+    package struct MutualTLS: Sendable {
+        package var serverName: String?
+        /// Nil for the system's.
+        package var authorities: Bytes?
+        package var skipsVerification: Bool = false
+        let certificate: Bytes
+        let key: Bytes
+
+        package init(certificate: Bytes, key: Bytes) {
+            (self.certificate, self.key) = (certificate, key)
+        }
+
+        fileprivate func context() throws(TLSFileError) -> TLSContext {
+            let context: TLSContext
+            if let authorities, !skipsVerification {
+                context = try TLSContext(trusting: authorities)
+            } else {
+                context = try TLSContext(client: nil, skipsVerification: skipsVerification)
+            }
+            try context.present(certificate: certificate, key: key)
+            return context
+        }
+    }
+
     /// Any HTTP server. Its certificate is not verified, and all its responses are passed on.
     package struct Backend: Sendable {
         let usesTLS: Bool
         let body: Bytes
         let location: @Sendable (String) -> String
+        /// Rewrites an uncompressed HTML page of at most `pageBytesMax`.
+        package var page: (@Sendable (Bytes) -> Bytes)?
 
         /// - Parameter location: rewrites the `Location` header of the response.
         package init(usesTLS: Bool, body: Bytes, location: @escaping @Sendable (String) -> String) {
@@ -49,6 +78,7 @@ package final class RequestRelay: StreamReceiver {
         }
     }
 
+    private static let pageBytesMax: Int = 2 << 20
     /// Seconds that the other server has for a connection and its TLS handshake.
     private static let connectSeconds: Int64 = 10
     /// Seconds of silence after which the other machine is asked whether it is there, and again as
@@ -59,6 +89,8 @@ package final class RequestRelay: StreamReceiver {
     private let loop: any EventLoop
     private var channel: (any Channel)?
     private var isTunnel = false
+    /// An HTML page that is held back until it is complete.
+    private var page: Bytes?
     fileprivate var backend: Backend?
     private let over: EventLoopPromise<Void>
 
@@ -84,7 +116,9 @@ package final class RequestRelay: StreamReceiver {
         backend = target.backend
         let context: TLSContext?
         do {
-            if backend?.usesTLS == false {
+            if let mutual = target.mutualTLS {
+                context = try mutual.context()
+            } else if backend?.usesTLS == false {
                 context = nil
             } else if target.identity == nil, backend == nil {
                 context = try TLSContext(trusting: target.authorities)
@@ -106,7 +140,7 @@ package final class RequestRelay: StreamReceiver {
             .channelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 3)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try relay.value.setUp(channel, context, target.host, head)
+                    try relay.value.setUp(channel, context, target.mutualTLS?.serverName ?? target.host, head)
                 }
             }
             .connect(host: target.host, port: target.port)
@@ -197,16 +231,25 @@ extension RequestRelay {
             stream.finishWithoutBody(status: status, headers: passed)
         } else {
             stream.start(status: status, headers: passed)
+            let isPage: Bool = headers.first(name: "content-type")?.lowercased().hasPrefix("text/html") == true
+            if isPage, !isTunnel, backend?.page != nil, !headers.contains(name: "content-encoding") { page = [] }
         }
     }
 
     func pass(_ buffer: ByteBuffer) {
-        stream.send(Bytes(buffer.readableBytesView))
+        if page != nil {
+            page?.append(contentsOf: buffer.readableBytesView)
+            guard page?.count ?? 0 > Self.pageBytesMax else { return }
+            stream.send(exchange(&page, with: nil) ?? [])
+        } else {
+            stream.send(Bytes(buffer.readableBytesView))
+        }
         if !stream.isWritable { setReading(false) }
     }
 
     /// The answer is complete.
     func finish() {
+        if let held = exchange(&page, with: nil), let rewrite = backend?.page { stream.send(rewrite(held)) }
         stream.finish()
         channel?.close(promise: nil)
         over.succeed(())

@@ -263,6 +263,23 @@ import Testing
                 all.json["items"].arrayValue?.dropLast().last["versions"][0]["resources"][0][
                     "resource"]
                     == "things")
+            #expect(
+                try await server.send("POST", things, Bytes("{}".utf8)).json["type"] == .some(.null)
+            )
+            let place = "apis/extra.example.com/v1"
+            #expect(try await server.send("GET", "/openapi/v3").json["paths"][place] != nil)
+            #expect(
+                try await server.send("GET", "/openapi/v3/" + place).json["path"]
+                    == .string("/openapi/v3/" + place))
+            #expect(try await server.send("GET", "/openapi/v2").json["definitions"]["Thing"] != nil)
+            let console = try await server.open(
+                "GET", things + "/a/console",
+                headers: [
+                    ("connection", "Upgrade"), ("upgrade", "echo"), ("x-remote-user", "other"),
+                ], version: 1)
+            await console.started()
+            try await console.say(Bytes("hello\n".utf8))
+            #expect(try await console.answer().text == "['admin'] hello\n")
             _ = try await server.send("DELETE", service)
             #expect(try await server.send("GET", things).status == 404)
         }

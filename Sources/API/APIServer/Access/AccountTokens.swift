@@ -40,15 +40,38 @@ final class AccountTokens: Sendable {
     /// Whether there is a key yet, without which every token looks wrong.
     var hasKey: Bool { state.withLock { $0.key != nil } }
 
+    /// The OpenID configuration of the issuer, by which others find the key.
+    static let configuration: JSON = [
+        "issuer": .string(issuer), "jwks_uri": .string(issuer + "/openid/v1/jwks"),
+        "response_types_supported": ["id_token"], "subject_types_supported": ["public"],
+        "id_token_signing_alg_values_supported": [.string(algorithm)],
+    ]
+
+    /// The public key as a JSON Web Key Set (RFC 7517).
+    func keySet() throws(APIFailure) -> JSON {
+        let key: TokenKey = try signingKey()
+        let entry: JSON = [
+            "use": "sig", "kty": "EC", "kid": .string(key.identifier), "crv": "P-256",
+            "alg": .string(Self.algorithm), "x": .string(URLBase64.text(key.point.x)),
+            "y": .string(URLBase64.text(key.point.y)),
+        ]
+        return ["keys": [entry]]
+    }
+
+    private func signingKey() throws(APIFailure) -> TokenKey {
+        guard let key = state.withLock({ $0.key }) else {
+            throw .serviceUnavailable("the token signing key has not been created yet")
+        }
+        return key
+    }
+
     /// Makes a token.
     /// - Parameter id: tells it apart from others.
     func token(
         of account: ServiceAccountName, uid: String, for audiences: [String],
-        until end: Int64, id: String, boundTo bound: BoundObject? = nil
+        until end: Int64, id: String, boundTo bound: BoundObject? = nil, onNode node: BoundObject? = nil
     ) throws(APIFailure) -> String {
-        guard let key = state.withLock({ $0.key }) else {
-            throw .serviceUnavailable("the token signing key has not been created yet")
-        }
+        let key: TokenKey = try signingKey()
         let time = now()
         var claims: JSON = [
             "aud": .array(audiences.map { .string($0) }), "exp": .integer(end),
@@ -59,7 +82,7 @@ final class AccountTokens: Sendable {
             ],
             "nbf": .integer(time), "sub": .string(account.user),
         ]
-        if let bound { claims["kubernetes.io"][bound.kind.claim] = bound.claim }
+        for case let object? in [bound, node] { claims["kubernetes.io"][object.kind.claim] = object.claim }
         let head: JSON = ["alg": .string(Self.algorithm), "kid": .string(key.identifier)]
         let signed = URLBase64.text(head.encoded) + "." + URLBase64.text(claims.encoded)
         do throws(CertificateError) {
@@ -120,9 +143,10 @@ final class AccountTokens: Sendable {
             let name = claims["sub"].stringValue, let account = ServiceAccountName(user: name),
             let uid = claims["kubernetes.io"]["serviceaccount"]["uid"].stringValue, !uid.isEmpty
         else { return nil }
-        let user = UserInfo(
+        var user = UserInfo(
             name: name, uid: uid, groups: account.groups + [UserInfo.authenticatedGroup],
             account: account, bound: BoundObject(claims: claims["kubernetes.io"]))
+        user.extra = BoundObject.extra(of: claims)
         let audiences = (claims["aud"].arrayValue ?? []).compactMap(\.stringValue)
         return Content(user: user, audiences: audiences, untilSeconds: end)
     }

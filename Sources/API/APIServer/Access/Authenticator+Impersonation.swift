@@ -37,6 +37,7 @@ extension Authenticator {
             let part = (try? QueryParameters.decoded(name)) ?? String(name)
             try await impersonate(
                 "userextras", part: part, group: "authentication.k8s.io", header.value, client)
+            user.extra[part] = .array((user.extra[part].arrayValue ?? []) + [.string(header.value)])
         }
         let own =
             name == UserInfo.anonymous.name

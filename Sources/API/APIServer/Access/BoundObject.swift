@@ -43,12 +43,21 @@ struct BoundObject: Sendable, Equatable {
         ]
     }
 
-    /// What TokenReview and SelfSubjectReview show in `extra`.
-    var extra: JSON? {
-        guard kind != .secret else { return nil }
+    /// What TokenReview and SelfSubjectReview show in `extra` for a token's claims.
+    static func extra(of claims: JSON) -> JSON {
         var extra: JSON = .emptyObject
-        extra["authentication.kubernetes.io/\(kind.claim)-name"] = [.string(name)]
-        extra["authentication.kubernetes.io/\(kind.claim)-uid"] = [.string(uid)]
+        func add(_ key: String, _ value: String?, prefix: String = "") {
+            guard let value, !value.isEmpty else { return }
+            extra["authentication.kubernetes.io/" + key] = [.string(prefix + value)]
+        }
+        add("credential-id", claims["jti"].stringValue, prefix: "JTI=")
+        for kind in [Kind.node, .pod] {
+            for field in ["name", "uid"] {
+                add(
+                    "\(kind.claim)-\(field)", claims["kubernetes.io"][kind.claim][field].stringValue
+                )
+            }
+        }
         return extra
     }
 
@@ -64,6 +73,24 @@ struct BoundObject: Sendable, Equatable {
 }
 
 extension TokenIssuer {
+    /// The node of a token's pod. The token only names it, and does not end with it.
+    func node(of bound: BoundObject?, in namespace: String) async throws(APIFailure) -> BoundObject?
+    {
+        func field(_ path: String, of kind: BoundObject.Kind, _ name: String)
+            async throws(APIFailure) -> String?
+        {
+            guard let keys = registry.contents.stored(kind.resource)?.keys,
+                let stored = try await store.object(keys.key(namespace: namespace, name: name))
+            else { return nil }
+            return StoredObject(stored.bytes)?.value(at: path).stringValue
+        }
+        guard let bound, bound.kind == .pod,
+            let name = try await field("spec.nodeName", of: .pod, bound.name)
+        else { return nil }
+        return BoundObject(
+            kind: .node, name: name, uid: try await field("metadata.uid", of: .node, name) ?? "")
+    }
+
     /// Looks up the `boundObjectRef` of a TokenRequest; nil if it has none.
     func boundObject(
         _ reference: JSON?, of account: ServiceAccountName

@@ -95,6 +95,7 @@ struct AdmissionHooks: Sendable {
             "groups": .array(call.user.groups.map(JSON.string)),
         ]
         if !call.user.uid.isEmpty { request.userInfo["uid"] = .string(call.user.uid) }
+        request.userInfo["extra"] = call.user.extra
         guard operation != .connect else { return request }
         let type: String =
             operation == .create ? "Create" : operation == .update ? "Update" : "Delete"

@@ -1,6 +1,7 @@
 internal import AdmissionControl
 internal import Primitives
 internal import ResourceModel
+internal import StoreModel
 
 /// The stage that changes an object before it is validated.
 struct MutatingAdmission: Sendable {
@@ -9,10 +10,13 @@ struct MutatingAdmission: Sendable {
     private static let accountKeys: RegistryKeys = RegistryKeys(
         group: "", resource: "serviceaccounts", isNamespaced: true)
 
-    /// LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
+    /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
     func mutated(
-        _ given: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
+        _ sent: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
     ) async throws(APIFailure) -> JSON {
+        let isNewIngress: Bool =
+            old == nil && call.kind.kind == "Ingress" && !call.resource.isCustom
+        let given: JSON = isNewIngress ? try await withDefaultClass(sent, call) : sent
         let webhooks: [Webhook] = external.hooks(for: call).mutating
         let isPod: Bool = call.isOfPods && call.address.subresource == nil
         guard isPod || !webhooks.isEmpty else { return given }
@@ -41,6 +45,31 @@ struct MutatingAdmission: Sendable {
         // Containers that a webhook has added get their defaults too.
         if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
         return request.object ?? given
+    }
+
+    /// Of several default classes the newest counts.
+    private func withDefaultClass(_ ingress: JSON, _ call: ResourceCall) async throws(APIFailure)
+        -> JSON
+    {
+        guard ingress["spec"].objectValue != nil, ingress["spec"]["ingressClassName"] == nil,
+            ingress["metadata"]["annotations"]["kubernetes.io/ingress.class"] == nil
+        else { return ingress }
+        var newest: (created: String, name: JSON?) = ("", nil)
+        try await call.store.forEachObject(
+            RegistryKeys(
+                group: "networking.k8s.io", resource: "ingressclasses", isNamespaced: false)
+        ) { found in
+            let metadata: JSON? = StoredObject(found.value)?.value(at: "metadata")
+            let created: String = metadata["creationTimestamp"].stringValue ?? ""
+            if metadata["annotations"]["ingressclass.kubernetes.io/is-default-class"] == "true",
+                created > newest.created
+            {
+                newest = (created, metadata["name"])
+            }
+        }
+        var result: JSON = ingress
+        result["spec"]["ingressClassName"] = newest.name
+        return result
     }
 
     private func mutatePod(

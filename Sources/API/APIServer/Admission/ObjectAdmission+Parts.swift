@@ -21,7 +21,11 @@ extension ObjectAdmission.Part {
             }
             if resource.isSigningRequests { Self.keepDecision(of: old, in: &whole) }
         case .finalizers: whole["spec"]["finalizers"] = given["spec"]["finalizers"]
-        case .approval: whole["status"]["conditions"] = given["status"]["conditions"]
+        case .approval:
+            whole["status"]["conditions"] = given["status"]["conditions"]
+            for field in resource.metadataWithStatus {
+                whole["metadata"][field] = given["metadata"][field]
+            }
         case .ephemeralContainers:
             whole["spec"]["ephemeralContainers"] = given["spec"]["ephemeralContainers"]
         case .resize:
@@ -59,14 +63,6 @@ extension ObjectAdmission.Part {
         case .approval: SubresourceChecks.approval(object, old: old)
         case .ephemeralContainers: SubresourceChecks.ephemeralContainers(object, old: old)
         case .resize: SubresourceChecks.resize(object, old: old)
-        }
-    }
-
-    var warnings: [String] {
-        switch self {
-        case .main, .status, .finalizers, .approval: []
-        case .ephemeralContainers: ["Keelson stores ephemeral containers but does not run them"]
-        case .resize: ["Keelson stores the new resources but does not resize running containers"]
         }
     }
 }

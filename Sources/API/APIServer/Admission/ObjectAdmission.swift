@@ -42,7 +42,6 @@ enum ObjectAdmission {
             metadataErrors(of: object, resource) + ObjectMetadata.errors(of: object, old: old)
             + (custom?.errors ?? (usesRules ? resource.rules.validate(object) : []))
             + ownErrors(of: object, old: old, kind, part)
-        warnings?.add(part.warnings)
         guard errors.isEmpty else {
             throw .invalid(kind, object["metadata"]["name"].stringValue ?? "", errors)
         }

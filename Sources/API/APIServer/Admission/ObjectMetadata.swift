@@ -109,7 +109,12 @@ enum ObjectMetadata {
             for name in apart { rest[name] = nil }
             // A Deployment's annotations are copied to its ReplicaSet.
             if kind.kind == "Deployment", kind.group == "apps" {
-                rest["annotations"] = object["metadata"]["annotations"]
+                rest["annotations"] = object["metadata"]["annotations"] ?? .emptyObject
+                // Its controller's own note, which Kubernetes' writes with the status.
+                rest["annotations"]?["deployment.kubernetes.io/revision"] = nil
+            } else if kind.kind == "Pod", kind.group.isEmpty {
+                // Being bound is no change of what its author wants.
+                rest["spec"]?["nodeName"] = nil
             } else if kind.group == "discovery.k8s.io" {
                 // An EndpointSlice's labels name its Service.
                 rest["labels"] = object["metadata"]["labels"]

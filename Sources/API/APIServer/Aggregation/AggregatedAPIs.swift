@@ -27,7 +27,9 @@ struct AggregatedAPIs: Sendable {
 
     /// Proxies a request that is authorized already.
     /// - Returns: false if it is not for an aggregated API.
-    func proxy(_ exchange: Exchange, for user: UserInfo) async throws(APIFailure) -> Bool {
+    func proxy(_ exchange: Exchange, for user: UserInfo, through connections: PodConnections)
+        async throws(APIFailure) -> Bool
+    {
         let request: HTTPRequest = exchange.request
         let path: [String] = request.segments
         guard path.count >= 3, path[0] == "apis",
@@ -35,10 +37,7 @@ struct AggregatedAPIs: Sendable {
             Self.isRemote(service),
             service["spec"]["group"] == .string(path[1])
         else { return false }
-        guard request.header("upgrade") == nil else {
-            throw APIFailure(
-                501, .unknown, "connection upgrades are not proxied to aggregated API servers")
-        }
+
         // The other server must see the path and the user that were authorized.
         let hasOddName: Bool = ([user.name] + user.groups).contains {
             $0.hasPrefix(" ") || $0.hasSuffix(" ") || $0.utf8.contains { $0 < 0x20 || $0 == 0x7F }
@@ -59,6 +58,10 @@ struct AggregatedAPIs: Sendable {
                 HTTPHeader($0, $1)
             },
             body: ["GET", "HEAD"].contains(request.method) ? nil : request.body)
+        if request.header("upgrade") != nil {
+            try await tunnel(exchange, to: service, path: outgoing.address, as: user, connections)
+            return true
+        }
         let isEndless: Bool =
             request.query["watch"] != nil || request.query["follow"] != nil
             || path.contains("watch")

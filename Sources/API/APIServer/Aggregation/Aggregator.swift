@@ -1,3 +1,4 @@
+internal import Primitives
 internal import ResourceModel
 internal import Synchronization
 
@@ -14,6 +15,8 @@ final class Aggregator: Sendable {
     let credentials: Mutex<Credentials?> = Mutex(nil)
     /// The APIResourceList of each available APIService, by its name.
     let resourceLists: Mutex<[String: JSON]> = Mutex([:])
+    /// OpenAPI documents by the uid of their APIService and their path, with the time of the fetch.
+    let documents: Mutex<[String: (bytes: Bytes?, seconds: Int64)]> = Mutex([:])
 
     /// Adds the aggregated groups to `/apis`, in its plain or its aggregated form; also
     /// metrics.k8s.io, which this server answers itself unless an APIService takes it over.

@@ -1,5 +1,6 @@
 internal import Primitives
 internal import ResourceModel
+internal import ServiceModel
 internal import StoreModel
 internal import Synchronization
 
@@ -15,6 +16,8 @@ final class ClusterState: Sendable {
         var checkIns: [String: CheckIn] = [:]
         /// The agents that know this server only by an address that it had before.
         var strandedAgents: [String] = []
+        /// The other API servers that respond, on the same port.
+        var otherServers: [IPv4Address] = []
     }
 
     struct CheckIn: Sendable {

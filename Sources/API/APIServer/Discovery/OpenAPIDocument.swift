@@ -22,14 +22,18 @@ struct OpenAPIDocument: Sendable {
             "paths": .object(paths), "components": ["schemas": .object(schemas.components)],
         ]
         bytes = document.encoded
+        hash = Self.hash(of: bytes)
+    }
+
+    static func hash(of bytes: Bytes) -> String {
         let digits = Array("0123456789ABCDEF")
-        hash = String(
+        return String(
             Digest.sha256(bytes).prefix(16).flatMap {
                 [digits[Int($0 >> 4)], digits[Int($0 & 15)]]
             })
     }
 
-    private static func add(
+    static func add(
         _ resource: ServedResource, item: String, list: String, to paths: inout JSONObject
     ) {
         let kind = resource.kind

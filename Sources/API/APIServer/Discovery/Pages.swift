@@ -13,6 +13,8 @@ struct Pages: Sendable {
     let surroundings: Surroundings
     let aggregation: AggregatedAPIs
     let cluster: ClusterService
+    let accounts: AccountTokens
+    let swagger: SwaggerCache = SwaggerCache()
 
     /// Answers a page.
     func page(_ request: HTTPRequest) async throws(APIFailure) -> Answer {
@@ -33,9 +35,13 @@ struct Pages: Sendable {
         case "api": return try discovery(request, isCore: true)
         case "apis": return try discovery(request, isCore: false)
         case "openapi" where path.count == 2 && path[1] == "v2":
-            return Self.emptyOpenAPI(request)
+            return await openAPIV2(request)
         case "openapi" where path.count >= 2 && path[1] == "v3":
-            return try openAPI(Array(path.dropFirst(2)))
+            return try await openAPIV3(Array(path.dropFirst(2)))
+        case ".well-known" where path == [".well-known", "openid-configuration"]:
+            return Answer(body: AccountTokens.configuration.encoded)
+        case "openid" where path == ["openid", "v1", "jwks"]:
+            return Answer(contentType: "application/jwk-set+json", body: try accounts.keySet().encoded)
         case nil: return Answer(body: Self.pathList.encoded)
         default: throw .pageNotFound
         }
@@ -43,8 +49,8 @@ struct Pages: Sendable {
 
     private static let pathList: JSON = [
         "paths": [
-            "/api", "/apis", "/healthz", "/livez", "/metrics", "/openapi/v2", "/openapi/v3",
-            "/readyz", "/version",
+            "/.well-known/openid-configuration", "/api", "/apis", "/healthz", "/livez", "/metrics",
+            "/openapi/v2", "/openapi/v3", "/openid/v1/jwks", "/readyz", "/version",
         ]
     ]
 
@@ -108,49 +114,5 @@ struct Pages: Sendable {
         var list = documents.groupList
         aggregation.aggregator.extend(&list, with: aggregation.remoteAPIServices)
         return list
-    }
-
-    /// The older form, without definitions: a client that wants to check an object by itself finds
-    /// nothing to check it by and leaves that to the server.
-    private static func emptyOpenAPI(_ request: HTTPRequest) -> Answer {
-        guard request.header("accept")?.contains("proto-openapi.spec.v2") == true else {
-            let document: JSON = [
-                "swagger": "2.0", "info": ["title": "Keelson", "version": "v1"], "paths": [:],
-            ]
-            return Answer(body: document.encoded)
-        }
-        // openapi.v2.Document{swagger=1}
-        return Answer(
-            contentType: "application/com.github.proto-openapi.spec.v2.v1.0+protobuf",
-            body: [0x0A, 3] + Bytes("2.0".utf8))
-    }
-
-    /// The index, or the document of a group and version.
-    private func openAPI(_ path: [String]) throws(APIFailure) -> Answer {
-        if path.isEmpty {
-            var paths = JSONObject()
-            for group in registry.contents.groups {
-                for version in group.versions {
-                    let place =
-                        group.name.isEmpty ? "api/\(version)" : "apis/\(group.name)/\(version)"
-                    guard let document = registry.document(group: group.name, version: version)
-                    else { continue }
-                    paths[place] = [
-                        "serverRelativeURL": .string(
-                            "/openapi/v3/\(place)?hash=\(document.hash)")
-                    ]
-                }
-            }
-            let index: JSON = ["paths": .object(paths)]
-            return Answer(body: index.encoded)
-        }
-        let isCore = path[0] == "api"
-        guard path.count == (isCore ? 2 : 3), isCore || path[0] == "apis",
-            let document = registry.document(
-                group: isCore ? "" : path[1], version: path[path.count - 1])
-        else { throw .pageNotFound }
-        return Answer(
-            headers: [("etag", "\"\(document.hash)\""), ("vary", "Accept")],
-            body: document.bytes)
     }
 }

@@ -36,6 +36,22 @@ struct HTTPRequest: Sendable {
         query = try QueryParameters(head.query)
         headers = head.headers
         self.peerCertificate = peerCertificate
+        if method == "GET" { try readWatchPath() }
+    }
+
+    /// Turns the older form `/api/v1/watch/RESOURCE[/NAME]` into a list with `watch=true`.
+    private mutating func readWatchPath() throws(MalformedTarget) {
+        let place: Int = segments.first == "api" ? 2 : 3
+        guard segments.count > place + 1, segments[place] == "watch" else { return }
+        var plain: [String] = segments
+        plain.remove(at: place)
+        guard case .resource(let address) = ResourcePath(plain), address.subresource == nil else { return }
+        segments = address.name == nil ? plain : plain.dropLast()
+        query.set("watch", "true")
+        guard let name = address.name else { return }
+        // As a selector's value it would say more.
+        guard !name.utf8.contains(where: ",=\\".utf8.contains) else { throw MalformedTarget() }
+        query.set("fieldSelector", "metadata.name=" + name)
     }
 
     /// The path as it is written in messages.

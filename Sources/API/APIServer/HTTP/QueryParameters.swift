@@ -26,6 +26,10 @@ struct QueryParameters: Sendable, Equatable {
     /// The first value under a name.
     subscript(name: String) -> String? { pairs.first { $0.name == name }?.value }
 
+    mutating func set(_ name: String, _ value: String) {
+        pairs = pairs.filter { $0.name != name } + [(name, value)]
+    }
+
     /// All values under a name.
     func all(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
 

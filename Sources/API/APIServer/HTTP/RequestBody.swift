@@ -44,6 +44,11 @@ struct RequestBody: Sendable {
             if documents.count == 1 { return documents[0].value }
             if documents.isEmpty { return .null }
         } catch {
+            if case .duplicateKey(let key, let line, _) = error.problem {
+                throw .badRequest(
+                    "error converting YAML to JSON: line \(error.line): key \(GoText.quoted(key)) "
+                        + "already set in map, at line \(line)")
+            }
             throw .badRequest("error converting YAML to JSON: \(error)")
         }
         throw .badRequest("the body must be one document")

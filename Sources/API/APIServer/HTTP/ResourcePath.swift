@@ -64,6 +64,7 @@ struct ResourceAddress: Sendable, Equatable {
     func verb(method: String, isWatch: Bool) -> String? {
         switch method {
         case "GET", "HEAD": name != nil ? "get" : isWatch ? "watch" : "list"
+        case "OPTIONS" where isOfProxy: "get"
         case "POST": "create"
         case "PUT": "update"
         case "PATCH": "patch"

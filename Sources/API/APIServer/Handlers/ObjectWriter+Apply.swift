@@ -13,7 +13,7 @@ extension ObjectWriter {
                 "PatchOptions", [.required("fieldManager", "is required for apply patch")])
         }
         let view = try encoder.view(call)
-        let given = try decoder.object(of: call, options)
+        let given = try self.configuration(call, options)
         let name = given.object["metadata"]["name"].stringValue ?? ""
         guard name == call.name else {
             throw .badRequest(
@@ -37,6 +37,24 @@ extension ObjectWriter {
         return Answer(
             status: isNew ? 201 : 200, headers: given.warningHeaders,
             body: view.bytes(of: object) + [UInt8(ascii: "\n")])
+    }
+
+    /// The body of an apply. Its unknown fields are refused in the words that clients look for.
+    private func configuration(_ call: ResourceCall, _ options: WriteOptions) throws(APIFailure)
+        -> RequestDecoder.GivenObject
+    {
+        do {
+            return try decoder.object(of: call, options)
+        } catch {
+            let unknown = (error.details?.causes ?? []).filter { $0.message.hasPrefix("unknown field") }
+            guard !unknown.isEmpty else { throw error }
+            var failure: APIFailure = error
+            failure.message =
+                "failed to create typed patch object (\(call.address.namespace ?? "")/\(call.name); "
+                + "\(call.kind.apiVersion), Kind=\(call.kind.kind)): "
+                + unknown.map { ".\($0.field): field not declared in schema" }.joined(separator: "; ")
+            throw failure
+        }
     }
 
     /// What a configuration says of the part that is written. The rest, as in what was read and is

@@ -13,6 +13,9 @@ struct Reviews: Sendable {
 
     /// Answers a question.
     func review(_ call: ResourceCall) async throws(APIFailure) -> Answer {
+        guard case .object? = Negotiation(call.request.header("accept")).form(includeObject: .none) else {
+            throw .notAcceptable(["application/json"])
+        }
         let options = try WriteOptions(call.request, type: "CreateOptions")
         var object = try decoder.object(of: call, options).object
         switch call.kind.kind {
@@ -60,7 +63,7 @@ struct Reviews: Sendable {
         var info: JSON = ["username": .string(user.name)]
         if !user.uid.isEmpty { info["uid"] = .string(user.uid) }
         info["groups"] = .array(user.groups.map { .string($0) })
-        if let extra = user.bound?.extra ?? user.extra { info["extra"] = extra }
+        if let extra = user.extra { info["extra"] = extra }
         return info
     }
 

@@ -64,7 +64,7 @@ struct TokenIssuer: Sendable {
             given["spec"]["boundObjectRef"], of: account)
         let token = try accounts.token(
             of: account, uid: Self.uid(of: object), for: audiences, until: end,
-            id: surroundings.uid(), boundTo: bound)
+            id: surroundings.uid(), boundTo: bound, onNode: try await node(of: bound, in: account.namespace))
         let answer: JSON = [
             "kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1",
             "metadata": [

@@ -108,7 +108,8 @@ final class APIService: Sendable {
             settledNetwork: settledNetwork, surroundings: surroundings, log: log)
         pages = Pages(
             limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,
-            store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster)
+            store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster,
+            accounts: accounts)
         connections = PodConnections(
             store: store, facts: facts, loop: loop, podStreams: podStreams,
             settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log
@@ -181,12 +182,12 @@ final class APIService: Sendable {
                 return .answer(answer)
             }
             try await access.authorizer.require(attributes, user)
-            if try await aggregation.proxy(exchange, for: user) { return .stream }
+            if try await aggregation.proxy(exchange, for: user, through: connections) { return .stream }
             return .answer(try await pages.page(request))
         }
         try await access.authorize(attributes, user, request)
         entry?.authorized()
-        if try await aggregation.proxy(exchange, for: user) { return .stream }
+        if try await aggregation.proxy(exchange, for: user, through: connections) { return .stream }
         return try await outcome(at: address, attributes.verb, exchange, user)
     }
 

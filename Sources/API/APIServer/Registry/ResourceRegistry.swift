@@ -112,6 +112,9 @@ final class ResourceRegistry: Sendable {
     /// What is served now.
     var contents: RegistryContents { state.withLock { $0.contents } }
 
+    /// Grows with each change of `contents`.
+    var generation: Int { state.withLock { $0.generation } }
+
     /// The resource of the definitions, if it is served.
     var definitions: ServedResource? {
         builtIn.first { $0.isDefinition }

@@ -89,6 +89,7 @@ package struct APIServerNode: Sendable {
                 server.host = IPv4Address(settings.host) ?? .localhost
                 server.port = UInt16(clamping: port)
                 server.caCertificate = cluster.way.authority
+                server.otherServers = { [weak cluster] in cluster?.changing.withLock { $0.otherServers } ?? [] }
                 let local: LocalTransport = LocalTransport(
                     connection: connection, token: localToken, server: server)
                 cluster.changing.withLock { $0.transport = local }

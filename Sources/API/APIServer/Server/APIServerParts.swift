@@ -93,6 +93,7 @@ struct APIServerParts: Sendable {
             if let way { group.addTask { await service.connections.announce(way) } }
             group.addTask { await service.cluster.maintainCluster() }
             group.addTask { await service.cluster.followAddress() }
+            group.addTask { await service.cluster.probeOtherServers() }
             if !isComplete { group.addTask { await service.bootstrap.keepPreparingDefaults() } }
             let compaction = HistoryCompaction(
                 client: service.store.client, clock: service.surroundings.clock, log: service.log)

@@ -9,5 +9,8 @@ package struct ServerPresence: Sendable {
     /// The CA that signed the serving certificate, in PEM.
     package var caCertificate: String = ""
 
+    /// The other API servers that respond, on the same port.
+    package var otherServers: @Sendable () -> [IPv4Address] = { [] }
+
     package init() {}
 }

@@ -86,13 +86,36 @@ struct ObjectCommitter: Sendable {
         _ stored: VersionedObject, _ object: JSON, old: JSON?, to key: Bytes, _ call: ResourceCall,
         given conditions: [Compare], isDryRun: Bool
     ) async throws(APIFailure) -> ObjectStore.Outcome? {
+        guard old == nil, !isDryRun, call.isOfPods,
+            var claim = SlotClaim(object, at: key, in: call.address.namespace ?? "")
+        else {
+            return try await commit(
+                stored, object, old: old, to: key, call, given: conditions, with: [],
+                isDryRun: isDryRun)
+        }
+        for _ in 0..<ObjectStore.attemptsMax {
+            let outcome: ObjectStore.Outcome? = try await commit(
+                stored, object, old: nil, to: key, call, given: conditions + [claim.condition],
+                with: [claim.write(lease: try await eventLeases.lease())], isDryRun: false)
+            guard case .changed(.none)? = outcome, try await claim.refresh(store, call.kind) else {
+                return outcome
+            }
+        }
+        throw .busy
+    }
+
+    private func commit(
+        _ stored: VersionedObject, _ object: JSON, old: JSON?, to key: Bytes, _ call: ResourceCall,
+        given conditions: [Compare], with more: [TransactionOperation], isDryRun: Bool
+    ) async throws(APIFailure) -> ObjectStore.Outcome? {
         let lease: LeaseID = isDryRun ? .zero : try await lease(for: call.resource)
         guard let namespace = call.address.namespace, call.address.subresource != "status",
             admission.hasQuotas(in: namespace)
         else {
             if isDryRun { return nil }
             return try await call.store.write(
-                stored, to: key, expecting: stored.revision, lease: lease, given: conditions)
+                stored, to: key, expecting: stored.revision, lease: lease, given: conditions,
+                with: more)
         }
         let request: AdmissionRequest = call.bareRequest(
             old == nil ? .create : .update, object, old: old)
@@ -105,9 +128,10 @@ struct ObjectCommitter: Sendable {
                 stored, to: key, expecting: stored.revision, lease: lease,
                 given: conditions
                     + charged.map { Compare(KeyRange(key: $0.key), .equal, .mod($0.revision)) },
-                with: charged.map {
-                    .put(PutRequest(key: $0.key, value: VersionedObject($0.quota.json).bytes))
-                })
+                with: more
+                    + charged.map {
+                        .put(PutRequest(key: $0.key, value: VersionedObject($0.quota.json).bytes))
+                    })
             guard case .changed(let now) = outcome else {
                 if frees { admission.recount(in: namespace) }
                 return outcome

@@ -55,8 +55,8 @@ extension ObjectView {
         }
         let parsed = parsed(object)
         let nowSeconds = now()
-        let name = parsed["metadata"]["name"] ?? ""
-        var row: JSON = ["cells": .array([name] + kind.columns.map { $0.cell(parsed, nowSeconds) })]
+        let name: [JSON] = placesName ? [] : [parsed["metadata"]["name"] ?? ""]
+        var row: JSON = ["cells": .array(name + kind.columns.map { $0.cell(parsed, nowSeconds) })]
         switch includes {
         case .none: break
         case .metadata: row["object"] = Self.partial(parsed, version)
@@ -91,15 +91,21 @@ extension ObjectView {
         return Bytes(head.encoded.dropLast()) + Bytes(",\"rows\":[".utf8)
     }
 
+    /// Whether a built-in kind has its own column for the name.
+    private var placesName: Bool {
+        kind.traits.strategyCoversSchema && kind.columns.contains { $0.name == "Name" }
+    }
+
     private var columnDefinitions: [JSON] {
         let name: JSON = [
             "name": "Name", "type": "string", "format": "name",
             "description": "Name must be unique within a namespace.", "priority": 0,
         ]
-        return [name]
+        return (placesName ? [] : [name])
             + kind.columns.map { column in
                 [
-                    "name": .string(column.name), "type": .string(column.type), "format": "",
+                    "name": .string(column.name), "type": .string(column.type),
+                    "format": placesName && column.name == "Name" ? "name" : "",
                     "description": .string(column.summary),
                     "priority": .integer(Int64(column.priority)),
                 ]

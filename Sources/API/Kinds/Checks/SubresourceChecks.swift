@@ -67,6 +67,24 @@ package enum SubresourceChecks {
                     "spec", .string(old.qosClass),
                     "Pod QOS Class may not change as a result of resizing")
             }
+            for list in ["containers", "initContainers"] {
+                for (index, (new, before)) in zip(pod["spec"][list].list, old["spec"][list].list)
+                    .enumerated()
+                {
+                    let path: String = "spec.\(list)[\(index)]"
+                    if list == "initContainers", new["restartPolicy"] != "Always", new != before {
+                        findings.forbidden(
+                            path, "resources for non-sidecar init containers are immutable")
+                    }
+                    for field in ["requests", "limits"]
+                    where before["resources"][field].entries.contains(where: {
+                        new["resources"][field][$0.name] == nil
+                    }) {
+                        findings.forbidden(
+                            "\(path).resources.\(field)", "resource \(field) cannot be removed")
+                    }
+                }
+            }
             for list in ["containers", "initContainers"]
             where pod["spec"][list].list.map(fixed) != old["spec"][list].list.map(fixed) {
                 findings.forbidden("spec", "only cpu and memory resources are mutable")

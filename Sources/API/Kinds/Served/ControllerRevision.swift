@@ -15,7 +15,7 @@ extension KindDefinition {
                     (owner["kind"].stringValue ?? "").lowercased(), group: version?.group ?? "")
                 return "\(kind)/\(owner["name"].stringValue ?? "")"
             },
-            .number("Revision", at: "revision", "The revision number."),
+            .number("Revision", type: "string", at: "revision", "The revision number."),
             .age,
         ],
         strategy: Strategy(

@@ -81,7 +81,7 @@ extension Column {
             Column("First Seen", priority: 1, "Time since the first occurrence.") { event, now in
                 .string(firstTime(event).age(at: now))
             },
-            Column("Count", type: "integer", priority: 1, "Number of occurrences.") { event, _ in
+            Column("Count", priority: 1, "Number of occurrences.") { event, _ in
                 let series = event.value(at: "series.count").integerValue
                 return .integer(series ?? max(1, event[count].integerValue ?? 0))
             },

@@ -94,7 +94,10 @@ extension KindDefinition {
                     + (object["status"]["certificate"].isUnset ? "" : ",Issued")
             },
         ],
-        strategy: Strategy(prepareForUpdate: { $0["spec"] = $1["spec"] }, nameIsPathSegment: true))
+        strategy: Strategy(
+            prepareForUpdate: { $0["spec"] = $1["spec"] },
+            selectableFields: { [("spec.signerName", $0["spec"]["signerName"].string)] },
+            nameIsPathSegment: true))
 
     static let flowSchema: KindDefinition = KindDefinition(
         "flowcontrol.v1.FlowSchema",
@@ -108,6 +111,12 @@ extension KindDefinition {
                 "DistinguisherMethod", at: "spec.distinguisherMethod.type", absent: "<none>",
                 "How requests are divided into flows."),
             .age,
+            .shown("MissingPL", "Whether its priority level is missing.") { object in
+                let found: JSON? = object["status"]["conditions"].list.first {
+                    $0["type"] == "Dangling"
+                }
+                return found["status"].stringValue ?? "?"
+            },
         ])
 
     static let priorityLevelConfiguration: KindDefinition = KindDefinition(

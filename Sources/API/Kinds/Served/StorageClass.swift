@@ -18,8 +18,8 @@ extension KindDefinition {
             .text(
                 "VolumeBindingMode", at: "volumeBindingMode", absent: "Immediate",
                 "The volume binding mode."),
-            .shown("AllowVolumeExpansion", "Whether volumes can be expanded.") { object in
-                object["allowVolumeExpansion"] == true ? "true" : "false"
+            Column("AllowVolumeExpansion", "Whether volumes can be expanded.") { object, _ in
+                .bool(object["allowVolumeExpansion"] == true)
             },
             .age,
         ],

@@ -96,6 +96,24 @@ package final class TLSContext: @unchecked Sendable {
         unsafe SSL_CTX_set_verify(pointer, SSL_VERIFY_PEER, nil)
     }
 
+    /// Presents a certificate and its key, both in PEM; only before the context is used.
+    func present(certificate: Bytes, key: Bytes) throws(TLSFileError) {
+        defer { ERR_clear_error() }
+        let isUsed: Bool = unsafe (certificate + [0x0A] + key).withUnsafeBytes { text in
+            let source = unsafe BIO_new_mem_buf(text.baseAddress, Int32(clamping: text.count))
+            let leaf = unsafe PEM_read_bio_X509(source, nil, nil, nil)
+            let secret = unsafe PEM_read_bio_PrivateKey(source, nil, nil, nil)
+            defer {
+                unsafe X509_free(leaf)
+                unsafe EVP_PKEY_free(secret)
+                unsafe BIO_free(source)
+            }
+            return unsafe SSL_CTX_use_certificate(pointer, leaf) == 1
+                && SSL_CTX_use_PrivateKey(pointer, secret) == 1
+        }
+        guard isUsed else { throw TLSFileError(path: "client certificate", problem: "is invalid") }
+    }
+
     private init(isServer: Bool, _ protocols: [String]) {
         invariant(CryptoLibrary.isReady, "OpenSSL cannot start")
         guard let pointer = unsafe SSL_CTX_new(isServer ? TLS_server_method() : TLS_client_method())

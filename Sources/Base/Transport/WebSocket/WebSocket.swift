@@ -6,6 +6,10 @@ package import Primitives
 package struct WebSocket: Sendable {
     private let loop: any EventLoop
     private let connection: NIOLoopBound<WebSocketConnection>
+    /// Empty if the client offered none.
+    package let subprotocol: String
+    /// False if the upgrade was to another protocol.
+    package let isFramed: Bool
 
     /// How often a client that is held up is shown that the server lives.
     package static let heartbeat = TimeAmount.seconds(20)
@@ -17,6 +21,7 @@ package struct WebSocket: Sendable {
         heartbeat: TimeAmount = WebSocket.heartbeat
     ) {
         self.loop = loop
+        (subprotocol, isFramed) = (handshake.subprotocol, handshake.isFramed)
         connection = NIOLoopBound(
             WebSocketConnection(stream, handshake, loop: loop, heartbeat: heartbeat),
             eventLoop: loop)
@@ -33,9 +38,9 @@ package struct WebSocket: Sendable {
     /// Sends a message and waits until there is room for more.
     /// - Throws: `WebSocketGone` if there is nobody to hear it; or if the task is cancelled: the
     ///   socket can only be closed then.
-    package func send(_ message: Bytes) async throws {
+    package func send(_ message: Bytes, isText: Bool = false) async throws {
         try await giveUpIfCancelled {
-            try await loop.flatSubmit { connection.value.send(message) }.get()
+            try await loop.flatSubmit { connection.value.send(message, isText: isText) }.get()
         }
     }
 

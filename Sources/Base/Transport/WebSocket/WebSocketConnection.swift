@@ -36,6 +36,7 @@ final class WebSocketConnection: StreamReceiver {
 
     private let stream: HTTPStream
     private let loop: any EventLoop
+    private let isFramed: Bool
     private var decoder = WebSocketDecoder()
     private var state = State.open
     private var waiting = CircularBuffer<WebSocketPiece>()
@@ -56,11 +57,12 @@ final class WebSocketConnection: StreamReceiver {
     ) {
         self.stream = stream
         self.loop = loop
+        isFramed = handshake.isFramed
         ended = loop.makePromise()
         spoken = loop.makePromise()
         stream.receiver = self
         stream.start(status: 101, headers: handshake.headers)
-        beat(every: heartbeat)
+        if isFramed { beat(every: heartbeat) }
     }
 
     /// Done when the client has gone, or nothing more is said to it.
@@ -69,7 +71,7 @@ final class WebSocketConnection: StreamReceiver {
     /// Asks for a sign of life; done when the client has ever said anything, or has gone, or was
     /// given up.
     func firstSign() -> EventLoopFuture<Void> {
-        if state == .open { stream.send(WebSocketFrame.bytes(.ping, [])) }
+        if state == .open, isFramed { stream.send(WebSocketFrame.bytes(.ping, [])) }
         return spoken.futureResult
     }
 
@@ -88,10 +90,10 @@ final class WebSocketConnection: StreamReceiver {
     }
 
     /// Sends a message; done once there is room for more. Fails when the client has gone.
-    func send(_ message: Bytes) -> EventLoopFuture<Void> {
+    func send(_ message: Bytes, isText: Bool = false) -> EventLoopFuture<Void> {
         if isGivenUp { return loop.makeFailedFuture(CancellationError()) }
         guard state == .open else { return loop.makeFailedFuture(WebSocketGone()) }
-        stream.send(WebSocketFrame.bytes(.binary, message))
+        stream.send(isFramed ? WebSocketFrame.bytes(isText ? .text : .binary, message) : message)
         // A write that fails ends the stream at once: nobody would tell of room.
         if stream.isGone { return loop.makeFailedFuture(WebSocketGone()) }
         if stream.isWritable { return loop.makeSucceededVoidFuture() }
@@ -103,7 +105,7 @@ final class WebSocketConnection: StreamReceiver {
     /// Says that nothing more will be said, and hangs up when the client knows.
     func close(_ code: WebSocketCloseCode) {
         guard state == .open else { return }
-        stream.send(WebSocketFrame.close(code.rawValue))
+        if isFramed { stream.send(WebSocketFrame.close(code.rawValue)) }
         state = .closing
         settle()
         stream.setReading(true)
@@ -125,7 +127,9 @@ final class WebSocketConnection: StreamReceiver {
     func received(_ bytes: UnsafeRawBufferPointer) {
         guard state != .closed else { return }
         do throws(WebSocketFailure) {
-            for event in try decoder.take(unsafe Bytes(bytes)[...]) { take(event) }
+            let copy: Bytes = unsafe Bytes(bytes)
+            let events = isFramed ? try decoder.take(copy[...]) : [.data(copy, begins: true, ends: true)]
+            for event in events { take(event) }
         } catch {
             if state == .open {
                 stream.send(WebSocketFrame.close(WebSocketCloseCode.protocolError.rawValue))

@@ -57,6 +57,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path.startswith("/apis/"):
+            return self.reply({"type": self.headers["Content-Type"]})
         request = review.pop("request")
         action = self.path[1:].partition("?")[0]
         if action == "reviews":
@@ -65,6 +67,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.reply({**review, "response": {"uid": request["uid"], **respond(action, request)}})
 
     def do_GET(self):
+        if self.path == "/openapi/v2":
+            return self.reply({"definitions": {"Thing": {"type": "object"}}})
+        if self.headers["Upgrade"]:
+            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
+            users = self.headers.get_all("X-Remote-User")
+            self.wfile.write(f"{users} ".encode() + self.rfile.readline())
+            self.close_connection = True
+            return None
         if self.path == "/apis/extra.example.com/v1":
             things = {"name": "things", "kind": "Thing", "namespaced": False, "verbs": ["list"]}
             return self.reply({"kind": "APIResourceList", "resources": [things]})

@@ -1,0 +1,38 @@
+internal import Primitives
+internal import ResourceModel
+internal import Transport
+
+extension AggregatedAPIs {
+    /// Relays a request for an upgrade, such as a virtual machine's console.
+    /// - Parameter path: with its query.
+    func tunnel(
+        _ exchange: Exchange, to service: JSON, path: String, as user: UserInfo,
+        _ connections: PodConnections
+    ) async throws(APIFailure) {
+        let spec: JSON = service["spec"] ?? .emptyObject
+        let endpoint: WebhookClient.Endpoint
+        do {
+            endpoint = try await webhooks.endpoint(of: spec)
+        } catch {
+            throw .serviceUnavailable("error trying to reach service: \(error)")
+        }
+        let address: String = String(endpoint.origin.dropFirst("https://".count))
+        let credentials: Aggregator.Credentials = try await proxyCredentials()
+        var trust: RequestRelay.MutualTLS = RequestRelay.MutualTLS(
+            certificate: Bytes(credentials.certificate.utf8), key: Bytes(credentials.key.utf8))
+        trust.serverName = endpoint.serverName
+        trust.authorities = WebhookClient.identity(spec).authorities
+        trust.skipsVerification = spec["insecureSkipTLSVerify"] == true
+        var target: RequestRelay.Target = NodeWay(address: address, authority: "", token: "").target
+        (target.path, target.mutualTLS) = (path, trust)
+        target.backend = RequestRelay.Backend(usesTLS: true, body: [], location: { $0 })
+        // The other server believes whatever X-Remote-* says.
+        var headers: [(name: String, value: String)] = PodConnections.relayedHeaders(
+            of: exchange.request
+        ).filter { !$0.name.hasPrefix("x-remote-") }
+        headers += [("host", address), ("content-length", "0"), ("x-remote-user", user.name)]
+        headers += user.groups.map { ("x-remote-group", $0) }
+        try await connections.relay(
+            exchange, to: target, headers: headers, failure: "error trying to reach service")
+    }
+}

@@ -1,0 +1,16 @@
+/// A controller's pod fills a numbered place of its owner, and the API server lets only one pod at
+/// a time have it. So a controller that plans from a stale cache creates no duplicate, though each
+/// pod has a new name (docs/decisions/0008).
+package enum PodSlot {
+    package static let annotation: String = "keelson.dev/slot"
+
+    /// Tells a pod's slot from all others of its namespace; nil if it has none.
+    package static func identity(of metadata: JSON?) -> String? {
+        guard let slot = metadata["annotations"][annotation].stringValue,
+            let owner = metadata["ownerReferences"].arrayValue?.first(where: {
+                $0["controller"] == true
+            })
+        else { return nil }
+        return "\(owner["uid"].stringValue ?? "")/\(slot)"
+    }
+}
