@@ -45,8 +45,10 @@ struct ControlPlane: Sendable {
         let network: ServiceAgentSettings = machine.network.agentSettings(
             server, isRemote: !machine.roles.contains(.api), nodeName: machine.nodeName,
             nodeDirectory: nodeFolder, address: address)
+        var cluster: ClusterFacts = ClusterFacts(network)
+        cluster.otherServers = server.otherServers
         var controllers = ControllerService(
-            transport, instance: machine.instance, cluster: ClusterFacts(network), isAlone: isAlone,
+            transport, instance: machine.instance, cluster: cluster, isAlone: isAlone,
             clockwork: Self.clockwork, log: log)
         controllers.addedPlanners = [ModelDeploymentPlanner(), ModelPlanner()]
         controllers.addedKinds = ModelAPI.kinds

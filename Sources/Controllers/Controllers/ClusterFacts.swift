@@ -9,6 +9,8 @@ package struct ClusterFacts: Sendable {
     /// Where this process serves the API, which may change at any time.
     let apiAddress: @Sendable () -> IPv4Address
     let apiPort: UInt16
+    /// The other API servers that respond, on the same port.
+    package var otherServers: @Sendable () -> [IPv4Address] = { [] }
 
     package init(
         network: ClusterNetwork, apiAddress: @escaping @Sendable () -> IPv4Address, apiPort: UInt16

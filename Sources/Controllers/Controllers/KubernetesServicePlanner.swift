@@ -2,22 +2,31 @@ internal import Planning
 internal import ResourceModel
 internal import ServiceModel
 
-/// Keeps the Service `default/kubernetes` and its EndpointSlice. The endpoint is the API server of
-/// the process that leads the controllers, which is known to be alive.
+/// Keeps the Service `default/kubernetes` with its Endpoints and EndpointSlice, and the
+/// ServiceCIDR of that name. The endpoints are this process's API server and those that respond to it.
 struct KubernetesServicePlanner: Planner {
     static let name: String = "kubernetes-service-controller"
-    static let reads: [GroupVersionKind] = [CoreKinds.namespace, .service, .endpointSlice]
+    static let reads: [GroupVersionKind] = [
+        CoreKinds.namespace, .service, .endpointSlice, endpointsKind, rangeKind,
+    ]
 
+    private static let endpointsKind: GroupVersionKind = GroupVersionKind(
+        group: "", version: "v1", kind: "Endpoints")
+    private static let rangeKind: GroupVersionKind = GroupVersionKind(
+        group: "networking.k8s.io", version: "v1", kind: "ServiceCIDR")
+    private static let range: ObjectReference = ObjectReference(rangeKind, "", "kubernetes")
     private static let key: ObjectKey = ObjectKey("default", "kubernetes")
 
     let cluster: ClusterFacts
 
     func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
+        if object.reference == Self.range { return [Self.range] }
         guard object.key == Self.key || object.key == ObjectKey("", "default") else { return [] }
-        return [ObjectReference(.service, Self.key.namespace, Self.key.name)]
+        return [ObjectReference(.service, Self.key.namespace, Self.key.name), Self.range]
     }
 
     func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan {
+        if reference == Self.range { return plan(range: observed.object(reference), at: now) }
         var plan: Plan = Plan()
         let clusterIP: JSON = .string("\(cluster.network.apiAddress)")
         let port: JSON = .integer(Int64(cluster.apiPort))
@@ -37,25 +46,69 @@ struct KubernetesServicePlanner: Planner {
         guard service.json["spec"]["clusterIP"] == clusterIP else { return plan }
         // No object announces a new address of the server.
         plan.append(.requeue(afterSeconds: 5))
-        let address: JSON = .string("\(cluster.apiAddress())")
-        var slice: JSON = [
-            "endpoints": [["addresses": [address], "conditions": ["ready": true]]],
-            "ports": [["name": "https", "port": port, "protocol": "TCP"]],
-        ]
-        if let present = observed[.endpointSlice][Self.key] {
-            let first: JSON? = present.json["endpoints"].arrayValue?.first
-            if first["addresses"] != [address]
-                || present.json["ports"].arrayValue?.first?["port"] != port
-            {
-                plan.append(.guardedPatch(of: present, slice))
-            }
-            return plan
+        let addresses: [JSON] = Set([cluster.apiAddress()] + cluster.otherServers()).sorted().map {
+            .string("\($0)")
         }
-        slice["apiVersion"] = "discovery.k8s.io/v1"
-        slice["kind"] = "EndpointSlice"
-        slice["metadata"] = Self.metadata(["kubernetes.io/service-name": "kubernetes"])
-        slice["addressType"] = "IPv4"
-        plan.append(.create(slice))
+        let ports: JSON = [["name": "https", "port": port, "protocol": "TCP"]]
+        let slice: JSON = [
+            "addressType": "IPv4", "ports": ports,
+            "endpoints": .array(
+                addresses.map { ["addresses": [$0], "conditions": ["ready": true]] }),
+        ]
+        keep(
+            slice, .endpointSlice, labels: ["kubernetes.io/service-name": "kubernetes"],
+            in: observed, &plan)
+        let subset: JSON = ["addresses": .array(addresses.map { ["ip": $0] }), "ports": ports]
+        keep(
+            ["subsets": [subset]], Self.endpointsKind,
+            labels: ["endpointslice.kubernetes.io/skip-mirror": "true"],
+            in: observed, &plan)
+        return plan
+    }
+
+    private func keep(
+        _ fields: JSON, _ kind: GroupVersionKind, labels: JSON, in observed: Observed,
+        _ plan: inout Plan
+    ) {
+        guard let present = observed[kind][Self.key] else {
+            var object: JSON = fields
+            object["apiVersion"] = .string(
+                kind.group.isEmpty ? kind.version : "\(kind.group)/\(kind.version)")
+            object["kind"] = .string(kind.kind)
+            object["metadata"] = Self.metadata(labels)
+            return plan.append(.create(object))
+        }
+        if (fields.objectValue?.members ?? []).contains(where: { present.json[$0.name] != $0.value }
+        ) {
+            plan.append(.guardedPatch(of: present, fields))
+        }
+    }
+
+    private func plan(range present: Resource?, at now: WallTime) -> Plan {
+        var plan: Plan = Plan()
+        let spec: JSON = ["cidrs": [.string("\(cluster.network.services)")]]
+        if present == nil {
+            plan.append(
+                .create([
+                    "apiVersion": "networking.k8s.io/v1", "kind": "ServiceCIDR",
+                    "metadata": ["name": .string(Self.range.name)], "spec": spec,
+                ]))
+        } else if let present, present.json["spec"] != spec {
+            // The cluster has moved to another network, and the range is immutable.
+            if !present.isTerminating {
+                plan.append(.delete(present.reference, uid: present.uid, .background))
+            }
+        } else if let present, present.json["status"]["conditions"] == nil {
+            let ready: JSON = [
+                "type": "Ready", "status": "True", "reason": "InUse",
+                "lastTransitionTime": now.json,
+                "message": "Services get their addresses from this range",
+            ]
+            plan.append(
+                .updateStatus(
+                    present.reference, status: ["conditions": [ready]],
+                    resourceVersion: present.resourceVersion))
+        }
         return plan
     }
 

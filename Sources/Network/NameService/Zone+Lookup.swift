@@ -44,11 +44,12 @@ extension Zone {
         }
         if authority.isReverse { return pointers(at: authority) }
         switch authority.labels {
-        case ["svc"], ["dns"]: return []
+        case ["svc"], ["dns"], ["pod"]: return []
         case ["ns", "dns"]: return [TypedData(.a, .address(serverAddress))]
         case ["dns-version"]: return [TypedData(.txt, .texts([Bytes("1.1.0".utf8)]))]
         default: break
         }
+        if authority.labels.last == "pod" { return Self.podRecords(Array(authority.labels.dropLast())) }
         guard authority.labels.last == "svc" else { return nil }
         let path = authority.labels.dropLast()
         let namespace = path.last ?? ""
@@ -56,6 +57,14 @@ extension Zone {
         let key = ServiceKey(namespace: namespace, name: path[path.count - 2])
         guard let service = services[key] else { return nil }
         return records(of: service, below: Array(path.dropLast(2)))
+    }
+
+    /// `A-B-C-D.NAMESPACE`: the address that the name spells, as with CoreDNS's `pods insecure`.
+    private static func podRecords(_ labels: [String]) -> [TypedData]? {
+        if labels.count == 1 { return [] }
+        let dotted: String = labels[0].split(separator: "-", omittingEmptySubsequences: false).joined(separator: ".")
+        guard labels.count == 2, !labels[0].contains("."), let address = IPv4Address(dotted) else { return nil }
+        return [TypedData(.a, .address(address))]
     }
 
     /// The SOA data of every part.

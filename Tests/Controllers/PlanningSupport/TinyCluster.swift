@@ -56,6 +56,11 @@ extension TinyCluster {
         if objects[reference] != nil {
             throw .alreadyExists(GroupName(reference.kind.kind, group: ""), reference.name)
         }
+        if let slot = PodSlot.identity(of: object["metadata"]),
+            all(.pod).contains(where: { PodSlot.identity(of: $0.json["metadata"]) == slot })
+        {
+            throw .alreadyExists(GroupName("pods", group: ""), reference.name)
+        }
         if reference.kind == .pod, all(.pod).count >= podsMax {
             throw .forbidden(GroupName("pods", group: ""), reference.name, "exceeded quota")
         }

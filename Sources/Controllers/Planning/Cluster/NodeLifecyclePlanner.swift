@@ -175,6 +175,7 @@ package struct NodeLifecyclePlanner: Planner {
         let deadlines = taints.compactMap { deadline(of: pod, under: $0, at: now) }
         guard let deadline = deadlines.min() else { return }
         if deadline <= now {
+            plan.markDisruption(of: pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", at: now)
             plan.append(.delete(pod.reference, uid: pod.uid, .background))
             plan.emit(
                 .normal, "TaintManagerEviction", "Marking for deletion Pod \(pod.key)", about: pod,

@@ -7,7 +7,7 @@ final class SchedulingPod: Sendable {
     let requests: Amounts
     /// With 100m of CPU and 200 MiB of memory where none is requested, as Kubernetes assumes.
     let scored: (cpu: Int64, memory: Int64)
-    let ports: Set<String>
+    let ports: Set<HostPortClaim>
     let terms: [AffinityTerm]
     let priority: Int
     /// Whether it has a node selector or a node affinity.
@@ -61,7 +61,7 @@ final class NodeLoad: Sendable {
     let terms: [AffinityTerm]
     let used: Amounts
     let scored: (cpu: Int64, memory: Int64)
-    let ports: Set<String>
+    let ports: Set<HostPortClaim>
     let priorityMin: Int
 
     /// - Parameter base: the pods that are there already.
@@ -69,7 +69,7 @@ final class NodeLoad: Sendable {
         var terms: [AffinityTerm] = base?.terms ?? []
         var used: Amounts = base?.used ?? Amounts()
         var scored: (cpu: Int64, memory: Int64) = base?.scored ?? (0, 0)
-        var ports: Set<String> = base?.ports ?? []
+        var ports: Set<HostPortClaim> = base?.ports ?? []
         var priorityMin: Int = base?.priorityMin ?? .max
         for pod in pods {
             used = used + pod.requests
@@ -121,7 +121,7 @@ struct NodeState {
         if pod.choosesNodes, !NodeChoice.allows(node, for: pod.pod) {
             return ["node(s) didn't match Pod's node affinity/selector"]
         }
-        if !pod.ports.isEmpty, !load.ports.isDisjoint(with: pod.ports) {
+        if pod.ports.contains(where: { load.ports.contains(where: $0.conflicts) }) {
             return ["node(s) didn't have free ports for the requested pod ports"]
         }
         var shortages: [String] = []

@@ -76,16 +76,22 @@ extension Placement {
 }
 
 extension Plan {
+    /// Tells a Job's failure policy, among others, that the pod's end is not its own fault.
+    mutating func markDisruption(of pod: Pod, _ reason: String, _ message: String, at now: WallTime)
+    {
+        var conditions: Conditions = Conditions(pod)
+        conditions.set("DisruptionTarget", "True", reason, message, at: now)
+        var status: JSON = pod.json["status"] ?? .emptyObject
+        status["conditions"] = conditions.json
+        updateStatus(of: pod, to: status)
+    }
+
     mutating func evict(_ preemption: Preemption, for pod: Pod, at now: WallTime) {
         for victim in preemption.victims {
-            var conditions: Conditions = Conditions(victim)
-            conditions.set(
-                "DisruptionTarget", "True", "PreemptionByScheduler",
+            markDisruption(
+                of: victim, "PreemptionByScheduler",
                 "\(SchedulerPlanner.name): preempting to accommodate a higher priority pod", at: now
             )
-            var status: JSON = victim.json["status"] ?? .emptyObject
-            status["conditions"] = conditions.json
-            updateStatus(of: victim, to: status)
             append(.delete(victim.reference, uid: victim.uid, .background))
             emit(
                 .normal, "Preempted", "Preempted by pod \(pod.uid) on node \(preemption.node)",

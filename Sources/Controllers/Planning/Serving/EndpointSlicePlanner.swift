@@ -1,8 +1,7 @@
 package import ResourceModel
 
-/// Keeps the addresses of the pods behind each service in slices: those that are ready, and those
-/// that still serve on their way out, so that connections can be drained. Pods that are not ready
-/// are left out.
+/// Keeps the addresses of the pods behind each service in slices, with whether each is ready,
+/// serving and terminating. A service without any has one empty slice.
 package struct EndpointSlicePlanner: Planner {
     /// Its name.
     package static let name = "endpointslice-controller"
@@ -68,11 +67,10 @@ package struct EndpointSlicePlanner: Planner {
     private func endpoint(_ pod: Pod, of service: Resource) -> JSON? {
         guard let address = pod.address, !pod.isFinished else { return nil }
         let publishesAll = service.json.value(at: "spec.publishNotReadyAddresses") == true
-        guard pod.isReady || publishesAll else { return nil }
         var endpoint: JSON = [
             "addresses": [.string(address)],
             "conditions": [
-                "ready": .bool(publishesAll || !pod.isTerminating), "serving": .bool(pod.isReady),
+                "ready": .bool(publishesAll || pod.isReady && !pod.isTerminating), "serving": .bool(pod.isReady),
                 "terminating": .bool(pod.isTerminating),
             ],
         ]
@@ -103,6 +101,9 @@ struct EndpointPorts: Hashable {
 
     /// To which share of a service's traffic the pods belong; empty if it is not shared out.
     private(set) var group = ""
+
+    /// Those of an empty slice.
+    init() {}
 
     init(of service: Resource, for pod: Pod) {
         group = pod.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
@@ -187,6 +188,7 @@ private struct SliceLayout {
                 rest.removeFirst(min(most, rest.count))
             }
         }
+        if wanted.isEmpty { missing = [(EndpointPorts(), [])] }
         // A slice whose endpoints are gone takes others, before it is deleted.
         for (slice, (ports, endpoints)) in zip(unused, missing) {
             update(slice, to: ports, endpoints, &plan)

@@ -46,7 +46,16 @@ extension Pod {
     /// What it asks for: the containers together, or the init container that needs most, as they
     /// run one after the other. Init containers that keep running count among the containers.
     var requests: Amounts {
-        let request = { (container: JSON) in Amounts(container["resources"]["requests"]) }
+        // After a resize that its node has turned down for good, what it has stays what it takes.
+        let isInfeasible: Bool = (json["status"]["conditions"].arrayValue ?? []).contains {
+            $0["reason"] == "Infeasible"
+        }
+        let request = { (container: JSON) -> Amounts in
+            guard isInfeasible else { return Amounts(container["resources"]["requests"]) }
+            let status: JSON? = ["containerStatuses", "initContainerStatuses"]
+                .flatMap { json["status"][$0].arrayValue ?? [] }.first { $0["name"] == container["name"] }
+            return Amounts((status["resources"] ?? container["resources"])["requests"])
+        }
         var running = Amounts()
         var most = Amounts()
         for container in initContainers {
@@ -61,12 +70,26 @@ extension Pod {
         return Amounts.larger(most, running) + Amounts(json["spec"]["overhead"])
     }
 
-    /// The ports of its node that it needs, as `TCP/80`.
-    var hostPorts: Set<String> {
+    /// The ports of its node that it needs.
+    var hostPorts: Set<HostPortClaim> {
         Set(
-            containers.flatMap { $0["ports"].arrayValue ?? [] }.compactMap { port in
+            (containers + initContainers.filter { $0["restartPolicy"] == "Always" }).flatMap { $0["ports"].arrayValue ?? [] }.compactMap { port in
                 guard let number = port["hostPort"].integerValue, number > 0 else { return nil }
-                return "\(port["protocol"].stringValue ?? "TCP")/\(number)"
+                let address: String? = port["hostIP"].stringValue
+                return HostPortClaim(
+                    port: "\(port["protocol"].stringValue ?? "TCP")/\(number)",
+                    address: address == "0.0.0.0" || address == "" ? nil : address)
             })
+    }
+}
+
+struct HostPortClaim: Hashable, Sendable {
+    /// As in `TCP/80`.
+    let port: String
+    /// Nil for all addresses.
+    let address: String?
+
+    func conflicts(with other: HostPortClaim) -> Bool {
+        port == other.port && (address == nil || other.address == nil || address == other.address)
     }
 }

@@ -1,10 +1,8 @@
 import Primitives
 package import ResourceModel
 
-/// Names of what planners make, as Kubernetes' look, but not drawn at random: the names of an
-/// owner's children are a fixed sequence, and a new child takes the first free one. Whoever plans
-/// twice from the same or from old knowledge asks for the same names, and the second creation
-/// fails instead of making one too many.
+/// Names of what planners make, as Kubernetes' look, but not drawn at random. An owner's
+/// EndpointSlices take the first free name of a fixed sequence; for pods see `PodSlots`.
 package enum ChildNames {
     /// Without vowels and digits that look like them, so that no words come about.
     private static let letters = Array("bcdfghjklmnpqrstvwxz2456789".utf8)
@@ -30,32 +28,6 @@ package enum ChildNames {
         return names
     }
 
-    /// The first name that is not taken of those that an owner's children have on a node. Each node
-    /// has a sequence of its own: who does not see the child that is there asks for its name.
-    static func free(
-        of owner: some ObjectView, on node: String, besides taken: Set<String>,
-        in cache: ObjectCache
-    ) -> String {
-        var slot: UInt64 = 0
-        while true {
-            let name = name(of: owner, suffix("\(owner.uid)/\(node)", slot))
-            if !taken.contains(name), cache[ObjectKey(owner.namespace, name)] == nil {
-                return name
-            }
-            slot += 1
-        }
-    }
-
-    /// The same for one index of an Indexed Job: `OWNER-INDEX-SUFFIX`.
-    static func free(of owner: some ObjectView, index: Int, in cache: ObjectCache) -> String {
-        var slot: UInt64 = 0
-        while true {
-            let name = name(of: owner, "\(index)-" + suffix("\(owner.uid)/\(index)", slot))
-            if cache[ObjectKey(owner.namespace, name)] == nil { return name }
-            slot += 1
-        }
-    }
-
     /// `OWNER-SUFFIX`, with the owner's name cut if the whole would be too long; never behind a
     /// dot, as no part of a name may begin with a dash.
     package static func name(of owner: some ObjectView, _ suffix: String) -> String {
@@ -64,7 +36,7 @@ package enum ChildNames {
         return "\(prefix)-\(suffix)"
     }
 
-    private static func suffix(_ uid: String, _ slot: UInt64) -> String {
+    static func suffix(_ uid: String, _ slot: UInt64) -> String {
         var hasher = StableHasher(seed: slot)
         hasher.combine(Array(uid.utf8))
         var rest = hasher.value

@@ -126,13 +126,13 @@ private struct DaemonStep {
     }
 
     private mutating func create(in cache: ObjectCache) {
-        var names: Set<String> = []
+        guard !vacant.isEmpty else { return }
+        var slots: PodSlots<DaemonSet> = PodSlots(of: set, in: cache)
         for node in vacant.prefix(ReplicaSetPlanner.burstMax) {
-            let name = ChildNames.free(of: set, on: node, besides: names, in: cache)
-            names.insert(name)
-            plan.append(
-                .create(set.pod(named: name, on: node, hash: hash, revision: history.number)))
-            tell("SuccessfulCreate", "Created pod: \(name)")
+            var pod: JSON = set.pod(named: "", on: node, hash: hash, revision: history.number)
+            slots.assign(to: &pod, sequence: node)
+            plan.append(.create(pod))
+            tell("SuccessfulCreate", "Created pod: \(Pod(pod).name)")
         }
     }
 

@@ -288,8 +288,11 @@ extension JobStep {
         guard missing > 0 else { return }
         let wait = secondsOfBackoff(after: pods)
         if wait > 0 { return plan.append(.requeue(afterSeconds: wait)) }
-        for name in ChildNames.free(min(missing, ReplicaSetPlanner.burstMax), of: job, in: cache) {
-            create(Pod.make(from: job.template, name: name, ownedBy: job))
+        var slots: PodSlots<Job> = PodSlots(of: job, in: cache)
+        for _ in 0..<min(missing, ReplicaSetPlanner.burstMax) {
+            var pod: JSON = Pod.make(from: job.template, name: "", ownedBy: job)
+            slots.assign(to: &pod)
+            create(pod)
         }
     }
 
@@ -315,6 +318,7 @@ extension JobStep {
         let families: [Int?: [Pod]] = Dictionary(grouping: pods, by: JobIndexes.index)
         let commonWait: Int64? =
             job.backoffLimitPerIndex == nil ? secondsOfBackoff(after: pods) : nil
+        var slots: PodSlots<Job>?
         for index in open.ranges.joined() where !taken.contains(index) {
             guard room > 0 else { return }
             let wait: Int64 = commonWait ?? secondsOfBackoff(after: families[index] ?? [])
@@ -323,8 +327,9 @@ extension JobStep {
                 if commonWait == nil { continue }
                 return
             }
-            let name: String = ChildNames.free(of: job, index: index, in: cache)
-            var pod: JSON = Pod.make(from: job.template, name: name, ownedBy: job)
+            var pod: JSON = Pod.make(from: job.template, name: "", ownedBy: job)
+            if slots == nil { slots = PodSlots(of: job, in: cache) }
+            slots?.assign(to: &pod, sequence: "\(index)", infix: "\(index)-")
             indexes.assign(index, to: &pod)
             create(pod)
             room -= 1

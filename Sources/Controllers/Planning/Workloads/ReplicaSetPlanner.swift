@@ -60,8 +60,12 @@ package struct ReplicaSetPlanner: Planner {
     private func create(
         _ count: Int, for set: ReplicaSet, in pods: ObjectCache, _ plan: inout Plan
     ) {
-        for name in ChildNames.free(count, of: set, in: pods) {
-            plan.append(.create(Pod.make(from: set.template, name: name, ownedBy: set)))
+        var slots: PodSlots<ReplicaSet> = PodSlots(of: set, in: pods)
+        for _ in 0..<count {
+            var pod: JSON = Pod.make(from: set.template, name: "", ownedBy: set)
+            slots.assign(to: &pod)
+            let name: String = Pod(pod).name
+            plan.append(.create(pod))
             plan.emit(
                 .normal, "SuccessfulCreate", "Created pod: \(name)", about: set, by: component)
         }

@@ -99,8 +99,16 @@ struct RevisionHistory {
                 "name": .string(name), "namespace": .string(set.namespace), "labels": labels,
                 "annotations": annotations, "ownerReferences": [set.controllerReference],
             ],
-            "data": ["spec": ["template": template]], "revision": .integer(number),
+            "data": ["spec": ["template": sorted(template)]], "revision": .integer(number),
         ]
+    }
+
+    /// Clients compare a revision's data as bytes with what Go writes, whose keys are sorted.
+    private static func sorted(_ value: JSON) -> JSON {
+        if let items = value.arrayValue { return .array(items.map(sorted)) }
+        guard let members = value.objectValue?.members else { return value }
+        let ordered = members.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
+        return .object(JSONObject(uniqueMembers: ordered.map { JSONObject.Member($0.name, sorted($0.value)) }))
     }
 
     /// The sets of a kind that may have something to do now that a revision has changed or gone:
