@@ -60,6 +60,23 @@ extension CRIRuntime {
         }
     }
 
+    package func resize(_ id: String, to limits: CgroupLimits, in pod: SandboxSpec)
+        async throws(RuntimeFailure)
+    {
+        let sandbox: String = try await container(id).spec.sandboxID
+        // On cgroup v1 a pod's CPU quota cannot be below a container's, so it is set before and after.
+        _ = try await cgroup(of: sandbox, pod)
+        if await hosts.has(id) {
+            try await hosts.resize(id, to: limits, in: pod)
+        } else {
+            try await client.call(CRI.UpdateContainerResourcesRequest.self, about: id) {
+                $0.containerID = id
+                $0.linux = CRIRequests.resources(limits)
+            }
+        }
+        _ = try await cgroup(of: sandbox, pod)
+    }
+
     package func removeContainer(_ id: String) async throws(RuntimeFailure) {
         if await hosts.has(id) { return try await hosts.removeContainer(id) }
         oomWatches[id] = nil

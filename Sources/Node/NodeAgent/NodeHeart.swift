@@ -25,6 +25,7 @@ struct NodeHeart {
     let log: Logger
     var pressure: NodePressure?
     var isShuttingDown: @Sendable () async -> Bool = { false }
+    var deviceResources: @Sendable () async -> Set<String> = { [] }
 
     /// Beats until the task is cancelled.
     func run() async {
@@ -99,7 +100,13 @@ struct NodeHeart {
             node = try await client.patch(
                 address, ["metadata": ["annotations": [ReservedPorts.annotation: .string(ports)]]])
         }
-        let status = status(of: node, runtime, await pressure?.signals ?? [])
+        var status = status(of: node, runtime, await pressure?.signals ?? [])
+        // An extended resource that an administrator has put into the capacity is allocatable in full.
+        let devices: Set<String> = await deviceResources()
+        for name in ["capacity", "allocatable"].flatMap({ status[$0].objectValue?.members ?? [] }).map(\.name)
+        where name.contains("/") && !devices.contains(name) {
+            status["allocatable"][name] = status["capacity"][name]
+        }
         guard status != node["status"] else { return }
         node["status"] = status
         var statusAddress = address

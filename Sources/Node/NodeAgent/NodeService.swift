@@ -71,6 +71,7 @@ package actor NodeService {
             settings: settings, client: client, runtime: runtime, clockwork: clockwork, log: log)
         heart.pressure = pressure
         heart.isShuttingDown = { await self.isShuttingDown }
+        heart.deviceResources = { [devices] in await devices.resources }
         self.heart = heart
         defer { self.heart = nil }
         let informer = Informer(
@@ -110,6 +111,23 @@ package actor NodeService {
         var pods: [JSON] = []
         for worker in workers.values { pods.append(await worker.life.pod) }
         return pods
+    }
+
+    private func activePods() async -> [JSON] {
+        var active: [JSON] = []
+        for worker in workers.values {
+            let life: PodLife = await worker.life
+            if !life.isGone, life.rejection == nil, !PodPhase.isOver(life.pod, []) { active.append(life.pod) }
+        }
+        return active
+    }
+
+    /// Whether a new pod wants a host port that another has. The scheduler sees to that for those it binds.
+    private func lacksHostPorts(_ pod: JSON) async -> Bool {
+        let wanted: [HostPort] = HostPort.all(of: pod)
+        guard !wanted.isEmpty, runtime.images != nil, pod["status"]["startTime"] == nil else { return false }
+        return await activePods().filter { $0["metadata"]["deletionTimestamp"] == nil }.flatMap(HostPort.all)
+            .contains { wanted.contains(where: $0.conflicts) }
     }
 
     private func followNodeAddress() async {
@@ -174,7 +192,9 @@ package actor NodeService {
             let uids = Set(pods.map { Resource($0).uid })
             // What they use must not be given up for the first of them.
             for pod in pods { await driver?.retain(for: pod) }
-            for pod in pods { await take(pod) }
+            // Those that run keep their host ports.
+            let hasStarted = { (pod: JSON) in pod["status"]["startTime"] != nil }
+            for pod in pods.filter(hasStarted) + pods.filter({ !hasStarted($0) }) { await take(pod) }
             for (uid, worker) in workers where !uids.contains(uid) {
                 if await isGone(worker.address, uid) { await worker.take(.podVanished) }
             }
@@ -195,11 +215,19 @@ package actor NodeService {
         let isOnHost = pod.value(at: "spec.hostNetwork") == true
         let address =
             isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""
-        let parts = NodeParts(
+        var parts = NodeParts(
             settings: settings, client: client, runtime: runtime, services: services, driver: driver,
             devices: devices, volumes: volumes, recorder: recorder, clockwork: clockwork, log: log)
+        parts.activePods = { [weak self] in await self?.activePods() ?? [] }
         let worker = PodWorker(pod, address: address, on: parts, pace: pace)
+        let isRefused: Bool = await lacksHostPorts(pod)
         workers[uid] = worker
+        if isRefused {
+            await worker.take(
+                .rejected(
+                    reason: "NodePorts",
+                    message: "Pod was rejected: node(s) didn't have free ports for the requested pod ports"))
+        }
         start.yield(worker)
     }
 

@@ -22,6 +22,8 @@ struct NodeParts: Sendable {
     let recorder: EventRecorder
     let clockwork: Clockwork
     let log: Logger
+    /// The node's pods that have not ended, with the resources that they have.
+    var activePods: @Sendable () async -> [JSON] = { [] }
 
     var now: Duration { .nanoseconds(clockwork.monotonic().nanoseconds) }
 }
@@ -121,12 +123,15 @@ actor PodWorker {
         case .createSandbox(let launch, let attempt):
             return .sandboxCreated(launch, try await factory.createSandbox(attempt: attempt))
         case .createContainer(let launch, let sandbox):
-            let made: ContainerSpec = try await factory.spec(
+            var made: ContainerSpec = try await factory.spec(
                 of: spec(of: launch.name), launch.attempt, image, in: sandbox)
+            made.targetID = try await target(of: launch.name)
             return .containerCreated(launch, id: try await runtime.makeContainer(made))
         case .startContainer(_, let id): try await runtime.startContainer(id)
         case .runPostStart(let launch, let id):
             guard await runPostStart(launch.name, id) else { return .failed(effect, .other("")) }
+        case .allocate(let wanted): return .allocated(wanted, refusal: await refusal(of: wanted))
+        case .resize(let run, let resources): try await resize(run, to: resources)
         case .removeContainer(let run):
             // An attempt that is created anew writes to the same file.
             try PodFolders.removeLog(LogPolicy(path: run.logPath))
@@ -181,7 +186,7 @@ actor PodWorker {
     }
 
     func spec(of name: String) -> JSON {
-        PodContainers.all(of: life.pod).first { $0["name"] == .string(name) } ?? .emptyObject
+        PodContainers.includingEphemeral(of: life.pod).first { $0["name"] == .string(name) } ?? .emptyObject
     }
 
     func observe() async throws(RuntimeFailure) -> RuntimeView {

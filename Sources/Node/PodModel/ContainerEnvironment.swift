@@ -171,7 +171,7 @@ package enum PodReferences {
         of pod: JSON, _ fields: (all: String, one: String), volume: String, _ nameField: String
     ) -> [String] {
         var names: Set<String> = []
-        for container in PodContainers.all(of: pod) {
+        for container in PodContainers.includingEphemeral(of: pod) {
             for source in container["envFrom"].arrayValue ?? [] {
                 if let name = source[fields.all]["name"].stringValue { names.insert(name) }
             }
@@ -215,6 +215,14 @@ package enum PodContainers {
         pod.value(at: "spec.containers").arrayValue ?? []
     }
 
-    /// All, in the order of their start.
+    /// Those that were added for debugging. They run once, and count for neither phase nor resources.
+    package static func ephemeral(of pod: JSON) -> [JSON] {
+        pod.value(at: "spec.ephemeralContainers").arrayValue ?? []
+    }
+
+    /// Whatever may run in the pod.
+    package static func includingEphemeral(of pod: JSON) -> [JSON] { all(of: pod) + ephemeral(of: pod) }
+
+    /// All but the ephemeral ones, in the order of their start.
     package static func all(of pod: JSON) -> [JSON] { initial(of: pod) + main(of: pod) }
 }

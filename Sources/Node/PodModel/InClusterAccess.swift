@@ -68,7 +68,10 @@ package enum InClusterAccess {
                     $0["name"].stringValue != name || $0 == TokenVolume.mount(of: name)
                 }
         }
-        guard isAsAdmitted else { return pod }
+        let isMountedLater: Bool = PodContainers.ephemeral(of: pod).contains {
+            ($0["volumeMounts"].arrayValue ?? []).contains { $0["name"].stringValue == name }
+        }
+        guard isAsAdmitted, !isMountedLater else { return pod }
         TokenVolume.remove(name, from: &spec)
         spec["automountServiceAccountToken"] = true
         var result: JSON = pod

@@ -49,7 +49,8 @@ package enum PodFieldSupport {
             """),
         rows(.warned, .honoured, "imagePullSecrets setHostnameAsFQDN"),
         rows(.honoured, .honoured, "hostname"),
-        rows(.warned, .warned, "ephemeralContainers hostnameOverride resources"),
+        rows(.honoured, .honoured, "ephemeralContainers"),
+        rows(.warned, .warned, "hostnameOverride resources"),
         rows(
             .honoured, .honoured,
             """
@@ -100,7 +101,7 @@ package enum PodFieldSupport {
             ports.protocol readinessProbe resources.limits resources.requests restartPolicy
             startupProbe terminationMessagePath terminationMessagePolicy volumeMounts.mountPath
             volumeMounts.name volumeMounts.readOnly volumeMounts.subPath volumeMounts.subPathExpr
-            workingDir
+            resizePolicy workingDir
             """),
         rows(.warned, .honoured, in: "containers.", "image", unless: "host"),
         rows(
@@ -110,7 +111,7 @@ package enum PodFieldSupport {
             .warned, .honoured, in: "containers.volumeMounts.", "mountPropagation", unless: "None"),
         rows(
             .warned, .warned, in: "containers.",
-            "lifecycle.stopSignal resizePolicy restartPolicyRules"
+            "lifecycle.stopSignal restartPolicyRules"
         ),
         rows(
             .refused, .refused, in: "containers.",

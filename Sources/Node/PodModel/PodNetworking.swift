@@ -123,6 +123,12 @@ package struct HostPort: Sendable, Equatable {
     /// Empty for all addresses.
     package var hostAddress: String
 
+    package func conflicts(with other: HostPort) -> Bool {
+        let addresses: Set<String> = [hostAddress, other.hostAddress]
+        return transport == other.transport && hostPort == other.hostPort
+            && (addresses.count == 1 || !addresses.isDisjoint(with: ["", "0.0.0.0"]))
+    }
+
     package static func all(of pod: JSON) -> [HostPort] {
         PodContainers.all(of: pod).flatMap { $0["ports"].arrayValue ?? [] }.compactMap { port in
             guard let number = port["hostPort"].integerValue, number > 0 else { return nil }
@@ -161,7 +167,7 @@ package struct PodIsolation: Sendable, Equatable {
         hasHostPID = spec["hostPID"].boolValue == true
         hasHostIPC = spec["hostIPC"].boolValue == true
         sharesPID = spec["shareProcessNamespace"].boolValue == true
-        isPrivileged = PodContainers.all(of: pod).contains {
+        isPrivileged = PodContainers.includingEphemeral(of: pod).contains {
             $0["securityContext"]["privileged"].boolValue == true
         }
         for sysctl in spec["securityContext"]["sysctls"].arrayValue ?? [] {

@@ -19,6 +19,8 @@ package enum PodAction: Sendable, Equatable {
         case hookFailed
         /// The pod names another image for it.
         case imageChanged
+        /// Its `resizePolicy` wants a restart for the new resources.
+        case resized
     }
 }
 
@@ -42,6 +44,10 @@ package struct PodSituation: Sendable {
     package var withOldImage: Set<String> = []
     /// The containers whose latest attempt was created and never started.
     package var unstarted: Set<String> = []
+    /// The running containers that get their new resources by a restart.
+    package var resized: Set<String> = []
+
+    package var hasSandbox: Bool = false
 
     /// Nothing known.
     package init() {}
@@ -70,6 +76,14 @@ package enum PodPlan {
                 .map { .stop(container: $0, reason: .podEnds) }
         }
         var actions: [PodAction] = []
+        // Once there is a sandbox, also beside init containers: those may be what is debugged.
+        for spec in PodContainers.ephemeral(of: pod) where situation.hasSandbox {
+            let name: String = spec["name"].stringValue ?? ""
+            // What has run is never run again, though the node may have forgotten it.
+            let status: JSON? = pod["status"]["ephemeralContainerStatuses"].arrayValue?.first { $0["name"] == spec["name"] }
+            if found[name] == nil, status["state"]["terminated"] != nil || status["state"]["running"] != nil { continue }
+            actions += steps(name, found[name], .never, situation)
+        }
         for spec in PodContainers.initial(of: pod) {
             let name = spec["name"].stringValue ?? ""
             let goesOn = spec["restartPolicy"].stringValue == "Always"
@@ -105,6 +119,7 @@ package enum PodPlan {
             if situation.withOldImage.contains(name), policy != .never {
                 return [.stop(container: name, reason: .imageChanged)]
             }
+            if situation.resized.contains(name) { return [.stop(container: name, reason: .resized)] }
             guard let purpose = situation.failedProbes[name] else { return [] }
             return [.stop(container: name, reason: .probeFailed(purpose))]
         }

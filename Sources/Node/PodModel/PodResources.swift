@@ -46,7 +46,7 @@ package struct PodResources: Sendable, Equatable {
 
     /// The most that runs at once: sidecars run beside the containers, and beside the init
     /// containers after them. The RuntimeClass's overhead comes on top.
-    private static func total(_ field: String, _ name: String, of pod: JSON) -> Int64 {
+    static func total(_ field: String, _ name: String, of pod: JSON) -> Int64 {
         var (running, peak): (Int64, Int64) = (0, 0)
         for container in PodContainers.initial(of: pod) {
             let sum: Int64 = min(running + amount(container["resources"][field], name), amountMax)

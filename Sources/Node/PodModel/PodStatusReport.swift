@@ -2,6 +2,11 @@ package import ResourceModel
 
 /// A pod's `status` as its node reports it.
 package enum PodStatusReport {
+    /// The conditions that every pod gets from its node.
+    static let conditionTypes: Set<String> = [
+        "PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled",
+    ]
+
     /// What the node knows beside the containers. Times are as the API writes them.
     package struct Facts: Sendable {
         /// Now.
@@ -38,7 +43,14 @@ package enum PodStatusReport {
     ) -> JSON {
         var status = pod["status"] ?? .emptyObject
         // Where the containers are not known any more, what was told of them stays.
-        if containers.isEmpty, PodPhase.isToldToBeOver(pod) || isCleanedUp(pod) { return status }
+        if containers.isEmpty, PodPhase.isToldToBeOver(pod) { return status }
+        if containers.isEmpty, isCleanedUp(pod) {
+            let hasSucceeded: Bool = (status["containerStatuses"].arrayValue ?? []).allSatisfy {
+                $0["state"]["terminated"]["exitCode"] == 0
+            }
+            status["phase"] = .string((hasSucceeded ? PodPhase.succeeded : .failed).rawValue)
+            return status
+        }
         let phase = phase(of: pod, containers, facts)
         status["phase"] = .string(phase.rawValue)
         status["reason"] = facts.rejection.map { .string($0.reason) }
@@ -52,12 +64,46 @@ package enum PodStatusReport {
         }
         let initial = PodContainers.initial(of: pod)
         if !initial.isEmpty {
-            status["initContainerStatuses"] = statuses(initial, containers, pod, facts)
+            var listed: JSON = statuses(initial, containers, pod, facts)
+            // An init container counts as ready once it has done its work.
+            listed.withItems { items in
+                for (index, spec) in initial.enumerated() where spec["restartPolicy"] != "Always" {
+                    items[index]["ready"] = .bool(items[index]["state"]["terminated"]["exitCode"] == 0)
+                }
+            }
+            status["initContainerStatuses"] = listed
+        }
+        let ephemeral = PodContainers.ephemeral(of: pod)
+        if !ephemeral.isEmpty {
+            let told: [JSON] = status["ephemeralContainerStatuses"].arrayValue ?? []
+            var listed: JSON = statuses(ephemeral, containers, pod, facts)
+            listed.withItems { items in
+                for index in items.indices {
+                    (items[index]["ready"], items[index]["started"]) = (false, nil)
+                    // One that the runtime has forgotten is not started again.
+                    guard !containers.contains(where: { .string($0.name) == items[index]["name"] }),
+                        var before = told.first(where: { $0["name"] == items[index]["name"] }),
+                        before["state"]["waiting"] == nil
+                    else { continue }
+                    if before["state"]["terminated"] == nil {
+                        before["state"] = ["terminated": ["exitCode": 137, "reason": "ContainerStatusUnknown"]]
+                    }
+                    items[index] = before
+                }
+            }
+            status["ephemeralContainerStatuses"] = listed
         }
         status["containerStatuses"] = statuses(
             PodContainers.main(of: pod), containers, pod, facts)
         for (type, problem) in conditions(of: pod, containers, phase, facts) {
             set(type, holds: problem == nil, problem, at: facts.now, in: &status)
+        }
+        // A pod that is evicted for its own storage limit has itself to blame.
+        if let rejection = facts.rejection,
+            rejection.reason == "Terminated" || rejection.message.hasPrefix("The node was low on")
+        {
+            let note = Note(reason: "TerminationByKubelet", message: rejection.message)
+            set("DisruptionTarget", holds: true, note, at: facts.now, in: &status)
         }
         if let volumes = facts.volumes {
             let note = Note(reason: volumes.reason, message: volumes.message)
@@ -78,7 +124,15 @@ package enum PodStatusReport {
     ) -> PodPhase {
         let before = pod.value(at: "status.phase").stringValue.flatMap(PodPhase.init(rawValue:))
         if let before, before.isFinal { return before }
-        return facts.rejection == nil ? PodPhase(of: pod, containers) : .failed
+        guard facts.rejection == nil else { return .failed }
+        // Nothing of a deleted pod starts again, whatever its restart policy.
+        guard pod["metadata"]["deletionTimestamp"] != nil, !containers.contains(where: \.isRunning) else {
+            return PodPhase(of: pod, containers)
+        }
+        let hasSucceeded: Bool = PodContainers.main(of: pod).allSatisfy { spec in
+            containers.first { .string($0.name) == spec["name"] }?.termination?.exitCode == 0
+        }
+        return hasSucceeded ? .succeeded : .failed
     }
 
     private static func statuses(

@@ -39,6 +39,8 @@ package protocol ContainerRuntime: Sendable {
     /// Asks it to end, and after the grace period makes it; returns when nothing of it runs. A
     /// later call may give it less time, never more, and does not ask again.
     func stopContainer(_ id: String, grace: Duration) async throws(RuntimeFailure)
+    /// Gives a running container new limits, and its pod's cgroup those of the whole pod.
+    func resize(_ id: String, to limits: CgroupLimits, in pod: SandboxSpec) async throws(RuntimeFailure)
     /// Removes one that does not run. Its log stays.
     func removeContainer(_ id: String) async throws(RuntimeFailure)
     /// All containers.

@@ -36,6 +36,10 @@ struct PodNetworkTests {
     @Test(arguments: ["resources", "power-cuts", "shutdown", "shims"])
     func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `a running pod is entered, debugged and resized`() throws {
+        try Scenario.run("running-pods")
+    }
+
     @Test(arguments: ["process", "containerd"])
     func `a pod gets its token, names, restrictions and probes`(runtime: String) throws {
         try Scenario.run("pods", runtime)

@@ -112,6 +112,12 @@ extension CRI {
         let containerID: Field<String> = 1
     }
 
+    struct UpdateContainerResourcesRequest: ProtobufRequest {
+        typealias Response = Empty
+        let containerID: Field<String> = 1
+        let linux: Field<Message<LinuxContainerResources>> = 2
+    }
+
     struct StopContainerRequest: ProtobufRequest {
         typealias Response = Empty
         let containerID: Field<String> = 1

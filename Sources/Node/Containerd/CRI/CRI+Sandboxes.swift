@@ -117,7 +117,7 @@ enum CRI {
     }
 
     enum NamespaceMode: Int64, ProtobufEnum {
-        case pod, container, node
+        case pod, container, node, target
 
         static let unrecognized: Self = .pod
     }
@@ -126,6 +126,7 @@ enum CRI {
         let network: Field<NamespaceMode> = 1
         let pid: Field<NamespaceMode> = 2
         let ipc: Field<NamespaceMode> = 3
+        let targetID: Field<String> = 4
     }
 
     enum ProfileType: Int64, ProtobufEnum {

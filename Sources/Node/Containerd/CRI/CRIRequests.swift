@@ -149,7 +149,7 @@ struct CRIRequests: Sendable {
         }
     }
 
-    private static func resources(
+    static func resources(
         _ limits: CgroupLimits
     ) -> ProtobufMessage<CRI.LinuxContainerResources> {
         ProtobufMessage {
@@ -183,6 +183,10 @@ struct CRIRequests: Sendable {
         context.capabilities.dropCapabilities = security.droppedCapabilities
         context.privileged = security.isPrivileged
         context.namespaceOptions = Self.namespaces(isolation)
+        if let target = spec.targetID, !isolation.hasHostPID, !isolation.sharesPID {
+            context.namespaceOptions.pid = .target
+            context.namespaceOptions.targetID = target
+        }
         if !security.seLinux.isEmpty {
             context.selinuxOptions = ProtobufMessage {
                 $0.user = security.seLinux[0]

@@ -47,7 +47,9 @@ extension ContainerFactory {
             $0["emptyDir"] != nil
                 && ($0["emptyDir"]["medium"] != "Memory" || !ProcessRuntime.mayMount)
         }.compactMap { $0["name"].stringValue }
-        let containers: [String] = PodContainers.all(of: pod).compactMap { $0["name"].stringValue }
+        let containers: [String] = PodContainers.includingEphemeral(of: pod).compactMap {
+            $0["name"].stringValue
+        }
         // Measuring does not throw.
         var usage: EphemeralStorage =
             (try? await offPool { [folder, logFolder] in

@@ -44,7 +44,7 @@ extension ContainerFactory {
         let path: String = terminationPath(record.spec.name, record.spec.attempt)
         // No file, no message.
         var bytes: [UInt8] = ((try? HostFiles.read(path)) ?? []).suffix(4_096)
-        let container: JSON? = PodContainers.all(of: pod).first {
+        let container: JSON? = PodContainers.includingEphemeral(of: pod).first {
             $0["name"].stringValue == record.spec.name
         }
         if bytes.isEmpty, hasFailed,

@@ -192,6 +192,9 @@ actor DeviceManager {
     /// The UIDs of the pods that have devices.
     var holders: Set<String> { Set(ledger.claims.map(\.pod)) }
 
+    /// Those whose amounts it publishes itself.
+    var resources: Set<String> { Set(ledger.health.keys) }
+
     func release(pods: Set<String>) {
         let before: Int = ledger.claims.count
         ledger.release(pods: pods)

@@ -14,6 +14,9 @@ package enum PodEffect: Sendable, Equatable {
     case createContainer(Launch, sandbox: RuntimeView.Sandbox)
     case startContainer(Launch, id: String)
     case runPostStart(Launch, id: String)
+    /// Asks the node for room for the pod with new resources.
+    case allocate(JSON)
+    case resize(ContainerRun, resources: JSON)
     case removeContainer(ContainerRun)
     case stopSandbox(String)
     case removeSandbox(String)
@@ -39,6 +42,8 @@ package enum PodEvent: Sendable {
     case woken
     case nodeMoved(address: String)
     case evicted(String)
+    /// The node does not admit the pod.
+    case rejected(reason: String, message: String)
     case shutdownBegan
     /// For a Warning that is recorded once.
     case warned(PodNote)
@@ -49,6 +54,7 @@ package enum PodEvent: Sendable {
     case admitted(Launch, hasImage: Bool)
     case sandboxCreated(Launch, RuntimeView.Sandbox)
     case containerCreated(Launch, id: String)
+    case allocated(JSON, refusal: ResizeRefusal?)
     case statusStored(JSON)
     /// Any other effect has succeeded.
     case performed(PodEffect)

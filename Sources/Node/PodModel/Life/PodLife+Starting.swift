@@ -19,6 +19,8 @@ struct ContainerLife: Sendable {
     var hasFailedHook: Bool = false
     /// As the pod named it in the last round.
     var image: String?
+    /// When that name changed.
+    var imageChangedAt: Duration?
     var pull: Pull?
     var pullFailures: Int = 0
     var prober: ContainerProber?
@@ -40,7 +42,7 @@ extension PodLife {
     }
 
     func spec(of name: String) -> JSON? {
-        PodContainers.all(of: pod).first { $0["name"] == .string(name) }
+        PodContainers.includingEphemeral(of: pod).first { $0["name"] == .string(name) }
     }
 
     mutating func act(_ action: PodAction) {
@@ -144,6 +146,7 @@ extension PodLife {
             self[launch.name].backOff = backOff
         }
         self[launch.name].waiting = nil
+        sizes.applied[launch.name] = (id, sizes.allocated[launch.name] ?? .emptyObject)
         isStale = true
         if refreshDue == .zero { refreshDue = now + Self.refreshInterval }
         next([.start(launch, id: id)])
@@ -219,13 +222,14 @@ extension PodLife {
     /// Turns `ErrImagePull` into `ImagePullBackOff` when its time has come, and gives a container
     /// whose image was changed a fresh start.
     mutating func tendPulls() {
-        for container in PodContainers.all(of: pod) {
+        for container in PodContainers.includingEphemeral(of: pod) {
             let name: String = container["name"].stringValue ?? ""
             let image: String = container["image"].stringValue ?? ""
             if self[name].image ?? image != image {
                 self[name].refusedUntil = .zero
                 self[name].pullFailures = 0
                 self[name].backOff = nil
+                self[name].imageChangedAt = now
             }
             self[name].image = image
             guard case .failed(let reason, let backOffAt) = self[name].pull,

@@ -68,6 +68,7 @@ extension PodLife {
             case .probeFailed(let purpose):
                 "Container \(run.name) failed \(purpose.rawValue.lowercased()) probe, will be restarted"
             case .imageChanged: "Container \(run.name) definition changed, will be restarted"
+            case .resized: "Container \(run.name) resize requires restart"
             case .hookFailed: "FailedPostStartHook"
             }
         record(.normal("Killing", message))

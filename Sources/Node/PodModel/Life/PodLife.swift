@@ -11,18 +11,22 @@ package struct PodLife: Sendable {
     /// For ConfigMaps and Secrets, and for a container that was refused.
     package static let refreshInterval: Duration = .seconds(10)
     package static let retryInterval: Duration = .seconds(1)
+    /// A container runs on for so long after its image was changed. Clients, Kubernetes' conformance
+    /// tests among them, expect to read the old status right after their write.
+    private static let imageChangeDelay: Duration = .seconds(1)
     /// Hints of changes may be lost.
     private static let resyncInterval: Duration = .seconds(30)
 
     /// What is left of a round.
     enum Step: Sendable {
         case effect(PodEffect)
-        case fence, settle, limits, plan, refresh, confirm, report, prune
+        case fence, settle, limits, resize, plan, refresh, confirm, report, prune
         case act(PodAction)
         case start(Launch, id: String)
     }
 
-    package private(set) var pod: JSON
+    /// Its containers have the resources that the node has allocated, which may lag behind the spec.
+    package internal(set) var pod: JSON
     /// On a pod network empty until the pod has a sandbox.
     package private(set) var podAddress: String
     package private(set) var isGone: Bool = false
@@ -43,6 +47,7 @@ package struct PodLife: Sendable {
     var view: RuntimeView = RuntimeView()
     var sandbox: SandboxLife = SandboxLife()
     var containers: [String: ContainerLife] = [:]
+    var sizes: PodSizes
     /// The end of the grace period, once the pod ends.
     var podEndsAt: Duration?
     var refreshDue: Duration = .zero
@@ -66,7 +71,8 @@ package struct PodLife: Sendable {
         _ pod: JSON, podAddress: String, hostAddress: String, hasEngine: Bool,
         pace: RestartBackOff.Pace
     ) {
-        self.pod = InClusterAccess.replacingAdmittedVolume(in: pod)
+        sizes = PodSizes(pod)
+        self.pod = sizes.allocating(InClusterAccess.replacingAdmittedVolume(in: pod))
         (self.podAddress, self.hostAddress) = (podAddress, hostAddress)
         (self.hasEngine, self.pace) = (hasEngine, pace)
         if pod["status"]["phase"] == "Failed", let reason = pod["status"]["reason"].stringValue {
@@ -90,6 +96,8 @@ package struct PodLife: Sendable {
             if pod["spec"]["hostNetwork"] == true { podAddress = address }
             wake()
         case .evicted(let message): reject("Evicted", message)
+        case .rejected(let reason, let message): reject(reason, message)
+        case .allocated(let wanted, let refusal): allocated(wanted, refusal)
         case .shutdownBegan: isShuttingDown = true
         case .warned(let note): warnOnce(note.reason, note.message)
         case .observed(let view): observed(view)
@@ -108,6 +116,8 @@ package struct PodLife: Sendable {
         case .statusStored(let stored): _ = adopt(stored)
         case .performed(.startContainer(let launch, let id)): started(launch, id: id)
         case .performed(.stopSandbox(let id)): sandbox.stopped.insert(id)
+        case .performed(.resize(let run, let resources)):
+            (sizes.applied[run.name], sizes.failures[run.name]) = ((run.id, resources), nil)
         case .performed(.cleanUp): isDone = true
         case .performed: break
         case .failed(let effect, let failure): failed(effect, failure)
@@ -134,13 +144,17 @@ package struct PodLife: Sendable {
             case .fence: fence()
             case .settle: settle()
             case .limits: enforceLimits()
+            case .resize: resize()
             case .plan: plan()
             case .act(let action): act(action)
             case .start(let launch, let id):
                 if !isShuttingDown { return .startContainer(launch, id: id) }
             case .refresh: refresh()
             case .confirm: if isStale { return .observe }
-            case .report: if let next = podToReport { return .updateStatus(next) }
+            case .report:
+                // A container without probes is ready in the first status that has it running.
+                if !isShuttingDown { tendProbers() }
+                if let next = podToReport { return .updateStatus(next) }
             case .prune: prune()
             }
         }
@@ -174,7 +188,8 @@ package struct PodLife: Sendable {
             Int64(pod["metadata"]["resourceVersion"].stringValue ?? "") ?? 0
         }
         guard version(new) >= version(pod) else { return false }
-        pod = InClusterAccess.replacingAdmittedVolume(in: new)
+        sizes.take(new)
+        pod = sizes.allocating(InClusterAccess.replacingAdmittedVolume(in: new))
         return true
     }
 
@@ -219,7 +234,8 @@ package struct PodLife: Sendable {
         }
         guard !isShuttingDown else { return next([.report]) }
         let isOver: Bool = PodPhase.isOver(pod, observations(of: view))
-        var steps: [Step] = isOver || isTerminating ? [] : [.effect(.driveVolumes), .limits]
+        var steps: [Step] =
+            isOver || isTerminating ? [] : [.effect(.driveVolumes), .limits, .resize]
         if isIdle, rejection?.reason == "Evicted" { steps.append(.effect(.releaseVolumes)) }
         if isIdle, isOver {
             if hasEngine, let id = sandbox.current?.id { steps.append(.effect(.stopSandbox(id))) }
@@ -262,15 +278,21 @@ package struct PodLife: Sendable {
         situation.lacksVolumes = volumes?.isReady == false
         situation.containers = observations(of: view)
         situation.isEnding = isTerminating || rejection != nil
+        situation.hasSandbox = sandbox.current != nil
         for name in Set(view.containers.map(\.name)).union(containers.keys) {
             let latest: ContainerRun? = view.latest(name)
             if let latest, latest.sandboxID != sandbox.current?.id {
                 situation.inLostSandbox.insert(name)
             }
             if hasEngine, let image = latest?.image, image != self[name].image ?? image {
-                situation.withOldImage.insert(name)
+                let left: Duration =
+                    self[name].imageChangedAt.map { $0 + Self.imageChangeDelay - now } ?? .zero
+                if left > .zero { lookAgain(in: left) } else { situation.withOldImage.insert(name) }
             }
             if case .waiting? = latest?.state { situation.unstarted.insert(name) }
+            if let latest, latest.isRunning, needsRestartToResize(latest) {
+                situation.resized.insert(name)
+            }
             if self[name].hasFailedHook { situation.failedHooks.insert(name) }
             situation.failedProbes[name] = self[name].prober?.failedProbe
             situation.waits[name] = wait(of: name, after: latest)
@@ -311,6 +333,7 @@ package struct PodLife: Sendable {
         )
         var next: JSON = pod
         next["status"] = PodStatusReport.status(of: pod, observations(of: view), facts)
+        sizes.report(in: &next, running: view.containers.filter(\.isRunning), at: time)
         return next["status"] == pod["status"] ? nil : next
     }
 
@@ -333,6 +356,9 @@ package struct PodLife: Sendable {
         case .admit(let launch, _, _), .createSandbox(let launch, _),
             .createContainer(let launch, _), .startContainer(let launch, _):
             failed(launch, at: effect, failure)
+        case .resize(let run, _):
+            if failure != .transient { sizes.failures[run.name] = failure.message }
+            lookAgain(in: Self.refreshInterval)
         case .runPostStart(let launch, _): self[launch.name].hasFailedHook = true
         case .stopSandbox:
             lookAgain(in: Self.retryInterval)

@@ -46,6 +46,8 @@ package struct ContainerSpec: Sendable, Equatable {
     package var hasTerminal = false
     /// What its sandbox was made from, which CRI wants to hear again.
     package var sandbox: SandboxSpec?
+    /// The container whose processes an ephemeral container sees.
+    package var targetID: String?
     /// Files of the namespaces that a host process enters.
     package var namespaces: [String] = []
     /// Its variables and mounts are in `environment` and `mounts`; the rest needs an image.

@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import PodModel
 
 /// Where the cgroups of host containers lie: in their pod's, if the pod has one.
@@ -9,6 +10,29 @@ extension ProcessRuntime {
     package func limitPods(to allocatable: CgroupLimits) throws(RuntimeFailure) {
         self.allocatable = allocatable
         try updateClassShares()
+    }
+
+    package func resize(_ id: String, to limits: CgroupLimits, in pod: SandboxSpec)
+        throws(RuntimeFailure)
+    {
+        guard var spec = entries[id]?.record.spec, let groups = entries[id]?.folder.groups() else {
+            throw .unknown(id: id)
+        }
+        (spec.limits.cpuThousandthsMax, spec.limits.memoryBytesMax) = (
+            limits.cpuThousandthsMax, limits.memoryBytes
+        )
+        guard !groups.paths.isEmpty || spec.limits.isEmpty else {
+            throw .unsupported("the container has no cgroup; it gets the limits at its next start")
+        }
+        knownSandboxes[spec.sandboxID]?.spec.resources = pod.resources
+        // On cgroup v1 a pod's CPU quota cannot be below a container's: one of the two attempts succeeds.
+        _ = try? prepareParent(of: spec)
+        let parent: String = knownSandboxes[spec.sandboxID]?.spec.cgroupParent ?? ""
+        try host { () throws(HostFailure) in
+            try ContainerGroups(paths: groups.paths, isInPod: podCgroups != nil || !parent.isEmpty)
+                .create(spec.limits, cpuRequestThousandths: limits.cpuRequestThousandths)
+        }
+        _ = try prepareParent(of: spec)
     }
 
     func updateClassShares() throws(RuntimeFailure) {

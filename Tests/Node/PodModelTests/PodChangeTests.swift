@@ -1,0 +1,155 @@
+import ResourceModel
+import Testing
+
+@testable import PodModel
+
+/// Ephemeral containers and resizes, with a runtime that does at once what it is told.
+@Suite struct PodChangeTests {
+    private struct Node {
+        var pod: JSON
+        var life: PodLife
+        var runtime = RuntimeView()
+        var refusal: ResizeRefusal?
+        var failsToResize = false
+        var resizes = 0
+        var statuses: [JSON] = []
+        var now = Duration.zero
+
+        init(policy: JSON = []) {
+            let container: JSON = [
+                "name": "app", "image": "a", "resizePolicy": policy, "resources": size("1"),
+            ]
+            pod = ["metadata": ["uid": "u", "generation": 1], "spec": ["containers": [container]]]
+            life = Self.agent(pod)
+            settle()
+        }
+
+        static func agent(_ pod: JSON) -> PodLife {
+            PodLife(
+                pod, podAddress: "", hostAddress: "h", hasEngine: true, pace: RestartBackOff.Pace())
+        }
+
+        var app: JSON? { pod["status"]["containerStatuses"][0] }
+
+        func condition(_ type: JSON) -> JSON? {
+            pod["status"]["conditions"].arrayValue?.first { $0["type"] == type }
+        }
+
+        mutating func resize(to cpu: JSON) {
+            pod["spec"]?["containers"]?.withItems { $0[0]["resources"] = size(cpu) }
+            settle()
+        }
+
+        mutating func end(_ name: String) {
+            for (index, run) in runtime.containers.enumerated() where run.name == name {
+                runtime.containers[index].state = .terminated(
+                    .init(
+                        exitCode: 1, reason: "Error", startedAt: "t", finishedAt: "t",
+                        containerID: run.id))
+            }
+        }
+
+        mutating func settle() {
+            now += .seconds(60)
+            life.take(.podChanged(pod), at: now)
+            while let effect = life.nextEffect(at: now, wallSeconds: 0) {
+                life.take(perform(effect), at: now)
+            }
+        }
+
+        private mutating func perform(_ effect: PodEffect) -> PodEvent {
+            switch effect {
+            case .observe: return .observed(runtime)
+            case .admit(let launch, _, _): return .admitted(launch, hasImage: true)
+            case .createSandbox(let launch, _):
+                runtime.sandboxes = [.init(id: "s", attempt: 0, isReady: true, address: "10.0.0.1")]
+                return .sandboxCreated(launch, runtime.sandboxes[0])
+            case .createContainer(let launch, _):
+                return .containerCreated(launch, id: "\(launch.name)-\(launch.attempt)")
+            case .startContainer(let launch, let id):
+                runtime.containers.append(
+                    ContainerRun(
+                        id: id, name: launch.name, attempt: launch.attempt, sandboxID: "s",
+                        state: .running(startedAt: "t")))
+            case .stop(let stop):
+                end(stop.name)
+                return .stopped(container: stop.name)
+            case .allocate(let wanted): return .allocated(wanted, refusal: refusal)
+            case .resize where failsToResize: return .failed(effect, .other("busy"))
+            case .resize: resizes += 1
+            case .updateStatus(let next):
+                pod["status"] = next["status"]
+                statuses.append(next["status"] ?? .null)
+                return .statusStored(pod)
+            default: break
+            }
+            return .performed(effect)
+        }
+    }
+
+    private static func size(_ cpu: JSON) -> JSON { ["requests": ["cpu": cpu]] }
+
+    private static func refusal(of cpu: JSON, beside other: JSON) -> ResizeRefusal? {
+        func pod(_ cpu: JSON) -> JSON { ["spec": ["containers": [["resources": size(cpu)]]]] }
+        return ResizeRefusal(
+            pod(cpu), present: pod("1"), beside: [pod(other)], allocatable: ["cpu": "4"])
+    }
+
+    @Test func `a pod without probes is ready as soon as it is reported running`() {
+        let first = Node().statuses.first { $0["phase"] == "Running" }
+        #expect(first["containerStatuses"][0]["ready"] == true)
+    }
+
+    @Test func `a node has room, has it later, or never`() {
+        #expect(Self.refusal(of: "2", beside: "2") == nil)
+        #expect(Self.refusal(of: "500m", beside: "9") == nil)
+        #expect(Self.refusal(of: "3", beside: "2")?.reason == "Deferred")
+        #expect(Self.refusal(of: "5", beside: "0")?.reason == "Infeasible")
+    }
+
+    @Test func `a resize waits for room, survives a restart, and is applied once`() {
+        var node = Node()
+        node.refusal = Self.refusal(of: "3", beside: "2")
+        node.resize(to: "3")
+        node.life = Node.agent(node.pod)
+        node.settle()
+        #expect(node.condition("PodResizePending")["reason"] == "Deferred")
+        #expect(node.app["resources"] == Self.size("1") && node.resizes == 0)
+        (node.refusal, node.failsToResize) = (nil, true)
+        node.settle()
+        #expect(node.condition("PodResizePending") == nil)
+        #expect(node.condition("PodResizeInProgress")["message"] == "busy")
+        #expect(
+            node.app["resources"] == Self.size("1")
+                && node.app["allocatedResources"] == ["cpu": "3"])
+        (node.life, node.failsToResize) = (Node.agent(node.pod), false)
+        node.settle()
+        node.settle()
+        #expect(node.app["resources"] == Self.size("3") && node.app["restartCount"] == 0)
+        #expect(node.resizes == 1 && node.condition("PodResizeInProgress") == nil)
+    }
+
+    @Test func `a resize restarts the container that asks for it`() {
+        var node = Node(policy: [["resourceName": "cpu", "restartPolicy": "RestartContainer"]])
+        node.resize(to: "2")
+        #expect(node.app["resources"] == Self.size("2") && node.app["restartCount"] == 1)
+        #expect(node.resizes == 0)
+    }
+
+    @Test func `an ephemeral container runs once, even if the runtime forgets it`() {
+        var node = Node()
+        node.pod["spec"]["ephemeralContainers"] = [["name": "debug", "image": "b"]]
+        node.settle()
+        #expect(node.pod["status"]["ephemeralContainerStatuses"][0]["state"]["running"] != nil)
+        node.end("debug")
+        node.settle()
+        node.runtime.containers.removeAll { $0.name == "debug" }
+        node.life = Node.agent(node.pod)
+        node.settle()
+        #expect(node.runtime.containers.map(\.name) == ["app"])
+        #expect(
+            node.pod["status"]["ephemeralContainerStatuses"][0]["state"]["terminated"]["exitCode"]
+                == 1)
+        #expect(node.condition("Ready")["status"] == "True")
+    }
+}
