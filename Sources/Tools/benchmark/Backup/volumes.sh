@@ -6,18 +6,23 @@ seaweedfs
 openssl rand -base64 32 > "$T/key"
 must with_s3 k up --backup-dir s3://bucket/keelson --encryption-key-file "$T/key"
 mkdir /run/data
+# A scheduled backup would leave nothing to the one that is timed.
+must k annotate namespace default backup.keelson.dev/enabled=false
 application default host /run/data 'sleep 99999'
 data=$DATA/node/volumes/$(volume_of default)
 # Each of a hundred files is 1 % of the data, and half of each compresses.
-fill() { head -c $((megabytes * 5000)) /dev/urandom | od -An -v -tx8 -w4096 | tr -d ' ' > "$data/$1"; }
+fill() { python3 -ISc "import os; print(os.urandom($megabytes * 5000).hex())" > "$data/$1"; }
 for file in $(seq 100); do fill "$file"; done
-# milliseconds COMMAND...: with everything written that came before, and all that it wrote.
+# Of all processes of this PID namespace, SeaweedFS and the server included, and of those that have ended.
+cpu() { cat /proc/[0-9]*/stat 2> /dev/null | awk -v hz="$(getconf CLK_TCK)" '{sub(/.*\) /, ""); n += $12 + $13 + $14 + $15} END {print int(n * 1000 / hz)}'; }
+# milliseconds COMMAND...: elapsed and of CPU, with everything written that came before, and all that it wrote.
 milliseconds() {
     sync -f "$T"
-    local start=${EPOCHREALTIME/./}
+    local used start
+    used=$(cpu) start=${EPOCHREALTIME/./}
     must "$@" >&2
     sync -f "$T"
-    echo $(((${EPOCHREALTIME/./} - start) / 1000))
+    echo $(((${EPOCHREALTIME/./} - start) / 1000)) $(($(cpu) - used))
 }
 plain() { RESTIC_PASSWORD=plain RESTIC_REPOSITORY=s3:http://10.9.9.9:8333/bucket/plain with_s3 restic "$@"; }
 plain_first() { plain init && plain backup "$data"; }
@@ -41,6 +46,8 @@ must test "$(cat "$data"/* | cksum)" = "$sum"
 row() { awk -v n="$1" -v a="$2" -v b="$3" -v goal="$4" 'BEGIN {printf "| %s | %.2f s | %.2f s | %.3f | %s |\n", n, a / 1000, b / 1000, a / b, goal}'; }
 echo "| volume of $megabytes MB, $(restic version | cut -d' ' -f1-2) | Keelson | compared with | ratio | goal |"
 echo "|---|---|---|---|---|"
-row "first backup, beside plain restic" "$backup" "$plain_backup" 1.2
-row "restore, beside plain restic" "$restore" "$plain_restore" 1.2
-row "freeze for 1 % changed, beside the first backup" "$freeze" "$backup" 0.05
+row "first backup, beside plain restic" "${backup% *}" "${plain_backup% *}" 1.2
+row "its CPU time" "${backup#* }" "${plain_backup#* }" ''
+row "restore, beside plain restic" "${restore% *}" "${plain_restore% *}" 1.2
+row "its CPU time" "${restore#* }" "${plain_restore#* }" ''
+row "freeze for 1 % changed, beside the first backup" "$freeze" "${backup% *}" 0.05
