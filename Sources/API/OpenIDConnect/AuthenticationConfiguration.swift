@@ -29,11 +29,14 @@ package struct AuthenticationConfiguration: Sendable {
     package private(set) var providers: [Provider] = []
     /// The only paths that a request without credentials may ask for; nil for any.
     package private(set) var anonymousPaths: [String]?
+    /// What it was read from; nil for flags.
+    package private(set) var document: JSON?
 
     package init() {}
 
     package init(_ json: JSON) throws(ConfigurationProblem) {
         try Self.shape.check(json)
+        document = json
         for (index, entry) in (json["jwt"].arrayValue ?? []).enumerated() {
             let provider: Provider = try Provider(entry, at: "jwt[\(index)].")
             guard !providers.contains(where: { $0.issuer == provider.issuer }) else {

@@ -3,6 +3,7 @@ internal import Authorization
 internal import Console
 internal import Encryption
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import Manifests
 internal import OpenIDConnect
@@ -28,7 +29,7 @@ struct SecurityFlags: Sendable {
         for entry in try OwnFlags.takeList("tls-san", from: &arguments) {
             try Self.addAlternativeName(entry, to: &api)
         }
-        api.authentication = try Self.authentication(taking: &arguments)
+        try Self.takeAuthentication(from: &arguments, &api)
         let names: [String] = [
             "encryption-provider-config", "audit-log-path", "audit-log-maxsize",
             "audit-log-maxbackup", "audit-policy-file",
@@ -91,20 +92,25 @@ struct SecurityFlags: Sendable {
         }
     }
 
-    private static func authentication(taking arguments: inout [String]) throws
-        -> AuthenticationConfiguration
-    {
+    private static func takeAuthentication(
+        from arguments: inout [String], _ api: inout APIServerSettings
+    ) throws {
         let claims: [String] = try OwnFlags.takeList("oidc-required-claim", from: &arguments)
         var values: [String: String]
         (values, arguments) = try OwnFlags.take(
             AuthenticationConfiguration.flags + ["authentication-config"], from: arguments)
         let file: String? = values.removeValue(forKey: "authentication-config")
         guard !values.isEmpty || !claims.isEmpty else {
-            return try file.map { path in
-                try read(path, flag: "authentication-config") {
+            guard let file else { return }
+            let load: @Sendable () throws -> AuthenticationConfiguration = {
+                try read(file, flag: "authentication-config") {
                     try AuthenticationConfiguration($0)
                 }
-            } ?? AuthenticationConfiguration()
+            }
+            api.authentication = try load()
+            // A pipe can be read only once.
+            if HostFiles.status(file)?.st_mode.kind == S_IFREG { api.rereadAuthentication = load }
+            return
         }
         guard file == nil else {
             throw FlagError("--authentication-config and the --oidc-* flags exclude each other")
@@ -117,7 +123,7 @@ struct SecurityFlags: Sendable {
                 throw FlagError("--oidc-ca-file \(path): \(error)")
             }
         }
-        return try AuthenticationConfiguration(
+        api.authentication = try AuthenticationConfiguration(
             flags: values, requiredClaims: claims, authority: authority)
     }
 

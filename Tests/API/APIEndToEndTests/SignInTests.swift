@@ -108,6 +108,24 @@ import Testing
         let anonymous = try plane.shell(
             "curl -sk -o page -o page -w '%{http_code} ' '\(plane.address)/{livez,version}'")
         #expect(anonymous.output == "200 401 ")
+
+        // A change needs neither a restart nor the provider, and an invalid file changes nothing.
+        let (token, original) = (
+            try provider.token("ES256"), provider.scratch.text("configuration")
+        )
+        provider.end()
+        func write(_ text: String) throws {
+            try text.write(toFile: file, atomically: true, encoding: .utf8)
+        }
+        try write(original.replacing("id:", with: "new:"))
+        try expect(token, "\"new:7\"", at: plane)
+        try write(original + "\nunknown: 1")
+        try eventually("the error is logged") {
+            plane.scratch.text("log").contains("failed to reload the authentication configuration")
+        }
+        try expect(token, "\"new:7\"", at: plane)
+        try write(original.replacing("[keelson]", with: "[other]"))
+        try expect(token, "another audience", at: plane)
     }
 
     @Test(arguments: [

@@ -62,6 +62,61 @@ import Testing
         }
     }
 
+    @Test func `a response names its FlowSchema and priority level by UID`() async throws {
+        try await TestServer.run { server in
+            let seat = try await Self.occupy(server, ["type": "Reject"])
+            defer { seat.release() }
+            for (path, token, status, schema, level) in [
+                ("/apis", "user-token", 429, "jane", "narrow"),
+                ("/api", "user-token", 200, "global-default", "global-default"),
+                ("/api/v1/secrets", "user-token", 403, "global-default", "global-default"),
+                ("/api/v1/secrets", nil, 200, "exempt", "exempt"),
+                ("/api/v1/secrets?watch=1&timeoutSeconds=1", nil, 200, "exempt", "exempt"),
+            ] {
+                let answer =
+                    if let token {
+                        try await server.send("GET", path, token: token)
+                    } else {
+                        try await server.send("GET", path)
+                    }
+                #expect(answer.status == status, "\(path)")
+                for (header, object) in [
+                    ("x-kubernetes-pf-flowschema-uid", "/flowschemas/" + schema),
+                    ("x-kubernetes-pf-prioritylevel-uid", "/prioritylevelconfigurations/" + level),
+                ] {
+                    let uid = try await server.send("GET", Self.group + object).json["metadata"][
+                        "uid"]
+                    #expect(uid != nil && answer.header(header) == uid.stringValue, "\(path)")
+                }
+            }
+        }
+    }
+
+    @Test func `a FlowSchema is Dangling while its level does not exist`() async throws {
+        try await TestServer.run { server in
+            func wait(for schema: String, _ status: JSON, _ reason: JSON) async throws {
+                while true {
+                    let conditions = try await server.send(
+                        "GET", "\(Self.group)/flowschemas/\(schema)"
+                    )
+                    .json["status"]["conditions"]
+                    if conditions[0]["status"] == status {
+                        #expect(
+                            conditions[0]["type"] == "Dangling" && conditions[0]["reason"] == reason
+                        )
+                        return
+                    }
+                    try await Task.sleep(for: .milliseconds(20))
+                }
+            }
+            try await wait(for: "catch-all", "False", "Found")
+            try await Self.occupy(server, ["type": "Reject"]).release()
+            try await wait(for: "jane", "False", "Found")
+            _ = try await server.send("DELETE", Self.group + "/prioritylevelconfigurations/narrow")
+            try await wait(for: "jane", "True", "NotFound")
+        }
+    }
+
     @Test func `a server stops while a request waits`() async throws {
         try await TestServer.run { server in
             _ = try await Self.occupy(server, ["type": "Queue", "queuing": [:]])

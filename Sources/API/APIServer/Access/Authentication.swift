@@ -19,8 +19,7 @@ package struct Authentication: Sendable {
     /// Seconds since 1970, by which certificates end.
     var now: (@Sendable () -> Int64)?
 
-    private(set) var providers: [IdentityProvider] = []
-    private var anonymousPaths: [String]?
+    var identityProviders: IdentityProviders = IdentityProviders(AuthenticationConfiguration())
 
     /// Knows certificates only.
     package init() {}
@@ -56,13 +55,9 @@ package struct Authentication: Sendable {
                     groups: [UserInfo.mastersGroup, UserInfo.authenticatedGroup])))
     }
 
-    mutating func use(_ configuration: AuthenticationConfiguration) {
-        providers = configuration.providers.map(IdentityProvider.init)
-        anonymousPaths = configuration.anonymousPaths
-    }
-
     /// The provider that a token claims to be from.
     func provider(of text: String) -> (provider: IdentityProvider, token: WebToken)? {
+        let providers: [IdentityProvider] = identityProviders.all
         guard !providers.isEmpty, let token = WebToken(text) else { return nil }
         return providers.first { token.claims["iss"] == .string($0.provider.issuer) }
             .map { ($0, token) }
@@ -88,7 +83,9 @@ package struct Authentication: Sendable {
         guard request.header("authorization") != nil else {
             // A machine that joins fetches the CA before it has credentials.
             let isOpen: Bool =
-                anonymousPaths.map { ($0 + Self.joiningPaths).contains(request.path) } ?? true
+                identityProviders.anonymousPaths.map {
+                    ($0 + Self.joiningPaths).contains(request.path)
+                } ?? true
             return request.hasInvalidCertificate || !isOpen ? nil : .anonymous
         }
         return request.bearerToken.flatMap(user(showing:))
@@ -97,6 +94,7 @@ package struct Authentication: Sendable {
     /// Who shows a token; nil if it is none, or needs a key that is not known yet.
     func user(showing token: String) -> UserInfo? {
         if let user = listedUser(showing: token) { return user }
+        let providers: [IdentityProvider] = identityProviders.all
         guard !providers.isEmpty, let time = now?() else { return accounts?.user(of: token) }
         for provider in providers {
             if let user = provider.verifiedUser(showing: token, now: time) { return user }

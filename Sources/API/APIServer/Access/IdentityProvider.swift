@@ -67,10 +67,20 @@ final class IdentityProvider: Sendable {
     private let state: Mutex<State> = Mutex(State())
     private let wakeups: Wakeups = Wakeups()
 
-    init(_ provider: Provider) {
+    /// - Parameter earlier: those that it replaces. Keys from the same place stay in use, so that
+    ///   a change of the rules needs no running provider.
+    init(_ provider: Provider, after earlier: [IdentityProvider] = []) {
         self.provider = provider
         pool = HTTPConnectionPool(
             HTTPIdentity(authorities: provider.authority.map { Bytes($0.utf8) }))
+        let same: IdentityProvider? = earlier.first {
+            ($0.provider.issuer, $0.provider.discoveryURL) == (
+                provider.issuer, provider.discoveryURL
+            )
+                && $0.provider.authority == provider.authority
+        }
+        let keys: [Key] = same?.state.withLock { $0.keys } ?? []
+        state.withLock { $0.keys = keys }
     }
 
     var failure: String? { state.withLock { $0.failure } }

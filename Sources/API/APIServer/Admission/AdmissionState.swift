@@ -88,6 +88,7 @@ final class AdmissionState: Sendable {
     private let state: Mutex<State> = Mutex(State())
     let quotaWork: Wakeups = Wakeups()
     let aggregationWork: Wakeups = Wakeups()
+    let flowWork: Wakeups = Wakeups()
     /// Grows with each change of a FlowSchema or a PriorityLevelConfiguration.
     let flowVersion: Atomic<Int> = Atomic(0)
 
@@ -125,7 +126,10 @@ final class AdmissionState: Sendable {
             state.tables[source] = table
             if source.group == Source.policies.group { state.hooks = Self.hooks(in: state) }
         }
-        if source.group == FlowConfiguration.group { flowVersion.add(1, ordering: .releasing) }
+        if source.group == FlowConfiguration.group {
+            flowVersion.add(1, ordering: .releasing)
+            flowWork.send()
+        }
         if source == .apiServices { aggregationWork.send() }
         if source == .quotas, let json, !ResourceQuota(json).isCurrent { recount(in: namespace) }
     }

@@ -27,7 +27,7 @@ extension Exchange {
         let encoding: [(name: String, value: String)] =
             encoder == nil ? [] : [("content-encoding", "gzip"), ("vary", "Accept-Encoding")]
         let headers: [(name: String, value: String)] =
-            more + encoding + [("content-type", "application/json")]
+            more + flowHeaders + encoding + [("content-type", "application/json")]
         var part: Bytes = view.head(of: page)
         var index: Int = 0
         while true {

@@ -13,13 +13,16 @@ struct Exchange: Sendable {
     let inlet: NIOLoopBound<RequestInlet>
     /// Nil before the stage that limits, and for an exempt request.
     var seat: RequestLimiter.Seat?
+    /// Name the request's FlowSchema and priority level.
+    var flowHeaders: [(name: String, value: String)] = []
 
     var acceptsGZIP: Bool { request.header("accept-encoding")?.contains("gzip") == true }
 
     /// Sends the answer, unless the client has gone, and then releases the seat.
     func answer(_ answer: Answer) {
-        let packed = packed(answer)
-        loop.execute {
+        var packed = packed(answer)
+        packed.headers += flowHeaders
+        loop.execute { [packed] in
             inlet.value.finish(packed)
             seat?.release()
         }

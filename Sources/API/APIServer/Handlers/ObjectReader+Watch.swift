@@ -98,7 +98,7 @@ extension ObjectReader {
         let session = WatchSession(
             stream: inlet.stream, wish: wish, cache: cache, loop: loop, start: start(cache))
         session.permit = permit
-        if inlet.handOver(to: session) { session.begin() }
+        if inlet.handOver(to: session) { session.begin(headers: exchange.flowHeaders) }
         return true
     }
 

@@ -116,7 +116,9 @@ struct Bootstrap: Sendable {
         guard let present else {
             var object = wanted
             try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: nil))
-            return try ObjectAdmission.admitted(object, old: nil, resource, .main)
+            object = try ObjectAdmission.admitted(object, old: nil, resource, .main)
+            guard resource.kind.kind == "FlowSchema" else { return object }
+            return FlowSchemaStatus.updated(object, hasLevel: true, now: surroundings.now())
         }
         // What cannot be read is up to who has written it.
         guard present.checked.isReadable else { return nil }

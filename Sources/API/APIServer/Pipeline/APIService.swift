@@ -175,7 +175,8 @@ final class APIService: Sendable {
         entry?.received(attributes)
 
         exchange.seat = try await limiter.admit(
-            attributes, of: user, bodyBytes: request.decodedBodyBytes)
+            attributes, of: user, bodyBytes: request.decodedBodyBytes
+        ) { exchange.flowHeaders = $0 }
 
         guard let address else {
             if let answer = try await cluster.clusterAnswer(to: request, from: user) {

@@ -5,7 +5,7 @@ internal import ResourceModel
 internal import Synchronization
 
 /// The stage that limits: a request waits here until `Dispatcher` gives it seats. An administrator's
-/// request passes without a lock; any other takes one on its way in and one on its way out.
+/// request passes without the dispatcher's lock; any other takes it on its way in and on its way out.
 final class RequestLimiter: Sendable {
     /// kube-apiserver's `--max-requests-inflight` and `--max-mutating-requests-inflight` together.
     static let serverSeats: Int = 600
@@ -59,12 +59,17 @@ final class RequestLimiter: Sendable {
     }
 
     /// Waits for the request's turn. The seat must be released; an exempt request has none.
+    /// - Parameter classified: gets the headers that name its flow, which a rejection has too.
     /// - Throws: 429, if its queue is full or it has waited too long.
-    func admit(_ request: AccessAttributes, of user: UserInfo, bodyBytes: Int)
-        async throws(APIFailure) -> Seat?
-    {
-        if user.isMaster { return nil }
+    func admit(
+        _ request: AccessAttributes, of user: UserInfo, bodyBytes: Int,
+        classified: ([(name: String, value: String)]) -> Void = { _ in }
+    ) async throws(APIFailure) -> Seat? {
         if request.group.isEmpty, Self.connections.contains(request.subresource) { return nil }
+        if user.isMaster {
+            classified(headers(schema: "exempt", level: "exempt"))
+            return nil
+        }
         let now: Int64 = surroundings.monotonic()
         let (flow, width, admission): (Flow, Int, Dispatcher.Admission) = state.withLock { state in
             refresh(&state, now)
@@ -73,6 +78,7 @@ final class RequestLimiter: Sendable {
             let width: Int = state.costs.seats(of: request, bodyBytes: bodyBytes)
             return (flow, width, state.dispatcher.arrive(flow, seats: width, now: now))
         }
+        classified(headers(schema: flow.schema, level: flow.level))
         return try await ticket(for: admission, flow).map {
             Seat(self, request: request, flow: flow, width: width, ticket: $0)
         }
@@ -103,6 +109,17 @@ final class RequestLimiter: Sendable {
             + gauge("current_inqueue_requests", "Queued requests.") { dispatcher.loads[$0]?.queued }
             + family(
                 "rejected_requests_total", "counter", "Rejections.", rejections.map { ($0, $1) })
+    }
+
+    /// UIDs, because the names would tell every client about objects that it may not read.
+    private func headers(schema: String, level: String) -> [(name: String, value: String)] {
+        func uid(_ source: AdmissionState.Source, _ name: String) -> String {
+            objects.object(source, named: name)["metadata"]["uid"].stringValue ?? ""
+        }
+        return [
+            ("x-kubernetes-pf-flowschema-uid", uid(.flowSchemas, schema)),
+            ("x-kubernetes-pf-prioritylevel-uid", uid(.priorityLevels, level)),
+        ]
     }
 
     private func refresh(_ state: inout State, _ now: Int64) {

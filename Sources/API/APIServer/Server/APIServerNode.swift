@@ -53,7 +53,8 @@ package struct APIServerNode: Sendable {
     ) async throws {
         let identity = ServerIdentity(root: settings.dataDirectory)
         var authentication = try authentication(disk)
-        authentication.use(settings.authentication)
+        authentication.identityProviders = IdentityProviders(
+            settings.authentication, reread: settings.rereadAuthentication)
         let localToken = token()
         let peerToken = token()
         for token in [localToken, peerToken] { authentication.admit(localToken: token) }

@@ -79,11 +79,14 @@ struct APIServerParts: Sendable {
                 let authority = await service.facts.cluster?.certificates.clientAuthorities
                 await service.aggregation.maintainAPIServices(clientCA: authority ?? clientCA)
             }
-            for provider in service.authenticator.authentication.providers {
-                group.addTask {
-                    await provider.maintainKeys(service.surroundings.clock, log: service.log)
-                }
+            group.addTask {
+                await service.authenticator.authentication.identityProviders.maintain(
+                    service.surroundings.clock, log: service.log)
             }
+            let flowSchemas: FlowSchemaStatus = FlowSchemaStatus(
+                admission: service.external.admission, store: service.store,
+                surroundings: service.surroundings, log: service.log)
+            group.addTask { await flowSchemas.maintain() }
             if let cluster = service.facts.cluster {
                 let signer: CertificateSigner = CertificateSigner(
                     cluster: cluster, store: service.store, surroundings: service.surroundings,

@@ -14,6 +14,8 @@ package struct APIServerSettings: Sendable {
     package var tokenFile = ""
     /// `--authentication-config`, or the `--oidc-*` flags.
     package var authentication: AuthenticationConfiguration = AuthenticationConfiguration()
+    /// Reads the file of `--authentication-config` again.
+    package var rereadAuthentication: (@Sendable () throws -> AuthenticationConfiguration)?
     /// `--audit-policy-file`.
     package var auditPolicy: AuditPolicy?
     /// The node whose pods this server reaches by itself; nil for none.

@@ -83,8 +83,8 @@ final class WatchSession: StreamReceiver {
     }
 
     /// Begins the answer.
-    func begin() {
-        stream.start(status: 200, headers: [("content-type", "application/json")])
+    func begin(headers: [(name: String, value: String)] = []) {
+        stream.start(status: 200, headers: headers + [("content-type", "application/json")])
         cache.add(self)
         timeout = loop.assumeIsolated().scheduleTask(in: .seconds(wish.timeoutSeconds)) {
             self.finish()

@@ -117,6 +117,10 @@ extension KindDefinition {
                 }
                 return found["status"].stringValue ?? "?"
             },
+            .shown("MissingPL", "Whether its priority level does not exist.") { object in
+                object["status"]["conditions"].list.first { $0["type"] == "Dangling" }["status"]
+                    .stringValue ?? "?"
+            },
         ])
 
     static let priorityLevelConfiguration: KindDefinition = KindDefinition(

@@ -1,0 +1,71 @@
+internal import HostSystem
+internal import Logging
+internal import Primitives
+internal import ResourceModel
+
+/// Keeps the condition `Dangling` of each FlowSchema, which says whether its priority level exists.
+struct FlowSchemaStatus: Sendable {
+    let admission: AdmissionState
+    let store: ObjectStore
+    let surroundings: Surroundings
+    let log: Logger
+
+    /// The same object if its condition is right. Other conditions stay.
+    static func updated(_ schema: JSON, hasLevel: Bool, now: Int64) -> JSON {
+        var conditions: [JSON] = schema["status"]["conditions"].arrayValue ?? []
+        let index: Int? = conditions.firstIndex { $0["type"] == "Dangling" }
+        let before: JSON? = index.map { conditions[$0] }
+        let message: String =
+            "This FlowSchema references the PriorityLevelConfiguration object named "
+            + GoText.quoted(level(of: schema))
+            + (hasLevel ? " and it exists" : " but there is no such object")
+        let status: JSON = hasLevel ? "False" : "True"
+        guard before["status"] != status || before["message"] != .string(message) else {
+            return schema
+        }
+        let condition: JSON = [
+            "type": "Dangling", "status": status,
+            "lastTransitionTime": .string(Timestamp.text(seconds: now)),
+            "reason": hasLevel ? "Found" : "NotFound", "message": .string(message),
+        ]
+        if let index { conditions[index] = condition } else { conditions.append(condition) }
+        var result: JSON = schema
+        result["status"] = ["conditions": .array(conditions)]
+        return result
+    }
+
+    /// Runs until the task is cancelled.
+    func maintain() async {
+        let wakeups: Wakeups = admission.flowWork
+        await surroundings.serve(wakeups, period: .seconds(60), log: log, tick: { wakeups.send() })
+        {
+            () async throws(APIFailure) in
+            for schema in admission.objects(.flowSchemas) {
+                let hasLevel: Bool =
+                    admission.object(.priorityLevels, named: Self.level(of: schema)) != nil
+                guard Self.updated(schema, hasLevel: hasLevel, now: 0) != schema else { continue }
+                try await correct(schema["metadata"]["name"].stringValue ?? "")
+            }
+        }
+    }
+
+    /// From the store, so that servers whose watches lag do not undo each other's writes.
+    private func correct(_ name: String) async throws(APIFailure) {
+        let key: Bytes = AdmissionState.Source.flowSchemas.keys.key(namespace: nil, name: name)
+        // What cannot be read is in no configuration either.
+        guard let stored = try await store.object(key),
+            let schema = try? JSON(parsing: stored.bytes)
+        else { return }
+        let level: VersionedObject? = try await store.object(
+            AdmissionState.Source.priorityLevels.keys.key(
+                namespace: nil, name: Self.level(of: schema)))
+        let next: JSON = Self.updated(schema, hasLevel: level != nil, now: surroundings.now())
+        guard next != schema else { return }
+        // A write that came first starts another round.
+        _ = try await store.write(VersionedObject(next), to: key, expecting: stored.revision)
+    }
+
+    private static func level(of schema: JSON) -> String {
+        schema["spec"]["priorityLevelConfiguration"]["name"].stringValue ?? ""
+    }
+}
