@@ -198,31 +198,25 @@ package enum HostFiles {
             if errno == ENOENT { return }
             throw HostFailure("open", path, errno)
         }
-        try empty(folder, path, unless: isGivenUp)
+        let root = Descriptor(folder)
+        var hasMoved = true
+        func empty(_ folder: Descriptor, _ path: String, depth: Int) throws(HostFailure) {
+            for entry in try DirectoryEntry.all(in: folder, at: path) {
+                if isGivenUp() { throw HostFailure("remove", path, ECANCELED) }
+                if entry.unlink(isDirectory: false) { continue }
+                let inner = path + "/" + entry.text
+                // A pod can nest directories deeper than the stack allows.
+                guard depth < 32 else {
+                    try entry.move(into: root, as: ".\(UInt64.random(in: 0...(.max)))", path: inner)
+                    hasMoved = true
+                    continue
+                }
+                try empty(try entry.open(flags, as: inner), inner, depth: depth + 1)
+                guard entry.unlink(isDirectory: true) else { throw HostFailure("rmdir", inner, errno) }
+            }
+        }
+        while exchange(&hasMoved, with: false) { try empty(root, path, depth: 0) }
         try remove(path)
-    }
-
-    /// Removes all in a folder; takes its descriptor.
-    private static func empty(
-        _ folder: Int32, _ path: String, unless isGivenUp: () -> Bool
-    ) throws(HostFailure) {
-        guard let stream = unsafe fdopendir(folder) else {
-            close(folder)
-            throw HostFailure("open", path, errno)
-        }
-        defer { unsafe closedir(stream) }
-        for name in unsafe names(in: stream) {
-            if isGivenUp() { throw HostFailure("remove", path, ECANCELED) }
-            if unsafe unlinkat(folder, name, 0) == 0 || errno == ENOENT { continue }
-            let flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC
-            let inner = try HostCalls.check("open", path + "/" + name) {
-                unsafe openat(folder, name, flags)
-            }
-            try empty(inner, path + "/" + name, unless: isGivenUp)
-            try HostCalls.check("rmdir", path + "/" + name) {
-                unsafe unlinkat(folder, name, AT_REMOVEDIR)
-            }
-        }
     }
 }
 

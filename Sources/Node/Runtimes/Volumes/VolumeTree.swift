@@ -21,7 +21,7 @@ package enum VolumeTree {
         {
             return
         }
-        try walk(path, depth: 0) { (file, status) throws(HostFailure) in
+        try walk(path) { (file, status) throws(HostFailure) in
             let added: mode_t =
                 (isReadOnly ? 0o440 : 0o660) | (status.st_mode.kind == S_IFDIR ? 0o2110 : 0)
             try HostCalls.check("chown", path) { unsafe chown(file, uid_t.max, id) }
@@ -35,7 +35,7 @@ package enum VolumeTree {
     package static func usedBytes(_ path: String) -> Int64 {
         var bytes: Int64 = 0
         // The visitor does not throw.
-        try? walk(path, depth: 0) { _, status in bytes += Int64(status.st_blocks) * 512 }
+        try? walk(path) { _, status in bytes += Int64(status.st_blocks) * 512 }
         return bytes
     }
 
@@ -43,22 +43,28 @@ package enum VolumeTree {
     package static func forEachFile(
         in path: String, _ visit: (String, stat) throws(HostFailure) -> Void
     ) throws(HostFailure) {
-        try walk(path, depth: 0) { (file, status) throws(HostFailure) in
+        try walk(path) { (file, status) throws(HostFailure) in
             if status.st_mode.kind == S_IFREG { try visit(file, status) }
         }
     }
 
-    /// Visits a directory after its entries, so that an interrupted walk leaves the root undone.
     private static func walk(
-        _ path: String, depth: Int, _ visit: (String, stat) throws(HostFailure) -> Void
+        _ path: String, _ visit: (String, stat) throws(HostFailure) -> Void
     ) throws(HostFailure) {
-        // A file that has gone meanwhile needs nothing.
-        guard let file = try? HostFiles.open(path, pathOnly | O_NOFOLLOW),
-            let status = HostFiles.status(of: file.number), status.st_mode.kind != S_IFLNK
+        try walk(try? HostFiles.open(path, pathOnly | O_NOFOLLOW), depth: 0, visit)
+    }
+
+    /// Visits a directory after its entries, so that an interrupted walk leaves the root undone.
+    /// - Parameter file: nil for one that has gone meanwhile, which needs nothing.
+    private static func walk(
+        _ file: Descriptor?, depth: Int, _ visit: (String, stat) throws(HostFailure) -> Void
+    ) throws(HostFailure) {
+        guard let file, let status = HostFiles.status(of: file.number),
+            status.st_mode.kind != S_IFLNK
         else { return }
         if status.st_mode.kind == S_IFDIR, depth < depthMax {
-            for name in HostFiles.names(in: file.path) {
-                try walk(file.path + "/" + name, depth: depth + 1, visit)
+            for entry in (try? DirectoryEntry.all(in: file, at: "")) ?? [] {
+                try walk(try? entry.open(pathOnly, as: ""), depth: depth + 1, visit)
             }
         }
         try visit(file.path, status)

@@ -23,6 +23,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/HTTPClient/AddressFilter.swift",
     "Sources/Base/HTTPClient/HTTPConnection.swift",
     "Sources/Base/HTTPClient/UpgradedConnection.swift",
+    "Sources/Base/HostSystem/DirectoryEntry.swift",
     "Sources/Base/HostSystem/GatewayProcess.swift",
     "Sources/Base/HostSystem/HostCalls.swift",
     "Sources/Base/HostSystem/HostFiles.swift",
