@@ -477,8 +477,9 @@ let models: [Module] = [
     module(
         .models, "ModelStorage", .library,
         """
-        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NetworkAgent NodeAgent
-        ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
+        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NIOCore NetworkAgent
+        NodeAgent ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes
+        ServiceModel
         """,
         release: "-Osize"),
     module(

@@ -1,5 +1,6 @@
 internal import HTTPClient
 package import ModelSources
+internal import NIOCore
 package import NetworkAgent
 package import ResourceModel
 internal import ServiceModel
@@ -31,8 +32,19 @@ extension ModelAccess {
             if let kind = DownloadAddresses.reservedKind(of: bytes) {
                 return "PodSecurity \"\(level)\" forbids \(kind) addresses; \(remedy)"
             }
+            // The node would connect to itself over loopback, past its firewall.
+            if Self.isOwn(bytes) {
+                return "PodSecurity \"\(level)\" forbids the node's own addresses; \(remedy)"
+            }
             guard let address, reach?.mayEnter(address, port: port) == false else { return nil }
             return "it does not lead to pods whose NetworkPolicies admit this pod; \(remedy)"
         }
+    }
+
+    /// Read for each connection, since addresses come and go. True if they cannot be read.
+    private static func isOwn(_ address: [UInt8]) -> Bool {
+        guard let devices = try? System.enumerateDevices() else { return true }
+        return devices.compactMap { $0.address?.ipAddress }
+            .contains { Destination($0, port: 0)?.address == address }
     }
 }

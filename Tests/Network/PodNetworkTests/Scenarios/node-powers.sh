@@ -103,6 +103,8 @@ try_model_downloads() {
     reader team hub "uri: 'hf://a/b', secretName: ends"
     reader team bucket "uri: 's3://a/b', secretName: ends"
     for name in web hub bucket; do fetches team $name 'forbids loopback addresses'; done
+    reader team own "uri: 'http://10.9.1.1:8000/page'"
+    fetches team own "forbids the node's own addresses"
     must fails_with forbidden team annotate namespace team models.keelson.dev/allowed-addresses=127.0.0.1
     must k annotate namespace team models.keelson.dev/allowed-addresses=127.0.0.1:8000
     reader team allowed "uri: 'http://127.0.0.1:8000/page?again'"
@@ -116,7 +118,7 @@ try_model_downloads() {
     reader other far "uri: 'http://10.9.0.254:8001/page'"
     fetches other near '^10 bytes'; fetches other far 'no egress rule'
     must other delete networkpolicy egress
-    must team delete pod web hub bucket --wait=false
+    must team delete pod web hub bucket own --wait=false
 }
 
 try_model_cache() {
