@@ -204,6 +204,23 @@ import Testing
         #expect(loop.cluster[.pod, "a", "p"]?.value(at: "spec.nodeName") != nil)
     }
 
+    @Test(arguments: [false, true])
+    func `a removed node holds a volume only until its claim is deleted`(goesFirst: Bool) throws {
+        var loop = try loop([Self.claim("data"), Self.pod("p", claim: "data")])
+        #expect(loop.run() != nil)
+        let node = try #require(loop.cluster[.pod, "a", "p"]?["spec"]["nodeName"].stringValue)
+        var order = [
+            ObjectReference(.pod, "a", "p"), ObjectReference(.persistentVolumeClaim, "a", "data"),
+        ]
+        order.insert(ObjectReference(.node, "", node), at: goesFirst ? 0 : 2)
+        for reference in order {
+            #expect(loop.cluster.all(.persistentVolume).count == 1)
+            loop.cluster.delete(reference, .background)
+            #expect(loop.run() != nil)
+        }
+        #expect(loop.cluster.all(.persistentVolume).isEmpty)
+    }
+
     // It got its volume there, and its pod waited for ever.
     @Test func `a claim does not wait for a node that has left`() throws {
         var claim = Self.claim("data")

@@ -33,6 +33,8 @@ package struct VolumePlanner: Planner {
             return [object.reference, ObjectReference(.persistentVolumeClaim, namespace, name)]
         case .storageClass: return openClaims(in: observed)
         case .pod: return Pod(object).claims
+        case .node where observed[.node][ObjectKey("", object.name)] == nil:
+            return observed[.persistentVolume].all { $0.isTerminating }.map(\.reference)
         default: return []
         }
     }
@@ -221,6 +223,14 @@ extension VolumePlanner {
         let isHeld = volume.finalizers.contains(PersistentVolume.protection)
         if volume.isTerminating, isHeld, phase != "Bound", plan.isSettled {
             plan.append(volume.removal(of: PersistentVolume.protection))
+        }
+        // A node that was removed never lets go, and a restored claim needs the volume's name.
+        if volume.isTerminating, volume.finalizers == [LocalStorage.finalizer], phase != "Bound",
+            plan.isSettled, let node = volume.nodeName, observed[.node][ObjectKey("", node)] == nil
+        {
+            plan.append(
+                observed.knowsAll(.node, asOf: volume)
+                    ? volume.removal(of: LocalStorage.finalizer) : .requeue(afterSeconds: 1))
         }
         return plan
     }
