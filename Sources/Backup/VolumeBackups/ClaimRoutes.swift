@@ -124,10 +124,7 @@ struct ClaimRoutes {
     }
 
     private func isReady(_ node: String) async throws -> Bool {
-        let object: JSON? = try await service.store.document("/registry/core/nodes/" + node).value
-        return (object["status"]["conditions"].arrayValue ?? []).contains {
-            $0["type"] == "Ready" && $0["status"] == "True"
-        }
+        try await VolumeService.isReady(node, in: service.store)
     }
 
     private func submit(_ request: VolumeRequest, _ situation: VolumeSituation) async throws -> JSON
@@ -177,11 +174,14 @@ struct ClaimRoutes {
         // Nodes may update their own volumes, but must not take or give away any.
         try await call.authorize("delete", "persistentvolumes", "", situation.name)
         var request: VolumeRequest = VolumeRequest(.handOver)
-        let target: String = try await target(try call.json()["node"].stringValue, situation)
+        let pods: [JSON] = try await service.replaceablePods(of: situation.identity)
+        let target: String = try await target(try call.json()["node"].stringValue, situation, pods)
         request.target = target
         _ = try await service.settings()
-        _ = try await service.replaceablePods(of: situation.identity)
         var result: JSON = ["request": .string(request.id), "node": .string(target)]
+        // Not an error: a pod that is pinned to a lost node may be replaced only after the move.
+        let node: JSON = try await service.api.call(APIRequest("GET", "/api/v1/nodes/" + target))
+        result["warning"] = obstacle(to: pods, on: node).map(JSON.string)
         // A node on which the restore keeps failing has nothing to hand over.
         let isEmpty: Bool =
             situation.annotation(VolumeKeys.error)?.hasPrefix("restore") == true
@@ -199,8 +199,20 @@ struct ClaimRoutes {
         return result
     }
 
-    /// Without a name, the schedulable node with the fewest volumes.
-    private func target(_ named: String?, _ situation: VolumeSituation) async throws -> String {
+    private func obstacle(to pods: [JSON], on node: JSON) -> String? {
+        // Without a pod, one that tolerates nothing stands in.
+        for pod in pods.isEmpty ? [["spec": .emptyObject]] : pods {
+            guard let reason = service.obstacle(pod, node) else { continue }
+            return (pod["metadata"]["name"].stringValue.map { "pod " + $0 } ?? "a pod")
+                + " cannot run on node \(node["metadata"]["name"].stringValue ?? ""): \(reason)"
+        }
+        return nil
+    }
+
+    /// Without a name, the node with the fewest volumes among those that can run the pods.
+    private func target(_ named: String?, _ situation: VolumeSituation, _ pods: [JSON])
+        async throws -> String
+    {
         if let named {
             guard named != situation.node else {
                 throw VolumeError("it is on node \(named) already")
@@ -214,18 +226,22 @@ struct ClaimRoutes {
             VolumeSituation.node(of: $0)
         }
         var candidates: [(volumes: Int, name: String)] = []
+        var refusal: String?
         for node in try await service.list("/api/v1/nodes") {
             let name: String = node["metadata"]["name"].stringValue ?? ""
-            let isTainted: Bool = (node["spec"]["taints"].arrayValue ?? []).contains {
-                $0["effect"] != "PreferNoSchedule"
+            guard name != situation.node, try await isReady(name) else { continue }
+            if let reason = obstacle(to: pods, on: node) {
+                refusal = refusal ?? reason
+                continue
             }
-            guard name != situation.node, !isTainted, node["spec"]["unschedulable"] != true,
-                try await isReady(name)
-            else { continue }
             candidates.append((taken.count { $0 == name }, name))
         }
         guard let best = candidates.min(by: <) else {
-            throw VolumeError("no other node is ready and schedulable: name one with --to")
+            throw VolumeError(
+                refusal.map {
+                    "no other node suits: \($0). To move it anyway, name a node with --to"
+                }
+                    ?? "no other node is ready")
         }
         return best.name
     }

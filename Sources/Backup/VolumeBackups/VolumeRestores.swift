@@ -67,7 +67,13 @@ package struct VolumeRestores {
             Self.annotate(&claim, "volume.kubernetes.io/selected-node", kept.node)
             (step.value, step.note) = (claim.encoded, nil)
             pending.append(Pending(claim: identity, request: nil))
-            return label + "as of its deletion\(kept.details), kept on node \(kept.node)"
+            let text: String =
+                label + "as of its deletion\(kept.details), kept on node \(kept.node)"
+            guard try await !VolumeService.isReady(kept.node, in: store) else { return text }
+            return text + ", which is not ready. If it is lost, the last backup is used after "
+                + (isLeaving
+                    ? "keelson node remove \(kept.node)"
+                    : "keelson volume move \(identity.name) -n \(identity.namespace)")
         }
         let text: String
         do {

@@ -13,6 +13,8 @@ package import VolumeProtocol
 package struct VolumeService: Sendable {
     let store: any KeyValueClient
     let api: ObjectClient
+    /// Why the scheduler would not put a pod on a node; nil if it could.
+    package var obstacle: @Sendable (_ pod: JSON, _ node: JSON) -> String? = { _, _ in nil }
 
     /// - Parameters:
     ///   - store: must decrypt what is encrypted at rest.
@@ -49,15 +51,19 @@ package struct VolumeService: Sendable {
 
     /// Removes expired repositories and the requests of deleted claims, until the task is cancelled.
     package func sweepRegularly(_ log: Logger) async {
-        var pause: Duration = .seconds(30)
-        while (try? await Task.sleep(for: pause)) != nil {
+        var period: Duration = .seconds(30)
+        var last: ContinuousClock.Instant?
+        // The policy is read more often than that, since its interval may become shorter.
+        while (try? await Task.sleep(for: min(period, .seconds(30)))) != nil {
             do {
                 guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
                     continue
                 }
-                pause = .nanoseconds(
+                period = .nanoseconds(
                     min(3_600_000_000_000, settings.policy.settings.intervalNanoseconds ?? .max))
-                pause = max(pause, .seconds(10))
+                period = max(period, .seconds(10))
+                if let last, last.duration(to: .now) < period { continue }
+                last = .now
                 try await sweep(settings)
             } catch {
                 guard !Task.isCancelled else { return }
@@ -119,6 +125,13 @@ package struct VolumeService: Sendable {
     func clusterID() async throws -> String {
         try await store.document("/registry/core/namespaces/kube-system").value["metadata"]["uid"]
             .stringValue ?? ""
+    }
+
+    static func isReady(_ node: String, in store: any KeyValueClient) async throws -> Bool {
+        let object: JSON? = try await store.document("/registry/core/nodes/" + node).value
+        return (object["status"]["conditions"].arrayValue ?? []).contains {
+            $0["type"] == "Ready" && $0["status"] == "True"
+        }
     }
 
     static func key(ofVolume name: String) -> String { "/registry/core/persistentvolumes/" + name }

@@ -16,6 +16,7 @@ internal import Logging
 internal import ModelKinds
 internal import ModelPlanning
 internal import NIOCore
+internal import Planning
 internal import ResourceModel
 internal import Runtimes
 internal import ServiceModel
@@ -140,7 +141,9 @@ struct ServerCommand: ParsableCommand {
         hooks.staleAddresses = { address.problems }
         if api.host == "0.0.0.0" { hooks.outerAddress = { options.outerAddress(address) } }
         hooks.volumes = { call, transport throws(APIFailure) in
-            try await VolumeService(store: store, transport: transport).respond(to: call)
+            var service: VolumeService = VolumeService(store: store, transport: transport)
+            service.obstacle = { NodeFit.obstacle(to: $0, on: $1) }
+            return try await service.respond(to: call)
         }
         let pods = LocalPods()
         var surroundings: Surroundings = Self.surroundings

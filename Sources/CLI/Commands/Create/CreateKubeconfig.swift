@@ -39,9 +39,10 @@ struct CreateKubeconfigCommand: ClusterCommand {
 
     private func seconds() throws -> Int64 {
         let days: UInt16? = ttl.hasSuffix("d") ? UInt16(ttl.dropLast()) : nil
+        // The error below names the range, with days.
         let seconds: Int64? =
-            try days.map { Int64($0) * 86_400 }
-            ?? ShortDuration.parse(ttl, flag: "ttl")?.components.seconds
+            days.map { Int64($0) * 86_400 }
+            ?? (try? ShortDuration.parse(ttl, flag: "ttl"))?.components.seconds
         guard let seconds, (600...CertificateAuthority.leafSeconds).contains(seconds) else {
             throw CommandFailure("invalid --ttl \(GoText.quoted(ttl)): expected 10m to 365d")
         }

@@ -13,7 +13,8 @@ struct ClaimVolume {
     /// - Parameter given: `NAME` or `pvc/NAME`.
     init(_ session: Session, name given: String) throws {
         let name: String = String(
-            given.trimmingPrefix("pvc/").trimmingPrefix("persistentvolumeclaim/"))
+            given.trimmingPrefix("pvc/").trimmingPrefix("persistentvolumeclaim/")
+                .trimmingPrefix("persistentvolumeclaims/"))
         for text in [name, session.namespace] where !NameRule.dns1123Subdomain.allows(text) {
             throw CommandFailure("\(GoText.quoted(text)) is not the name of a claim or a namespace")
         }

@@ -135,7 +135,7 @@ struct VolumeMoveCommand: ClusterCommand {
     @Argument(help: "Name of the claim.") var claim: String
     @Option(
         help: ArgumentHelp(
-            "The new node (default: the schedulable one with the fewest volumes).",
+            "The new node (default: one that can run its pods, with the fewest volumes).",
             valueName: "node"))
     var to: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
@@ -148,6 +148,9 @@ struct VolumeMoveCommand: ClusterCommand {
             Standard.say(
                 "moving \(volume.label) to node \(accepted["node"].stringValue ?? "")"
                     + (backup.map { ", as of \($0.summary)" } ?? ""))
+            if let warning = accepted["warning"].stringValue {
+                Standard.complain("Warning: " + PlainText.line(warning))
+            }
             return accepted
         }
         let accepted: JSON = try begin(to)

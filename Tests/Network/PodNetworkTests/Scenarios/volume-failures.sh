@@ -105,6 +105,17 @@ must test ! -e "$data/marker" -a "$(cksum < "$data/file")" = "$sum"
 must says now cat "$T"/a1/node/volumes/.kept/*_replaced/marker
 is_ticking
 
+step "snapshot apply replaces it only with its flag"
+must k volume backup data-app-0
+must k snapshot save "$T/saved"
+echo now > "$data/marker"
+must says 'keeps its data on node a1' k snapshot apply "$T/saved" -n default
+must says 'from the backup' k snapshot apply "$T/saved" -n default --overwrite-volumes --dry-run
+must test -e "$data/marker"
+must k snapshot apply "$T/saved" -n default --overwrite-volumes
+running default
+must test ! -e "$data/marker" -a "$(cksum < "$data/file")" = "$sum"
+
 step "a lost directory waits for a restore"
 must k scale statefulset app --replicas=0
 eventually fails_with NotFound k get pod app-0
@@ -129,8 +140,12 @@ step "kept directories go under disk pressure, and when their time is over"
 must k delete namespace quiet
 eventually says _deleted ls "$T/a1/node/volumes/.kept"
 fill() { head -c 400M /dev/zero >> "$T/a1/node/volumes/filler" 2> /dev/null; }
-fill
-eventually not says _replaced ls "$T/a1/node/volumes/.kept"
+# The two replaced copies are the older ones, and each frees enough.
+for left in 2 1; do
+    fill
+    eventually says "^$left\$" sh -c 'ls "$0" | wc -l' "$T/a1/node/volumes/.kept"
+    must says _deleted ls "$T/a1/node/volumes/.kept"
+done
 fill
 eventually not says . ls "$T/a1/node/volumes/.kept"
 rm "$T/a1/node/volumes/filler"

@@ -1,6 +1,8 @@
 # A tenant's volume on an agent is backed up, deleted, brought back, copied and moved to the server.
 . "$(dirname "$0")/common.sh"
 . "$HERE/volume-helpers.sh"
+# Without this hierarchy of cgroup v1, pods are frozen as on a machine that has only v2.
+! mountpoint -q /sys/fs/cgroup/freezer || umount /sys/fs/cgroup/freezer
 cluster
 import_hello
 mkdir "$T/backups"
@@ -13,18 +15,21 @@ as_tenant shop application shop localhost/hello:1 /data \
 must k patch node s1 -p '{"spec": {"unschedulable": false}}'
 original=$(directory_of shop)
 ( cd "$original" && mkdir -m 2750 m && head -c 3000000 /dev/urandom > m/secret-name && ln m/secret-name m/hard && ln -s /etc m/link \
-    && mkfifo m/fifo && truncate -s 20M m/sparse && echo end >> m/sparse && chown -hR 70:71 m && chmod 4711 m/hard && chmod 1777 . && touch go )
+    && mkfifo m/fifo && truncate -s 20M m/sparse m/$'\xe9' && echo end >> m/sparse && chown -hR 70:71 m && chmod 4711 m/hard && chmod 1777 . && touch go )
 listing() { ( cd "$1" && stat -c '%a %u' . && find m -printf '%p %y %m %U:%G %n %l %T@\n' | sort && cksum m/hard m/sparse ); }
 listing "$original" > "$T/listing"
 is_restored() {
     must diff "$T/listing" <(listing "$1")
-    must test "$(du -k "$1/m/sparse" | cut -f1)" -lt 1024
+    must test "$(du -k "$1/m/sparse" | cut -f1)" -lt 1024 -a "$(du -k "$1/m/"$'\xe9' | cut -f1)" = 0
 }
 
 step "backup"
 must k annotate -n shop pod/app-0 'backup.keelson.dev/pre-command=touch /data/before' \
     'backup.keelson.dev/post-command=["mv", "/data/before", "/data/after"]'
+# The link keeps the freezer's journal, which names what was frozen.
+mkdir -p "$T/a1/node/restic" && touch "$T/frozen" && ln "$T/frozen" "$T/a1/node/restic/frozen"
 as_tenant shop must says 'backed up .*frozen for' k volume backup data-app-0
+must grep '/cgroup.freeze$' "$T/frozen"
 must test -e "$original/after"
 as_tenant shop must says '^data-app-0 +a1 +[0-9a-z]+ ago' k volume list
 must not grep -rqE 'secret-name|shop' "$T/backups/volumes"
@@ -70,7 +75,10 @@ must says '"size"' as_agent "$route/own/keys"
 must says 'not a file of a restic repository' as_agent "$route/own/keys/..%2F..%2Fclaims"
 
 step "a move loses nothing"
-must says 'restored from the backup' k volume move data-app-0 -n shop --to s1
+must k patch node s1 -p '{"spec": {"taints": [{"key": "dedicated", "effect": "NoSchedule"}]}}'
+must fails_with 'pod app-0 cannot run on node s1: .*untolerated taint' k volume move data-app-0 -n shop
+must k patch node s1 -p '{"spec": {"taints": null}}'
+must says 'restored from the backup' k volume move data-app-0 -n shop
 eventually says '^s1$' node_of shop
 running shop
 is_restored "$(directory_of shop)"
