@@ -159,6 +159,10 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'
 	@[ -s $(TOOLS)/deviceplugin.proto ] || $(MACHINE)/debian.py bookworm kubernetes \
 	    $(TOOLS)/deviceplugin.proto '*/staging/src/k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1/api.proto'
+	@[ -s $(TOOLS)/pluginregistration.proto ] || $(MACHINE)/debian.py bookworm kubernetes \
+	    $(TOOLS)/pluginregistration.proto '*/staging/src/k8s.io/kubelet/pkg/apis/pluginregistration/v1/api.proto'
+	@[ -s $(TOOLS)/csi.pb.go ] || $(MACHINE)/debian.py trixie docker.io \
+	    $(TOOLS)/csi.pb.go '*/container-storage-interface/spec/lib/go/csi/csi.pb.go'
 
 seaweedfs: ## Fetches the S3 server for the suites named Full...
 	@$(call conda,seaweedfs,seaweedfs)

@@ -336,11 +336,18 @@ let node: [Module] = [
         """,
         release: "-Osize"),
     module(
+        .node, "Mounting", .library,
+        """
+        APIClient Environment HostSystem Logging Planning PodModel Primitives Reconciliation
+        ResourceModel Runtimes Wire
+        """,
+        release: "-Osize"),
+    module(
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
-        NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel
-        VolumeData
+        Mounting NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes
+        ServiceModel VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),

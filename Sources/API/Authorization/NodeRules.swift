@@ -19,6 +19,8 @@ package enum NodeRules {
         case podToken
         /// Allowed with the field selector `spec.nodeName=NAME`, or if there is a NetworkPolicy.
         case ownPodList
+        /// Allowed if the VolumeAttachment is for the node.
+        case ownAttachment
     }
 
     /// What every node reads whole, to route Services and find volumes.
@@ -50,6 +52,10 @@ package enum NodeRules {
         case "/secrets", "/configmaps", "/persistentvolumeclaims", "/serviceaccounts":
             let isNamed: Bool = !request.name.isEmpty && !request.namespace.isEmpty
             return reads && isNamed ? .usedByPod : .noOpinion
+        case "/persistentvolumeclaims/status" where changes: return .usedByPod
+        case "storage.k8s.io/volumeattachments" where verb == "get": return .ownAttachment
+        case "storage.k8s.io/csinodes" where verb == "delete":
+            return allowed(if: request.name == node)
         case "/serviceaccounts/token": return .podToken
         case "/nodes", "/nodes/status", "/nodes/usage", "storage.k8s.io/csinodes":
             let creates: Bool = verb == "create" && request.subresource.isEmpty
@@ -99,9 +105,24 @@ package enum NodeRules {
                 && holders.allSatisfy { $0["spec"]["holderIdentity"].stringValue == node }
             return isOwn ? nil : "a node may only write its own leases"
         case "/persistentvolumes":
-            let isLocal: Bool = strings(in: old["spec"]["nodeAffinity"] ?? .null).contains(node)
+            let isLocal: Bool =
+                old["spec"]["local"] != nil
+                && strings(in: old["spec"]["nodeAffinity"] ?? .null).contains(node)
             return isLocal && object["spec"] == old["spec"]
                 ? nil : "a node may only release its own volumes"
+        case "/persistentvolumeclaims":
+            let fixed: [JSON?] = [object, old].map { claim in
+                var rest: JSON? = claim
+                for field in [
+                    "capacity", "conditions", "allocatedResources", "allocatedResourceStatuses",
+                ] {
+                    rest["status"][field] = nil
+                }
+                for field in ["managedFields", "resourceVersion"] { rest["metadata"][field] = nil }
+                return rest
+            }
+            return fixed[0] == fixed[1]
+                ? nil : "a node may only report the expansion of a claim's volume"
         default: return nil
         }
     }
@@ -122,6 +143,18 @@ package enum NodeRules {
         }
         collect(spec, under: "", into: &found)
         return found
+    }
+
+    /// Whether a node needs a Secret to mount a PersistentVolume. Those of the driver's controller
+    /// are not among them.
+    package static func volume(_ volume: JSON?, needsSecret name: String, in namespace: String)
+        -> Bool
+    {
+        ["nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"].contains {
+            let reference: JSON? = volume["spec"]["csi"][$0]
+            return reference["name"].stringValue == name
+                && reference["namespace"].stringValue == namespace
+        }
     }
 
     private static func collect(_ value: JSON, under field: String, into found: inout Set<String>) {

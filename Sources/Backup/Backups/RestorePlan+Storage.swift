@@ -35,9 +35,23 @@ extension RestorePlan {
             let claim = try await client.object(
                 at: "\(ObjectName.root)core/persistentvolumeclaims/\(namespace)/\(name)"),
             claim["spec"]["volumeName"].stringValue == step.name.name
-        else { return step }
+        else { return reserved(volume, step) }
         var (volume, step) = (volume, step)
         volume["spec"]["claimRef"]["uid"] = claim["metadata"]["uid"]
+        step.value = volume.encoded
+        return step
+    }
+
+    /// An external provisioner deletes the data of a volume that is Released, as this one would be
+    /// until its claim is back. Without the claim's uid it is only reserved for that name.
+    private func reserved(_ volume: JSON, _ step: RestoreStep) -> RestoreStep {
+        let provisioner = volume["metadata"]["annotations"]["pv.kubernetes.io/provisioned-by"]
+        guard let provisioner, provisioner != .string(LocalStorage.provisioner),
+            volume["spec"]["persistentVolumeReclaimPolicy"] == "Delete",
+            volume["status"]["phase"] == "Bound"
+        else { return step }
+        var (volume, step) = (volume, step)
+        volume["spec"]["claimRef"]?["uid"] = nil
         step.value = volume.encoded
         return step
     }

@@ -179,7 +179,11 @@ package struct VolumeService: Sendable {
             let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
             return !["Succeeded", "Failed"].contains(pod["status"]["phase"].stringValue)
                 && volumes.contains {
-                    $0["persistentVolumeClaim"]["claimName"].stringValue == claim.name
+                    let parts: [String] = [pod["metadata"]["name"], $0["name"]].compactMap(
+                        \.stringValue)
+                    return $0["ephemeral"] == nil
+                        ? $0["persistentVolumeClaim"]["claimName"].stringValue == claim.name
+                        : parts.joined(separator: "-") == claim.name
                 }
         }
         for pod in pods where pod["metadata"]["deletionTimestamp"] == nil {

@@ -31,13 +31,27 @@ package struct NodePower: Sendable {
             name: "host-path", power: "a volume is a directory of the node",
             safeguard:
                 "Pod Security refuses `hostPath`; only an administrator writes PersistentVolumes",
-            covers: ["hostPath", "persistentVolumeClaim"].map(Mechanism.volumeSource)),
+            covers: ["ephemeral", "hostPath", "persistentVolumeClaim"].map(Mechanism.volumeSource)),
         NodePower(
             name: "volume-paths",
             power: "the node writes a volume's files and mounts its `subPath`",
             safeguard: "paths are checked as bytes, and may not leave the volume",
             covers: ["configMap", "downwardAPI", "emptyDir", "projected", "secret"]
                 .map(Mechanism.volumeSource)),
+        NodePower(
+            name: "csi-volumes", power: "a CSI driver mounts what a volume's attributes describe",
+            safeguard:
+                "a pod sets them only for drivers with the mode `Ephemeral`, with Secrets of its namespace",
+            covers: [.volumeSource("csi")]),
+        NodePower(
+            name: "nfs-volumes", power: "the node mounts an NFS export from its own address",
+            safeguard:
+                "`nosuid,nodev`; `baseline` refuses loopback and link-local servers, `restricted` all",
+            covers: [.volumeSource("nfs")]),
+        NodePower(
+            name: "image-volumes", power: "the node pulls and mounts an image",
+            safeguard: "as for a container's image; the mount is read-only",
+            covers: [.volumeSource("image")]),
         NodePower(
             name: "probes", power: "the node sends probes and hooks",
             safeguard: "Pod Security refuses `host`; redirects stay on the pod"),

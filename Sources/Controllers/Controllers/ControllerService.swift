@@ -61,6 +61,7 @@ package struct ControllerService: Sendable {
         JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
         DisruptionPlanner(), RuntimeClassPlanner(),
+        AttachmentPlanner(), EphemeralVolumePlanner(),
         ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
     ]
 

@@ -29,6 +29,8 @@ package actor ModelVolumeDriver: VolumeDriver {
         client = ObjectClient(transport, manager: "kubelet")
     }
 
+    package nonisolated var name: String { ModelVolume.driver }
+
     package func open() async { await cache.open() }
 
     package func run() async { await cache.run() }

@@ -51,6 +51,7 @@ extension ContainerFactory {
     /// - Throws: a delay while the directory of a used one is missing.
     func preparedStorage(ofClaim name: String) async throws -> VolumeContent? {
         guard let volume = try await volume(ofClaim: name) else { return nil }
+        if await requestMount(of: volume, claim: name) != nil { return nil }
         guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
         if let obstacle = await node.volumes.obstacle(toUsing: volume.json) ?? local.obstacle {
             throw PodFailure.delay(

@@ -1,5 +1,6 @@
 package import APIClient
 package import Logging
+internal import Mounting
 package import NetworkAgent
 internal import Planning
 package import PodModel
@@ -24,6 +25,7 @@ package actor NodeService {
     private let devices: DeviceManager
     private let recorder: EventRecorder
     private let volumes: VolumeAgent
+    private let mounts: MountManager
 
     /// The pods of this node by uid.
     private var workers: [String: PodWorker] = [:]
@@ -59,6 +61,9 @@ package actor NodeService {
         volumes = VolumeAgent(
             node: settings.name, directory: settings.dataFolder, transport: transport,
             runtime: runtime, recorder: recorder, log: log)
+        mounts = MountManager(
+            node: settings.name, dataDirectory: settings.dataFolder, client: client,
+            recorder: recorder, clockwork: clockwork, log: log)
         // As many as there are pods on the node, which is bounded.
         (starts, start) = AsyncStream.makeStream()
         (sweeps, sweep) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -79,7 +84,7 @@ package actor NodeService {
             log: log)
         let keeper = VolumeKeeper(
             settings: settings, client: client, clockwork: clockwork, log: log,
-            setAside: volumes.keepDeleted)
+            setAside: volumes.keepDeleted, notice: { [mounts] in await mounts.notice($0) })
         let usage = UsageReporter(
             node: settings.name, client: client, runtime: runtime, clockwork: clockwork, log: log)
         await driver?.open()
@@ -95,6 +100,7 @@ package actor NodeService {
             group.addTask { await usage.run() }
             group.addTask { await self.driver?.run() }
             group.addTask { await self.devices.run() }
+            group.addTask { await self.mounts.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }
             group.addTask { await self.sweepStrangers() }
@@ -217,7 +223,8 @@ package actor NodeService {
             isOnHost ? settings.address : runtime.images == nil ? addresses.address(of: pod, uid: uid) : ""
         var parts = NodeParts(
             settings: settings, client: client, runtime: runtime, services: services, driver: driver,
-            devices: devices, volumes: volumes, recorder: recorder, clockwork: clockwork, log: log)
+            devices: devices, volumes: volumes, mounts: mounts, recorder: recorder,
+            clockwork: clockwork, log: log)
         parts.activePods = { [weak self] in await self?.activePods() ?? [] }
         let worker = PodWorker(pod, address: address, on: parts, pace: pace)
         let isRefused: Bool = await lacksHostPorts(pod)
@@ -235,6 +242,7 @@ package actor NodeService {
         await driver?.release(worker.uid)
         // A worker that is cancelled leaves its containers running.
         if !Task.isCancelled { await devices.release(pods: [worker.uid]) }
+        if !Task.isCancelled { await mounts.release(pods: [worker.uid]) }
         guard workers[worker.uid] === worker else { return }
         workers[worker.uid] = nil
         addresses.release(worker.uid)
@@ -293,6 +301,7 @@ package actor NodeService {
         let known = Set(try await runtime.sandboxes().map(\.spec.uid)).union(workers.keys)
         let holders: Set<String> = await devices.holders
         await devices.release(pods: holders.subtracting(known).subtracting(workers.keys))
+        await mounts.release(pods: mounts.holders.subtracting(known).subtracting(workers.keys))
         for folder in ["pods", "logs"] {
             let path = "\(settings.dataFolder)/\(folder)"
             for stranger in PodFolders.strangers(in: path, besides: known) {

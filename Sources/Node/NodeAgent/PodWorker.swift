@@ -2,6 +2,7 @@ internal import APIClient
 internal import Environment
 internal import HostSystem
 internal import Logging
+internal import Mounting
 internal import NetworkAgent
 internal import Planning
 internal import PodModel
@@ -19,6 +20,7 @@ struct NodeParts: Sendable {
     let driver: (any VolumeDriver)?
     let devices: DeviceManager
     let volumes: VolumeAgent
+    let mounts: MountManager
     let recorder: EventRecorder
     let clockwork: Clockwork
     let log: Logger
@@ -78,6 +80,9 @@ actor PodWorker {
                         outcome = try await perform(effect, &group) { hint.yield() }
                     } catch {
                         outcome = .failed(effect, await failure(error, of: effect))
+                        for image in await factory.takeWantedImages() {
+                            group.addTask { await self.factory.pulled(image, self.pull(image)) }
+                        }
                     }
                     for note in await factory.takeWarnings() { life.take(.warned(note), at: node.now) }
                     life.take(outcome, at: node.now)
@@ -139,12 +144,17 @@ actor PodWorker {
         case .stopSandbox(let id): try await runtime.stopSandbox(id)
         case .removeSandbox(let id): try await runtime.removeSandbox(id)
         case .releaseVolumes: try PodFolders.remove(factory.folder + "/volumes")
-        case .releaseDevices: await node.devices.release(pods: [uid])
+        case .releaseDevices:
+            await node.devices.release(pods: [uid])
+            await node.mounts.release(pods: [uid])
         case .updateStatus(let pod):
             var status: ObjectClient.Address = address
             status.subresource = "status"
             return .statusStored(try await node.client.update(pod, at: status))
-        case .deletePod: try await node.client.delete(address, uid: uid, graceSeconds: 0)
+        case .deletePod:
+            // While the pod exists, its volumes stay attached and its successor waits.
+            guard await node.mounts.unmount(pod: uid) else { throw PodFailure.transient }
+            try await node.client.delete(address, uid: uid, graceSeconds: 0)
         case .cleanUp:
             for sandbox in try await runtime.sandboxes(ofPod: uid) {
                 try await runtime.removeSandbox(sandbox.id)

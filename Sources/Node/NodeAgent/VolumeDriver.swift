@@ -3,6 +3,8 @@ package import ResourceModel
 
 /// Brings volumes of pods to the node as read-only directories, before their containers start.
 package protocol VolumeDriver: Sendable {
+    /// As `csi.driver` of a pod's volume has it.
+    var name: String { get }
     /// Finds what the node has from before.
     func open() async
     /// Works until the task is cancelled.

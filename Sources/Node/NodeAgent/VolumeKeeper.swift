@@ -20,6 +20,8 @@ struct VolumeKeeper {
     let log: Logger
     /// Takes the directory of a volume out of use, by the volume's name.
     let setAside: @Sendable (String) async throws -> Void
+    /// Hears of every volume that is listed or changed.
+    var notice: @Sendable (JSON) async -> Void = { _ in }
 
     /// Runs until the task is cancelled.
     func run(telling agent: VolumeAgent) async {
@@ -30,6 +32,9 @@ struct VolumeKeeper {
             group.addTask {
                 await informer.run { news in
                     await agent.learn(news)
+                    for volume in Self.volumes(in: news) where volume.csi != nil {
+                        await notice(volume.json)
+                    }
                     for volume in Self.volumes(in: news)
                     where isDue(volume) || LocalVolume(volume, settings)?.isUnrecorded == true {
                         noteDue.yield(volume.name)
@@ -105,16 +110,11 @@ struct VolumeKeeper {
 
 /// What a pod's claims have on this node.
 extension ContainerFactory {
-    /// The storage behind a claim; nil if it has none that can be reached from here.
-    func storage(ofClaim name: String) async throws(APIFailure) -> VolumeContent? {
-        guard let volume = try await volume(ofClaim: name) else { return nil }
-        return try storage(of: volume)
-    }
-
     /// The volume that is bound to a claim.
     func volume(ofClaim name: String) async throws(APIFailure) -> PersistentVolume? {
         guard let found = try await object("PersistentVolumeClaim", name) else { return nil }
         let claim = VolumeClaim(found)
+        if let objection = Pod(pod).objection(to: claim) { throw .badRequest(objection) }
         guard let volumeName = claim.volumeName,
             let named = try await object("PersistentVolume", volumeName)
         else { return nil }
@@ -139,7 +139,7 @@ extension ContainerFactory {
             }?.name
             throw .badRequest(
                 "persistentvolume \(GoText.quoted(volume.name)) is of type \(source ?? "unknown"), "
-                    + "which this node cannot mount; use hostPath, local or the class local-path")
+                    + "which this node cannot mount; use a CSI driver, nfs, local or hostPath")
         }
         return .host(
             path: spec["hostPath"]["path"].stringValue ?? "",

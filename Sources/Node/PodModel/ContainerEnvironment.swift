@@ -162,9 +162,14 @@ package enum PodReferences {
 
     /// The names of the claims that its volumes use.
     package static func claims(of pod: JSON) -> [String] {
-        (pod.value(at: "spec.volumes").arrayValue ?? []).compactMap {
-            $0["persistentVolumeClaim"]["claimName"].stringValue
-        }
+        (pod.value(at: "spec.volumes").arrayValue ?? []).compactMap { claim(of: $0, in: pod) }
+    }
+
+    /// The claim behind a volume.
+    package static func claim(of volume: JSON, in pod: JSON) -> String? {
+        volume["ephemeral"] == nil
+            ? volume["persistentVolumeClaim"]["claimName"].stringValue
+            : "\(pod.metadata("name"))-\(volume["name"].stringValue ?? "")"
     }
 
     private static func names(

@@ -7,7 +7,7 @@ package struct TokenProjection: Sendable, Hashable {
     package var audience: String
     package var expirationSeconds: Int64
 
-    init(_ source: JSON) {
+    package init(_ source: JSON) {
         audience = source["audience"].stringValue ?? ""
         expirationSeconds = source["expirationSeconds"].integerValue ?? 3_600
     }

@@ -115,7 +115,8 @@ package enum PodFieldSupport {
         ),
         rows(
             .refused, .refused, in: "containers.",
-            "env.valueFrom.fileKeyRef resources.claims volumeDevices"),
+            "env.valueFrom.fileKeyRef resources.claims"),
+        rows(.refused, .honoured, in: "containers.", "volumeDevices"),
         rows(
             .refused, .refused, in: "containers.volumeMounts.", "recursiveReadOnly",
             unless: "Disabled", "IfPossible"),
@@ -126,11 +127,13 @@ package enum PodFieldSupport {
             .honoured, .honoured, in: "volumes.",
             "configMap csi downwardAPI emptyDir hostPath name persistentVolumeClaim projected secret"
         ),
+        rows(.honoured, .honoured, in: "volumes.", "ephemeral nfs"),
+        rows(.refused, .honoured, in: "volumes.", "image"),
         rows(
             .refused, .refused, in: "volumes.",
             """
-            awsElasticBlockStore azureDisk azureFile cephfs cinder ephemeral fc flexVolume flocker
-            gcePersistentDisk gitRepo glusterfs image iscsi nfs photonPersistentDisk portworxVolume
+            awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker
+            gcePersistentDisk gitRepo glusterfs iscsi photonPersistentDisk portworxVolume
             projected.sources.clusterTrustBundle projected.sources.podCertificate quobyte rbd
             scaleIO storageos vsphereVolume
             """),

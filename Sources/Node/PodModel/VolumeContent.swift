@@ -97,19 +97,13 @@ package enum VolumeContent: Sendable, Equatable {
             self = .files(try Self.files(secret, entries, "secret", object, "secret"))
         } else if let downward = volume["downwardAPI"] {
             self = .files(try Self.files(downward, of: pod, surroundings))
-        } else if let claim = volume["persistentVolumeClaim"] {
-            let name = claim["claimName"].stringValue ?? ""
+        } else if let name = PodReferences.claim(of: volume, in: pod) {
             guard let content = sources.claims[name] else {
                 throw ConfigurationFailure(
                     "persistentvolumeclaim \(GoText.quoted(name)) has no volume on this node")
             }
             self = content
         } else {
-            if let driver = volume["csi"]["driver"].stringValue {
-                throw ConfigurationFailure(
-                    "volume \(GoText.quoted(name)) needs the CSI driver \(GoText.quoted(driver)), "
-                        + "and Keelson does not call CSI drivers")
-            }
             throw ConfigurationFailure(
                 "volume \(GoText.quoted(name)) has an unsupported volume type")
         }

@@ -46,12 +46,12 @@ import Testing
     }
 
     @Test func `what is not acted on draws a warning`() {
-        let volume: JSON = ["name": "v", "nfs": ["server": "a", "path": "/"]]
+        let volume: JSON = ["name": "v", "gitRepo": ["repository": "a"]]
         let pod = changed(Objects.pod, "spec.volumes", to: [volume])
         #expect(
             kind("Pod").strategy.warnings(pod, nil)
-                == ["spec.volumes[0].nfs: Keelson stores this field but does not act on it"])
-        #expect(kind("CSIDriver").strategy.warnings([:], nil).count == 1)
+                == ["spec.volumes[0].gitRepo: Keelson stores this field but does not act on it"])
+        #expect(kind("DeviceClass").strategy.warnings([:], nil).count == 1)
     }
 
     @Test(

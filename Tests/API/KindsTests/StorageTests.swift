@@ -25,8 +25,6 @@ import Testing
         ("spec.resources", [:], "spec.resources[storage]: Required value"),
         ("spec.resources.requests.storage", "0",
             #"spec.resources[storage]: Invalid value: "0": must be greater than zero"#),
-        ("spec.volumeMode", "Block",
-            #"spec.volumeMode: Unsupported value: "Block": supported values: "Filesystem""#),
     ] as [(String, JSON, String)])
     func `what is wrong with a claim is said`(_ path: String, _ value: JSON, _ message: String) {
         #expect(errors(kind("PersistentVolumeClaim"), Self.claim) == [])
@@ -41,7 +39,23 @@ import Testing
         #expect(errors(claims, filled, was: Self.claim) == [])
         #expect(errors(claims, Self.claim, was: filled).count == 1)
         let more = changed(filled, "spec.resources.requests.storage", to: "2Gi")
-        #expect(errors(claims, more, was: filled).first?.contains("can be resized") == true)
+        #expect(errors(claims, more, was: filled).first?.contains("is immutable") == true)
+    }
+
+    @Test(arguments: [("4Gi", true), ("2Gi", true), ("1Gi", false)])
+    func `a bound claim may ask for any size above what it has`(size: String, isAllowed: Bool) {
+        var bound = changed(Self.claim, "spec.resources.requests.storage", to: "3Gi")
+        bound["status"] = ["phase": "Bound", "capacity": ["storage": "1Gi"]]
+        let next = changed(bound, "spec.resources.requests.storage", to: .string(size))
+        #expect(errors(kind("PersistentVolumeClaim"), next, was: bound).isEmpty == isAllowed)
+    }
+
+    @Test(arguments: ["dataSource", "dataSourceRef"])
+    func `either field of a data source fills the other`(field: String) {
+        let source: JSON = ["kind": "PersistentVolumeClaim", "name": "origin"]
+        var claim = changed(Self.claim, "spec." + field, to: source)
+        kind("PersistentVolumeClaim").strategy.setDefaults(&claim)
+        #expect(claim["spec"]["dataSource"] == source && claim["spec"]["dataSourceRef"] == source)
     }
 
     @Test func `a volume is at one place, which its nodes can reach`() {

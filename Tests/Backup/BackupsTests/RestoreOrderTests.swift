@@ -130,4 +130,15 @@ import Testing
         let uid = last.object["spec"]["claimRef"]["uid"].stringValue
         #expect(uid == (named == "disk" ? "c2" : "c1"))
     }
+
+    // Released, it would lose its data before its claim is back.
+    @Test func `an external provisioner's volume goes back reserved for its claim`() async throws {
+        var saved = try JSON(parsing: Bytes(volume("c1").utf8))
+        saved.merge([
+            "metadata": ["annotations": ["pv.kubernetes.io/provisioned-by": "disks.test"]],
+            "spec": ["persistentVolumeReclaimPolicy": "Delete"], "status": ["phase": "Bound"],
+        ])
+        let last = try #require(try await restored([volumeKey: saved.encodedText]).last)
+        #expect(last.object["spec"]["claimRef"] == ["namespace": "shop", "name": "data"])
+    }
 }

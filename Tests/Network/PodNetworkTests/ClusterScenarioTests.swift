@@ -12,7 +12,8 @@ import Testing
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
-        "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
+        "csi", "cluster", "joining", "certificates", "guards", "machine-checks", "restore",
+        "stuck-log",
         "identity", "node-powers", "harness-checks", "recovery", "volumes",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }

@@ -138,6 +138,16 @@ extension RequestAuthorizer {
                 throw .notFound(GroupName("pods", group: ""), attributes.name)
             }
             return found == node
+        case .ownAttachment:
+            // The node asks for it before the controller has made it.
+            guard
+                let found = try await stored(
+                    "volumeattachments", group: "storage.k8s.io", attributes.name)
+            else {
+                throw .notFound(
+                    GroupName("volumeattachments", group: "storage.k8s.io"), attributes.name)
+            }
+            return found["spec"]["nodeName"].stringValue == node
         case .podToken:
             let bound: JSON? = try decoder.body(of: request).json["spec"]["boundObjectRef"]
             guard bound["kind"] == "Pod", let pod = bound["name"].stringValue else { return false }
@@ -194,6 +204,33 @@ extension RequestAuthorizer {
                 return true
             }
         }
+        return try await isVolumeSecret(attributes, of: node)
+    }
+
+    /// A CSI volume's Secrets may be in any namespace.
+    private func isVolumeSecret(_ secret: AccessAttributes, of node: String)
+        async throws(APIFailure) -> Bool
+    {
+        let index: NodePods = nodePods
+        let pods: [VersionedObject] = try await caches.onLoop { caches in
+            caches.cache(Self.podKeys).map { index.pods(of: node, in: nil, $0) } ?? []
+        }
+        for pod in pods.compactMap({ try? JSON(parsing: $0.bytes) }) {
+            for reference in NodeRules.references(of: pod).map(BytePath.init)
+            where reference.head == "persistentvolumeclaims" {
+                let claim: JSON? = try await stored(
+                    reference.head, reference.tail,
+                    in: pod["metadata"]["namespace"].stringValue ?? "")
+                let volume: JSON? = try await stored(
+                    "persistentvolumes", claim["spec"]["volumeName"].stringValue)
+                // A claim can name any volume; it has only the one that names it.
+                if volume["spec"]["claimRef"]["uid"] == claim["metadata"]["uid"],
+                    NodeRules.volume(volume, needsSecret: secret.name, in: secret.namespace)
+                {
+                    return true
+                }
+            }
+        }
         return false
     }
 
@@ -244,7 +281,7 @@ final class NodePods: Sendable {
     }
 
     /// On the cache's event loop.
-    func pods(of node: String, in namespace: String, _ cache: ResourceCache) -> [VersionedObject] {
+    func pods(of node: String, in namespace: String?, _ cache: ResourceCache) -> [VersionedObject] {
         var current: Index = index.withLock { index in
             defer { index = Index() }
             return index
@@ -257,7 +294,8 @@ final class NodePods: Sendable {
         }
         current.revision = cache.revision
         index.withLock { [current] in $0 = current }
-        return (current.places[node] ?? []).filter { $0.hasPrefix(namespace + "/") }
+        let prefix: String = namespace.map { $0 + "/" } ?? ""
+        return (current.places[node] ?? []).filter { $0.hasPrefix(prefix) }
             .compactMap { cache.object(at: $0) }
     }
 }

@@ -13,6 +13,7 @@ struct ValidatingAdmission: Sendable {
 
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
+        "StorageClass",
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
         "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
         "Service", "CertificateSigningRequest", "FlowSchema", "PriorityLevelConfiguration",
@@ -65,7 +66,9 @@ struct ValidatingAdmission: Sendable {
             if let text = complaint("audit") {
                 external.audit("would violate \(text)", request, call)
             }
+        case "StorageClass": StorageAdmission.check(class: request, call)
         case "PersistentVolumeClaim":
+            try await StorageAdmission.check(claim: request, call)
             if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
                 try checkLimits(request) { $0.problems(ofClaim: object) }
             }

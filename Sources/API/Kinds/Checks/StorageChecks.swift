@@ -28,11 +28,6 @@ extension Findings {
             invalid(path, amount, "must be greater than zero")
         }
     }
-
-    /// Raw devices are not offered.
-    mutating func volumeMode(_ path: String, _ mode: JSON?) {
-        if mode == "Block" { unsupported(path, mode, ["Filesystem"]) }
-    }
 }
 
 extension JSON {

@@ -44,7 +44,7 @@ private let commonDescriptions: String = #"""
  caBundle: PEM-encoded CA certificates that verify the server.
  storageClassName: The name of the StorageClass.
  accessModes: How the volume can be mounted: ReadWriteOnce, ReadOnlyMany, ReadWriteMany or ReadWriteOncePod.
- volumeMode: Filesystem or Block. Keelson supports Filesystem.
+ volumeMode: Filesystem, or Block for a raw device.
  namespaceSelector: Selects namespaces by label. An empty selector matches all.
  ip: An IP address.
 ObjectMeta: Metadata that every stored object has.

@@ -133,16 +133,11 @@ extension KindTraits {
 
     /// The kinds that are stored but not acted on.
     private static let consequences: [String: String] = [
-        "CSIDriver": "does not call CSI drivers",
-        "CSINode": "does not call CSI drivers",
-        "CSIStorageCapacity": "does not call CSI drivers",
         "DeviceClass": "does not allocate devices",
         "IPAddress": "does not allocate Service addresses by them",
         "ResourceClaim": "does not allocate devices",
         "ResourceClaimTemplate": "does not allocate devices",
         "ResourceSlice": "does not allocate devices",
         "ServiceCIDR": "does not allocate Service addresses by them",
-        "VolumeAttachment": "does not call CSI drivers",
-        "VolumeAttributesClass": "does not call CSI drivers",
     ]
 }

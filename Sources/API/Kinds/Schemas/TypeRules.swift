@@ -44,7 +44,7 @@ Container,EphemeralContainer terminationMessagePath default="/dev/termination-lo
 Container,EphemeralContainer terminationMessagePolicy default="File"
 Container,EphemeralContainer restartPolicy enum=Always
 Container,EphemeralContainer restartPolicyRules inert unchecked
-Container,EphemeralContainer volumeDevices inert unique
+Container,EphemeralContainer volumeDevices unique
 ContainerResizePolicy resourceName enum=cpu,memory
 ContainerResizePolicy restartPolicy enum=NotRequired,RestartContainer
 ResourceRequirements limits,requests keyFormat=containerResource
@@ -73,11 +73,11 @@ ServiceAccountTokenProjection expirationSeconds default=3600 min=600 max=4294967
 HostPathVolumeSource type default=""
 EmptyDirVolumeSource sizeLimit min=0
 VolumeProjection clusterTrustBundle,podCertificate inert
-Volume gitRepo,ephemeral,image inert
-Volume,PersistentVolumeSpec gcePersistentDisk,awsElasticBlockStore,nfs,iscsi,glusterfs,rbd inert
+Volume gitRepo inert
+Volume,PersistentVolumeSpec gcePersistentDisk,awsElasticBlockStore,iscsi,glusterfs,rbd inert
 Volume,PersistentVolumeSpec flexVolume,cinder,cephfs,flocker,fc,azureFile,vsphereVolume inert
 Volume,PersistentVolumeSpec quobyte,azureDisk,photonPersistentDisk,portworxVolume,scaleIO inert
-Volume,PersistentVolumeSpec storageos,csi inert
+Volume,PersistentVolumeSpec storageos inert
 AWSElasticBlockStoreVolumeSource,GCEPersistentDiskVolumeSource partition min=0 max=255
 AzureDiskVolumeSource readOnly default=false
 ISCSIVolumeSource,ISCSIPersistentVolumeSource,FCVolumeSource lun min=0 max=255
@@ -95,7 +95,6 @@ PersistentVolumeSpec,PersistentVolumeClaimSpec accessModes unchecked
 PersistentVolumeSpec persistentVolumeReclaimPolicy default="Retain"
 PersistentVolumeSpec storageClassName,volumeAttributesClassName subdomain
 PersistentVolumeSpec capacity min=0 size=1
-PersistentVolumeClaimSpec dataSource,dataSourceRef inert
 PersistentVolumeClaimStatus,PersistentVolumeStatus phase default="Pending"
 ContainerStatus state,lastState default={}
 NodeStatus daemonEndpoints default={}
@@ -288,6 +287,7 @@ CSIDriverSpec fsGroupPolicy default="ReadWriteOnceWithFSType" enum=File,None,Rea
 CSIDriverSpec volumeLifecycleModes default=["Persistent"] enum=Ephemeral,Persistent immutable
 TokenRequest audience optional
 TokenRequest expirationSeconds min=600 max=4294967296
+CSIDriverSpec nodeAllocatableUpdatePeriodSeconds inert
 CSINodeSpec drivers optional unique
 CSINodeDriver name driver
 CSINodeDriver nodeID size=256

@@ -41,7 +41,11 @@ extension KindDefinition {
                     let spec = object["spec"]
                     findings.accessModes("spec.accessModes", spec["accessModes"])
                     findings.storage("spec.capacity[storage]", spec["capacity"]["storage"])
-                    findings.volumeMode("spec.volumeMode", spec["volumeMode"])
+                    if let old {
+                        findings.immutable(
+                            "spec.volumeMode", spec["volumeMode"] ?? "Filesystem",
+                            was: old["spec"]["volumeMode"] ?? "Filesystem")
+                    }
                     findings.place(spec, was: old)
                 }
             }))

@@ -25,7 +25,10 @@ extension KindDefinition {
                 "A file system or a raw device."),
         ],
         strategy: Strategy(
-            setDefaults: { $0.setDefault("Filesystem", at: "spec.volumeMode") },
+            setDefaults: { object in
+                object.setDefault("Filesystem", at: "spec.volumeMode")
+                object["spec"]?.mirrorDataSource()
+            },
             prepareForCreate: { object in
                 object["status"] = ["phase": "Pending"]
                 object.addFinalizer("kubernetes.io/pvc-protection")
@@ -37,10 +40,20 @@ extension KindDefinition {
                     findings.labelSelector("spec.selector", spec["selector"])
                     findings.storage(
                         "spec.resources[storage]", spec["resources"]["requests"]["storage"])
-                    findings.volumeMode("spec.volumeMode", spec["volumeMode"])
                     findings.fixedClaim(spec, was: old)
                 }
             }))
+}
+
+extension JSON {
+    /// Provisioners read `dataSource` or `dataSourceRef`, so each is filled from the other.
+    fileprivate mutating func mirrorDataSource() {
+        if self["dataSourceRef"] == nil { self["dataSourceRef"] = self["dataSource"] }
+        if self["dataSource"] == nil, self["dataSourceRef"]["namespace"].isUnset {
+            self["dataSource"] = self["dataSourceRef"]
+            self["dataSource"]?["namespace"] = nil
+        }
+    }
 }
 
 extension Findings {
@@ -48,16 +61,23 @@ extension Findings {
     /// volume that it gets.
     fileprivate mutating func fixedClaim(_ spec: JSON?, was old: JSON?) {
         guard let old else { return }
-        let before = old["spec"]
+        var before = old["spec"]
+        before?.mirrorDataSource()
         var spec = spec
         if before["volumeName"].isUnset { spec["volumeName"] = before["volumeName"] }
         if before["storageClassName"] == nil { spec["storageClassName"] = nil }
-        if spec["resources"] != before["resources"] {
-            forbidden(
-                "spec.resources",
-                "only dynamically provisioned pvc can be resized and the storageclass that "
-                    + "provisions the pvc must support resize")
-            spec["resources"] = before["resources"]
+        if old["status"]["phase"] == "Bound" {
+            let sizes = [
+                spec["resources"]["requests"], before["resources"]["requests"],
+                old["status"]["capacity"],
+            ].map { $0["storage"].flatMap { try? Quantity($0) } ?? Quantity(billionths: 0) }
+            // A request that the driver could not meet may be lowered again.
+            if sizes[0] < sizes[1], sizes[0] <= sizes[2] {
+                forbidden(
+                    "spec.resources.requests.storage", "field can not be less than status.capacity")
+            }
+            spec["resources"]["requests"]["storage"] = before["resources"]["requests"]["storage"]
+            spec["volumeAttributesClassName"] = before["volumeAttributesClassName"]
         }
         if spec != before {
             forbidden(

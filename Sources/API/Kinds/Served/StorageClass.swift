@@ -28,11 +28,21 @@ extension KindDefinition {
                 Findings.collect { findings in
                     let provisioner = object["provisioner"].string.lowercased()
                     findings.form("provisioner", .string(provisioner), .qualifiedName)
-                    guard let old else { return }
+                    // Rancher's provisioner brings a class of the built-in one's name.
+                    guard let old, !object.replacesBuiltInClass(old) else { return }
                     let fixed = ["provisioner", "parameters", "reclaimPolicy", "volumeBindingMode"]
                     for field in fixed where object[field] != old[field] {
                         findings.forbidden(field, "updates to \(field) are forbidden.")
                     }
                 }
             }))
+}
+
+extension JSON {
+    /// Whether this StorageClass gives the name of the built-in one to another provisioner.
+    package func replacesBuiltInClass(_ old: JSON) -> Bool {
+        old["metadata"]["name"] == "local-path"
+            && old["provisioner"] == .string(LocalStorage.provisioner)
+            && self["provisioner"] != old["provisioner"]
+    }
 }

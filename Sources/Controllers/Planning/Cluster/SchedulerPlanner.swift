@@ -9,7 +9,7 @@ package struct SchedulerPlanner: Planner {
     /// What it looks at.
     package static let reads: [GroupVersionKind] = [
         .pod, .node, .persistentVolumeClaim, .persistentVolume, .storageClass, .coreNamespace,
-        .disruptionBudget,
+        .disruptionBudget, .csiDriver, .csiNode, .csiStorageCapacity,
     ]
     /// So many pods get their nodes, or are told why they have none, by one plan at most.
     package static let answersMax = 500
@@ -53,6 +53,8 @@ package struct SchedulerPlanner: Planner {
             switch placement.place(candidate, &claims) {
             case .node(let node):
                 if assign(pod, claims, to: node, in: &plan) { answers += 1 }
+                // The next plan counts this pod's volumes.
+                if claims.isScarce, claims.waiting.isEmpty { return plan }
             case .nowhere(let why):
                 let preemption: Preemption? = placement.preempt(
                     for: candidate, &claims, budgets: observed[.disruptionBudget])

@@ -131,12 +131,19 @@ extension PersistentVolume {
         let modes = json.value(at: "spec.accessModes").arrayValue ?? []
         guard claim.accessModes.allSatisfy({ modes.contains($0) }) else { return false }
         guard capacity >= Self.amount(claim.storage) else { return false }
+        guard isBlock == claim.isBlock else { return false }
+        let attributes = "spec.volumeAttributesClassName"
+        guard json.value(at: attributes) ?? "" == claim.json.value(at: attributes) ?? "" else {
+            return false
+        }
         return claim.selector?.matches(labels) ?? true
     }
 
-    fileprivate var capacity: Quantity { Self.amount(json.value(at: "spec.capacity.storage")) }
+    package var isBlock: Bool { json.value(at: "spec.volumeMode") == "Block" }
 
-    private static func amount(_ value: JSON?) -> Quantity {
+    package var capacity: Quantity { Self.amount(json.value(at: "spec.capacity.storage")) }
+
+    package static func amount(_ value: JSON?) -> Quantity {
         // Admission lets nothing through that is no quantity.
         value.flatMap { try? Quantity($0) } ?? Quantity(billionths: 0)
     }

@@ -12,16 +12,32 @@ struct PodClaims {
         observed.freeVolumes(for: claim)
     }
     private let observed: Observed
+    /// Whether placing the pod may leave no room for the volumes of the next one.
+    private(set) var isScarce: Bool = false
 
     init(of pod: Pod, in observed: Observed) {
         self.observed = observed
         for reference in pod.claims where obstacle == nil {
             if let object = observed.object(reference) {
-                add(VolumeClaim(object.json))
+                let claim = VolumeClaim(object.json)
+                obstacle = pod.objection(to: claim) ?? exclusion(from: claim)
+                if obstacle == nil { add(claim) }
+            } else if pod.ephemeralVolumes.contains(where: { pod.claimName(of: $0) == reference.name }) {
+                obstacle = "waiting for ephemeral volume controller to create the "
+                    + "persistentvolumeclaim \(GoText.quoted(reference.name))"
             } else {
                 obstacle = "persistentvolumeclaim \(GoText.quoted(reference.name)) not found"
             }
         }
+    }
+
+    private mutating func exclusion(from claim: VolumeClaim) -> String? {
+        guard claim.accessModes.contains("ReadWriteOncePod") else { return nil }
+        isScarce = true
+        guard observed.pods(using: claim).contains(where: { $0.nodeName != nil && !$0.isFinished })
+        else { return nil }
+        return "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod "
+            + "access mode"
     }
 
     private mutating func add(_ claim: VolumeClaim) {
@@ -54,9 +70,25 @@ struct PodClaims {
             return "node(s) had volume node affinity conflict"
         }
         if !canServeAll(on: node) {
-            return "node(s) didn't find available persistent volumes to bind"
+            let lacksRoom: Bool = waiting.contains { !observed.hasCapacity(for: $0, on: node) }
+            return lacksRoom
+                ? "node(s) did not have enough free storage"
+                : "node(s) didn't find available persistent volumes to bind"
         }
-        return nil
+        return exceedsLimit(of: node) ? "node(s) exceed max volume count" : nil
+    }
+
+    private mutating func exceedsLimit(of node: Resource) -> Bool {
+        for (driver, limit) in observed.volumeLimits(of: node.name) {
+            let own: Set<String> = Set(volumes.filter { $0.csi?.driver == driver }.map(\.name))
+            let new: Int = waiting.count { observed.storageClass(of: $0)?.provisioner == driver }
+            guard new + own.count > 0 else { continue }
+            isScarce = true
+            let used: Set<String> = observed.volumes(of: driver, on: node.name)
+            let added: Int = own.subtracting(used).count + new
+            if added > 0, used.count + added > limit { return true }
+        }
+        return false
     }
 
     /// Whether a node has a volume for each claim that waits, or one can be made there.
@@ -65,7 +97,12 @@ struct PodClaims {
         for (place, claim) in waiting.enumerated() {
             // A node that was told stays: the volume may be there already.
             let isOpen = claim.selectedNode ?? node.name == node.name
-            if isOpen, observed.storageClass(of: claim)?.provides(for: claim) ?? false { continue }
+            if isOpen, let storageClass = observed.storageClass(of: claim),
+                storageClass.provides(for: claim), storageClass.allows(node),
+                claim.selectedNode != nil || observed.hasCapacity(for: claim, on: node)
+            {
+                continue
+            }
             guard let volume = freeVolumes[place].smallest(on: node, besides: taken) else {
                 return false
             }

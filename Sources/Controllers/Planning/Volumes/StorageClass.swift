@@ -21,7 +21,37 @@ struct StorageClass: ObjectView {
     /// Whether a volume can be made for a claim.
     func provides(for claim: VolumeClaim) -> Bool {
         // Who selects volumes by their labels wants one that is there.
-        isLocal && claim.selector == nil
+        isLocal ? claim.selector == nil && obstacle(to: claim) == nil : isExternal
+    }
+
+    var provisioner: String { json["provisioner"].stringValue ?? "" }
+
+    /// Whether a program outside the control plane makes its volumes. The prefix is that of
+    /// `no-provisioner` and of Kubernetes' former built-in provisioners.
+    var isExternal: Bool { !isLocal && !provisioner.hasPrefix("kubernetes.io/") }
+
+    /// Why no directory can serve a claim.
+    func obstacle(to claim: VolumeClaim) -> String? {
+        guard isLocal else { return nil }
+        let feature: String? =
+            claim.isBlock
+            ? "volumeMode Block" : claim.json["spec"]["dataSource"] != nil ? "dataSource" : nil
+        return feature.map {
+            "storageclass \(GoText.quoted(name)) provisions empty directories and does not "
+                + "support \($0); use the class of a CSI driver"
+        }
+    }
+
+    /// Whether its `allowedTopologies` include a node.
+    func allows(_ node: Resource) -> Bool {
+        let terms: [JSON] = json["allowedTopologies"].arrayValue ?? []
+        return terms.isEmpty
+            || terms.contains { term in
+                (term["matchLabelExpressions"].arrayValue ?? []).allSatisfy { rule in
+                    let value: JSON? = node.labels[rule["key"].stringValue ?? ""]
+                    return (rule["values"].arrayValue ?? []).contains { $0 == value }
+                }
+            }
     }
 }
 

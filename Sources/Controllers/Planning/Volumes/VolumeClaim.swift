@@ -33,6 +33,7 @@ package struct VolumeClaim: ObjectView {
     var accessModes: [JSON] { json.value(at: "spec.accessModes").arrayValue ?? [] }
     /// How much storage it asks for.
     var storage: JSON? { json.value(at: "spec.resources.requests.storage") }
+    var isBlock: Bool { json.value(at: "spec.volumeMode") == "Block" }
     /// The volume that is made for it if it gets none that is there.
     var ownVolumeName: String { "pvc-" + uid }
 
@@ -61,10 +62,27 @@ extension Pod {
     /// The claims that it uses.
     var claims: [ObjectReference] {
         (json.value(at: "spec.volumes").arrayValue ?? []).compactMap { volume in
-            volume["persistentVolumeClaim"]["claimName"].stringValue.map {
-                ObjectReference(.persistentVolumeClaim, namespace, $0)
-            }
+            claimName(of: volume).map { ObjectReference(.persistentVolumeClaim, namespace, $0) }
         }
+    }
+
+    /// The claim behind one of its volumes.
+    package func claimName(of volume: JSON) -> String? {
+        volume["ephemeral"] == nil
+            ? volume["persistentVolumeClaim"]["claimName"].stringValue
+            : "\(name)-\(volume["name"].stringValue ?? "")"
+    }
+
+    var ephemeralVolumes: [JSON] {
+        (json["spec"]["volumes"].arrayValue ?? []).filter { $0["ephemeral"] != nil }
+    }
+
+    /// Why it must not use a claim that only happens to have the name of an ephemeral volume's.
+    package func objection(to claim: VolumeClaim) -> String? {
+        guard ephemeralVolumes.contains(where: { claimName(of: $0) == claim.name }),
+            claim.controller?.uid != uid
+        else { return nil }
+        return "PVC \(claim.key) was not created for pod \(key) (pod is not owner)"
     }
 }
 

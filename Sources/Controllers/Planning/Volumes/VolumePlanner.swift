@@ -82,7 +82,11 @@ extension VolumePlanner {
         }
         guard let storageClass = found, storageClass.waitsForPod else {
             let volume = observed.freeVolumes(for: claim).smallest(on: nil)
-            return volume.map { join(claim, $0) } ?? plan
+            return volume.map { join(claim, $0) } ?? delegate(claim, to: found, on: nil)
+        }
+        if let obstacle = storageClass.obstacle(to: claim), observed.freeVolumes(for: claim).isEmpty {
+            plan.emit(.warning, "ProvisioningFailed", obstacle, about: claim, by: Self.name)
+            return plan
         }
         // Who binds a pod by hand tells no claim of it.
         let used = observed.pods(using: claim).compactMap(\.nodeName).first
@@ -102,10 +106,38 @@ extension VolumePlanner {
                     ? claim.selection(of: nil) : .requeue(afterSeconds: 1))
             return plan
         }
+        guard storageClass.isLocal else { return delegate(claim, to: storageClass, on: nodeName) }
         plan.append(.create(PersistentVolume.make(for: claim, storageClass, on: nodeName)))
         plan.emit(
             .normal, "ProvisioningSucceeded",
             "Successfully provisioned volume \(claim.ownVolumeName)", about: claim, by: Self.name)
+        return plan
+    }
+
+    /// Asks an external provisioner for a volume, which it reserves for the claim.
+    private func delegate(
+        _ claim: VolumeClaim, to storageClass: StorageClass?, on node: String?
+    ) -> Plan {
+        var plan = Plan()
+        guard let storageClass, storageClass.isExternal else { return plan }
+        var wanted: [String: String] = [
+            "volume.kubernetes.io/storage-provisioner": storageClass.provisioner,
+            "volume.beta.kubernetes.io/storage-provisioner": storageClass.provisioner,
+        ]
+        wanted[VolumeClaim.nodeAnnotation] = node
+        var patch: JSON = .emptyObject
+        for (key, value) in wanted.sorted(by: <) where claim.annotation(key) != value {
+            patch["metadata"]["annotations"][key] = .string(value)
+        }
+        guard patch != .emptyObject else { return plan }
+        patch["metadata"]["resourceVersion"] = .string(claim.resourceVersion)
+        plan.append(.patch(claim.reference, patch))
+        plan.emit(
+            .normal, "ExternalProvisioning",
+            "Waiting for a volume to be created either by the external provisioner "
+                + "'\(storageClass.provisioner)' or manually by the system administrator. If volume "
+                + "creation is delayed, please verify that the provisioner is running and correctly "
+                + "registered.", about: claim, by: Self.name)
         return plan
     }
 
@@ -152,11 +184,30 @@ extension VolumePlanner {
         }
         guard volume.isBound(to: claim) else {
             let isFree = volume.claimReference == nil || volume.isReserved(for: claim)
-            return isFree && !volume.isTerminating ? join(claim, volume) : plan
+            guard isFree, !volume.isTerminating else { return plan }
+            if volume.isBlock == claim.isBlock { return join(claim, volume) }
+            plan.emit(
+                .warning, "VolumeMismatch",
+                "Cannot bind to requested volume \(GoText.quoted(volume.name)): incompatible "
+                    + "volumeMode", about: claim, by: Self.name)
+            return plan
         }
-        var status: JSON = ["phase": "Bound"]
+        // A directory has no size to change.
+        if volume.folder != nil, claim.phase == "Bound", let storage = claim.storage,
+            PersistentVolume.amount(storage) > volume.capacity
+        {
+            plan.append(.patch(volume.reference, ["spec": ["capacity": ["storage": storage]]]))
+            return plan
+        }
+        var status: JSON = claim.json["status"] ?? .emptyObject
+        status["phase"] = "Bound"
         status["accessModes"] = volume.json.value(at: "spec.accessModes")
-        status["capacity"] = volume.json.value(at: "spec.capacity")
+        // From then on a driver's resizer and the node say what the volume has.
+        if claim.phase != "Bound" || volume.csi == nil {
+            status["capacity"] = volume.json.value(at: "spec.capacity")
+            status["currentVolumeAttributesClassName"] = volume.json.value(
+                at: "spec.volumeAttributesClassName")
+        }
         plan.updateStatus(of: claim, to: status)
         return plan
     }
@@ -165,7 +216,10 @@ extension VolumePlanner {
     /// is deleted first: later nobody could tell whether the claim was deleted, or is only missing.
     private func release(_ claim: VolumeClaim, in observed: Observed) -> Plan {
         var plan = Plan()
-        let users = observed.pods(using: claim)
+        // A pod that is deleted in the foreground has stopped, and waits for its ephemeral claim.
+        let users = observed.pods(using: claim).filter {
+            $0.uid != claim.controller?.uid || $0.metadata["deletionGracePeriodSeconds"] != 0
+        }
         let isHeld = claim.finalizers.contains(VolumeClaim.protection)
         guard isHeld, !users.contains(where: { $0.nodeName != nil }) else { return plan }
         // Pods are seen here before they are given a node. One that is known without any may have

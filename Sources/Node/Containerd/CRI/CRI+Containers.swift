@@ -52,6 +52,7 @@ extension CRI {
         let hostPath: Field<String> = 2
         let readonly: Field<Bool> = 3
         let propagation: Field<MountPropagation> = 5
+        let image: Field<Message<ImageSpec>> = 9
     }
 
     struct Device: ProtobufSchema {

@@ -35,7 +35,11 @@ extension CRIClient {
     package func imagesInUse() async throws(RuntimeFailure) -> Set<String> {
         Set(
             try await call(CRI.ListContainersRequest.self).containers
-                .flatMap { [$0.image.image, $0.imageRef] })
+                .flatMap { container -> [String] in
+                    let mounted: String = container.labels[CRIRequests.imageVolumesLabel] ?? ""
+                    return [container.image.image, container.imageRef]
+                        + mounted.split(separator: ",").map(String.init)
+                })
     }
 
     /// The snapshotter's directory, on the file system that holds the images.

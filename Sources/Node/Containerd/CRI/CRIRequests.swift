@@ -9,6 +9,8 @@ struct CRIRequests: Sendable {
     /// `stdin` and `tty` of a container, which CRI does not report back.
     static let inputLabel: String = "dev.keelson.stdin"
     static let terminalLabel: String = "dev.keelson.tty"
+    /// The IDs of the images that a container mounts, which must not be collected.
+    static let imageVolumesLabel: String = "dev.keelson.image-volumes"
     /// A sandbox's cgroup, which its containers must be given again; absent from those of releases
     /// without pod cgroups.
     static let cgroupLabel: String = "dev.keelson.cgroup"
@@ -98,6 +100,8 @@ struct CRIRequests: Sendable {
         labels["io.kubernetes.container.name"] = spec.name
         labels[Self.inputLabel] = String(spec.hasInput)
         labels[Self.terminalLabel] = String(spec.hasTerminal)
+        let images: [String] = spec.mounts.filter(\.isImage).map(\.source)
+        if !images.isEmpty { labels[Self.imageVolumesLabel] = images.joined(separator: ",") }
         config.labels = labels
         config.logPath = String(
             decoding: spec.log.path.utf8.dropFirst(sandbox.logDirectory.utf8.count + 1),
@@ -143,7 +147,7 @@ struct CRIRequests: Sendable {
         ]
         return ProtobufMessage {
             $0.containerPath = mount.target
-            $0.hostPath = mount.source
+            if mount.isImage { $0.image.image = mount.source } else { $0.hostPath = mount.source }
             $0.readonly = mount.isReadOnly
             $0.propagation = modes[mount.propagation] ?? .private
         }

@@ -117,6 +117,7 @@ package enum ContainerdHost {
         }
         removeCgroupParents()
         try HostMounts.detachAll(below: nodeDirectory + "/pods")
+        try KubeletDirectory(nodeDirectory: nodeDirectory).purge()
     }
 
     /// A symlink to the socket of the engine that the node used last.

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostSystem
+internal import Mounting
 internal import Planning
 internal import PodModel
 internal import Primitives
@@ -18,6 +19,7 @@ extension ContainerFactory {
             place.id, try sandboxSpec(attempt: place.attempt)
         )
         var (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
+        try await awaitForeignVolumes()
         surroundings.nodeVariables = try await serviceVariables()
         if let driven, let driver = node.driver {
             surroundings.nodeVariables.merge(driver.variables(of: container, in: pod, driven)) {
@@ -44,16 +46,17 @@ extension ContainerFactory {
                 return "\(pins)/\(index)"
             }
         }
-        var spec: ContainerSpec = try ContainerSpec(
-            container, of: pod, attempt: attempt, environment, ground)
+        var spec: ContainerSpec = try await makeSpec(of: container, attempt, environment, ground)
         spec.labels[PodWorker.uidLabel] = uid
         spec.labels[ContainerRecord.imageLabel] = container["image"].stringValue
         spec.sandbox = sandbox.spec
         // Files from the API are the node's to change.
-        let projected: [String] = volumes.values.filter { HostFiles.link($0 + "/..data") != nil }
+        let projected: [String] = volumes.values.filter {
+            $0.hasPrefix(folder) && HostFiles.link($0 + "/..data") != nil
+        }
         for (index, mount) in (container["volumeMounts"].arrayValue ?? []).enumerated() {
             let source: String = volumes[mount["name"].stringValue ?? ""] ?? ""
-            if projected.contains(source), source.hasPrefix(folder) {
+            if projected.contains(source) {
                 spec.mounts[index].isReadOnly = true
             }
         }
@@ -79,6 +82,7 @@ extension ContainerFactory {
             own.append(file)
         }
         spec.devices = grant
+        try addVolumeDevices(of: container, to: &spec)
         own += grant.mounts
         let taken: Set<String> = Set(spec.mounts.map(\.target))
         spec.mounts += own.filter { !taken.contains($0.target) }
@@ -129,6 +133,7 @@ extension ContainerFactory {
         for name in PodReferences.claims(of: pod) {
             sources.claims[name] = try await preparedStorage(ofClaim: name)
         }
+        try await requestInlineMounts()
         sources.tokens = try await currentTokens()
         var surroundings: PodSurroundings = PodSurroundings()
         func text(_ entries: [String: Bytes]) -> [String: String] {
@@ -162,15 +167,15 @@ extension ContainerFactory {
         var paths: [String: String] = [:]
         for volume in podWithVolumes.value(at: "spec.volumes").arrayValue ?? [] {
             let name: String = volume["name"].stringValue ?? ""
-            if let folder = drivenDirectories[name] {
+            if let folder = drivenDirectories[name] ?? foreign[name]?.path {
                 paths[name] = folder
                 continue
             }
+            // It is looked for when a container is created.
+            if volume["image"] != nil { continue }
             var content: VolumeContent = try VolumeContent(volume, of: pod, sources, surroundings)
-            if case .host(let path, let type) = content,
-                BytePath(path).isSame(as: DeviceManager.standardDirectory)
-            {
-                content = .host(path: node.devices.directory, type: type)
+            if case .host(let path, let type) = content {
+                content = .host(path: try nodePath(forHostPath: path), type: type)
             }
             var isProjected: Bool = false
             if case .files(let files) = content, group != nil {
@@ -206,7 +211,9 @@ extension ContainerFactory {
     /// Brings files up to date that come from the API. A failure leaves the old ones in place.
     func refreshVolumes() async throws {
         let hasToken: Bool = HostFiles.isFolder("\(folder)/volumes/\(InClusterAccess.volumeName)")
-        guard hasToken || PodLife.hasVolumesFromAPI(pod) else { return }
+        // After a restart of the node, mounts are expanded and republished once they are requested.
+        let hasMounts: Bool = foreign.isEmpty ? await node.mounts.holders.contains(uid) : false
+        guard hasToken || hasMounts || PodLife.hasVolumesFromAPI(pod) else { return }
         if hasToken { automounts = true }
         let (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
         _ = try await prepareVolumes(sources, surroundings)

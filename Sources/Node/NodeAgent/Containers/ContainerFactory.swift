@@ -1,4 +1,5 @@
 internal import APIClient
+internal import Mounting
 internal import Planning
 internal import PodModel
 internal import Reconciliation
@@ -18,6 +19,11 @@ actor ContainerFactory: VolumeInputs {
     var tokens: [TokenProjection: (text: String, renewAt: Int64)] = [:]
     /// Volumes that were given to `fsGroup`.
     var ownedVolumes: Set<String> = []
+    /// By volume name.
+    var foreign: [String: ForeignVolume] = [:]
+    /// By the image's name.
+    var volumePulls: [String: VolumePull] = [:]
+    var hasKubeletDirectory: Bool = false
     /// By container ID.
     var terminationMessages: [String: String] = [:]
     private var warnings: [PodNote] = []
@@ -110,7 +116,14 @@ actor ContainerFactory: VolumeInputs {
     }
 
     func directory(ofClaim name: String) async throws(APIFailure) -> String? {
-        switch try await storage(ofClaim: name) {
+        guard let volume = try await volume(ofClaim: name) else { return nil }
+        if let mounted = await requestMount(of: volume, claim: name) {
+            guard let obstacle = await node.mounts.obstacle(toStarting: uid) else {
+                return mounted.isBlock ? nil : mounted.path
+            }
+            throw .serviceUnavailable(obstacle)
+        }
+        return switch try storage(of: volume) {
         case .kept(let path)?, .host(let path, _)?: path
         default: nil
         }

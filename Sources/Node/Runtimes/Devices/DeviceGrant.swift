@@ -18,6 +18,11 @@ package struct DeviceGrant: Sendable, Equatable {
 
     package init() {}
 
+    /// Adds a raw block volume.
+    package mutating func add(device source: String, at target: String, isReadOnly: Bool) {
+        files.append(File(source: source, target: target, permissions: isReadOnly ? "r" : "mrw"))
+    }
+
     /// Adds a `ContainerAllocateResponse`. Of two entries for one place the first stays.
     package mutating func add(response bytes: [UInt8]) throws {
         let response: ProtobufMessage<DevicePluginAPI.ContainerAllocateResponse> =

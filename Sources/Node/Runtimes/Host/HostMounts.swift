@@ -16,7 +16,7 @@ package enum HostMounts {
     }
 
     /// The mount points at or below a path, in the order in which they were mounted.
-    static func points(below path: String) throws(HostFailure) -> [String] {
+    package static func points(below path: String) throws(HostFailure) -> [String] {
         guard let root = canonical(path) else { return [] }
         let table: [UInt8] = try HostFiles.read("/proc/self/mountinfo", bytesMax: .max)
         return table.split(separator: 0x0A).compactMap { line in
@@ -52,6 +52,25 @@ package enum HostMounts {
             if unsafe keelson_detach_mount(point) != 0, errno != EINVAL, errno != ENOENT {
                 throw HostFailure("umount", point, errno)
             }
+        }
+    }
+
+    /// Lets mounts below a directory pass between the machine and containers. Where its file system
+    /// does not, as without systemd, the directory becomes a shared mount of its own.
+    package static func share(_ path: String) throws(HostFailure) {
+        guard let root = canonical(path) else { throw HostFailure("realpath", path, ENOENT) }
+        var nearest: (length: Int, isShared: Bool) = (0, false)
+        let table: [UInt8] = try HostFiles.read("/proc/self/mountinfo", bytesMax: .max)
+        for fields in table.split(separator: 0x0A).map({ $0.split(separator: 0x20) })
+        where fields.count > 6 {
+            let point: String = unescaped(fields[4])
+            guard point == "/" || BytePath(root).isWithin(point), point.utf8.count >= nearest.length
+            else { continue }
+            nearest = (point.utf8.count, fields[6...].contains { $0.starts(with: "shared:".utf8) })
+        }
+        guard !nearest.isShared else { return }
+        for flags in [MS_BIND | MS_REC, MS_SHARED | MS_REC] {
+            try HostCalls.check("mount", root) { unsafe mount(root, root, nil, UInt(flags), nil) }
         }
     }
 

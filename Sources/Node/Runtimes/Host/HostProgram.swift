@@ -15,6 +15,17 @@ package func offPool<Value: Sendable>(
     return try result.get()
 }
 
+/// As `offPool`, for work that can hang, as on a network file system: a task that is cancelled
+/// leaves it behind.
+package func offPoolUntilCancelled<Value: Sendable>(
+    _ work: @escaping @Sendable () throws -> Value
+) async throws -> Value {
+    let (results, sink) = AsyncStream<Result<Value, any Error>>.makeStream()
+    DispatchQueue(label: "keelson.blocking").async { sink.yield(Result(catching: work)) }
+    for await result in results { return try result.get() }
+    throw RuntimeFailure.cancelled
+}
+
 /// A program of this machine that the node relies on.
 ///
 /// SAFETY: the kernel fills a local; the environment's strings are copied.

@@ -86,6 +86,8 @@ package struct Mount: Sendable, Equatable {
     package var isReadOnly: Bool
     /// As in `mountPropagation`.
     package var propagation = "None"
+    /// Whether `source` is the ID of an image.
+    package var isImage: Bool = false
 
     /// A folder or file seen elsewhere.
     package init(source: String, target: String, isReadOnly: Bool = false) {

@@ -77,6 +77,36 @@ try_volume_paths() {
         'volumeMounts: [{name: v, mountPath: /v, subPath: "../\u0301x"}]')"
 }
 
+# waits PATTERN NAME VOLUME: the tenant's pod does not start, for this reason.
+waits() {
+    must team apply -f - <<< "$(pod "$2" a1 "volumes: [{name: v, $3}]" "volumeMounts: [{name: v, mountPath: /v}]")"
+    eventually says "$1" team get pod "$2" -o 'jsonpath={.status.containerStatuses[0].state.waiting.message}'
+    must team delete pod "$2" --wait=false
+}
+
+try_csi_volumes() {
+    must k apply -f - <<< '{apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: {name: disks.test}, spec: {}}'
+    waits 'mode "Ephemeral" not supported' inline 'csi: {driver: disks.test, volumeAttributes: {disk: other}}'
+    must fails_with 'forbidden' team patch csidriver disks.test -p '{"spec": {"podInfoOnMount": true}}'
+}
+
+try_nfs_volumes() {
+    waits 'loopback or link-local' by-name 'nfs: {server: localhost, path: /}'
+    waits 'loopback or link-local' by-number 'nfs: {server: "127.1", path: /}'
+}
+
+try_image_volumes() {
+    local volume='image: {reference: "localhost/hello:1"}'
+    if says 'containerd://(1\.|2\.0)' field node/a1 .status.nodeInfo.containerRuntimeVersion > /dev/null; then
+        waits 'needs containerd 2.1' mounted "$volume"
+        return
+    fi
+    must team apply -f - <<< "$(pod mounted a1 "volumes: [{name: v, $volume}]" 'volumeMounts: [{name: v, mountPath: /v}]')"
+    eventually says 'Hello from a container' team exec mounted -- cat /v/www/index.html
+    must fails_with 'Read-only' team exec mounted -- touch /v/www/new
+    waits 'failed to pull image' absent 'image: {reference: "localhost/absent:1"}'
+}
+
 try_probes() {
     must fails_with 'probe or lifecycle host' team apply -f - \
         <<< "$(pod look a1 '' 'readinessProbe: {httpGet: {host: 127.0.0.1, port: 8000}}')"

@@ -99,7 +99,7 @@ spec: {schedulerName: mine, containers: [{name: main, image: host, $SLEEP}]}
 apiVersion: v1
 kind: PersistentVolume
 metadata: {name: share}
-spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteMany], nfs: {server: files.example.org, path: /share}}
+spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteMany], glusterfs: {endpoints: files, path: share}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -108,14 +108,14 @@ spec: {storageClassName: "", accessModes: [ReadWriteMany], resources: {requests:
 ---
 $(mounting claim 'persistentVolumeClaim: {claimName: share}')
 ---
-$(mounting nfs 'nfs: {server: files.example.org, path: /share}')
+$(mounting gluster 'glusterfs: {endpoints: files, path: share}')
 ---
 $(mounting csi 'csi: {driver: disks.example.org}')
 END
 waiting() { field "pod/$1" '.status.containerStatuses[0].state.waiting.message'; }
-eventually says 'persistentvolume "share" is of type nfs' waiting claim
-eventually says 'volumes.nfs is not supported' waiting nfs
-eventually says 'CSI driver "disks.example.org"' waiting csi
+eventually says 'persistentvolume "share" is of type glusterfs' waiting claim
+eventually says 'volumes.glusterfs is not supported' waiting gluster
+eventually says 'driver disks.example.org: it has no CSIDriver' waiting csi
 must kubectl create --raw /api/v1/namespaces/default/pods/unplaced/binding -f - <<END
 {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": "unplaced"}, "target": {"name": "$NODE"}}
 END

@@ -27,7 +27,8 @@ final class ProtoPeer {
     }
 
     static func command(_ verb: String, _ name: String) -> [String] {
-        ["/usr/bin/python3", "-B", script, verb, "\(BuiltPrograms.tools)/\(name).proto"]
+        let file = name == "csi" ? "csi.pb.go" : name + ".proto"
+        return ["/usr/bin/python3", "-B", script, verb, "\(BuiltPrograms.tools)/\(file)"]
     }
 
     func respond(to method: String, with response: JSON) throws {

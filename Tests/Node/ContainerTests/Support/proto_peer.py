@@ -7,18 +7,26 @@ The server appends each request to DIRECTORY/METHOD.requests as a line of JSON w
 names, and responds with DIRECTORY/METHOD.json or else an empty message.
 """
 
+import gzip
 import json
 import re
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import grpc
-from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
-from google.protobuf.descriptor import FieldDescriptor, FileDescriptor, MethodDescriptor
+from google.protobuf import (
+    descriptor_pb2,
+    descriptor_pool,
+    json_format,
+    message_factory,
+    timestamp_pb2,  # noqa: F401 - CSI imports it
+    wrappers_pb2,  # noqa: F401 - CSI imports it
+)
+from google.protobuf.descriptor import Descriptor, FieldDescriptor, FileDescriptor, MethodDescriptor
 
 SCALARS: dict[int, str] = {
     FieldDescriptor.TYPE_STRING: "String",
@@ -30,10 +38,27 @@ SCALARS: dict[int, str] = {
     FieldDescriptor.TYPE_UINT64: "Int64",
 }
 # Names that Swift reserves.
-RENAMED: dict[str, str] = {"Protocol": "PortProtocol"}
+RENAMED: dict[str, str] = {"Protocol": "PortProtocol", "Type": "NodeCapability"}
+
+
+def load_compiled(path: str) -> FileDescriptor:
+    """The descriptor in generated Go code. Debian has CSI's specification only in this form."""
+    literal: str = Path(path).read_text().split("gzipped FileDescriptorProto")[1].split("}")[0]
+    packed: bytes = bytes.fromhex("".join(re.findall(r"0x(\w\w)", literal)))
+    file = descriptor_pb2.FileDescriptorProto.FromString(gzip.decompress(packed))
+    descriptor_pool.Default().Add(file)
+    return descriptor_pool.Default().FindFileByName(file.name)
+
+
+def all_messages(messages: Iterable[Descriptor]) -> Iterator[Descriptor]:
+    for message in sorted(messages, key=lambda each: each.name):
+        yield from all_messages(message.nested_types)
+        yield message
 
 
 def load(path: str) -> FileDescriptor:
+    if path.endswith(".go"):
+        return load_compiled(path)
     with tempfile.TemporaryDirectory() as work:
         # The options of Go's generator need a file that is not in the package.
         Path(work, "api.proto").write_text(
@@ -70,11 +95,17 @@ def differences(file: FileDescriptor, swift: str) -> Iterator[str]:
         for service in file.services_by_name.values()
         for method in service.methods
     }
+    # Of nested types with one name the last counts: in CSI, the Node service's.
+    messages: dict[str, Descriptor] = {
+        message.name: message
+        for message in all_messages(file.message_types_by_name.values())
+        if not message.full_name.startswith("csi.v1.PluginCapability.")
+    }
     count: int = 0
     for name, body in re.findall(r"struct (\w+): Protobuf\w+ \{([^}]*)\}", swift):
         fields = re.findall(r"let (\S+):\s+Field<(.+)> =\s+(\d+)", body)
         count += len(fields)
-        message = file.message_types_by_name.get(name)
+        message = messages.get(name)
         if message is None:
             if name != "Empty":
                 yield f"{name} is unknown"
@@ -93,11 +124,11 @@ def differences(file: FileDescriptor, swift: str) -> Iterator[str]:
     if count != len(re.findall(r": +Field<", swift)) or count == 0:
         yield "some fields were not understood"
     enums = dict(file.enum_types_by_name)
-    for message in file.message_types_by_name.values():
+    for message in messages.values():
         enums.update(message.enum_types_by_name)
     enums = {RENAMED.get(name, name): enum for name, enum in enums.items()}
-    for name, cases in re.findall(r"enum (\w+): Int64, ProtobufEnum \{\s+case (.*)", swift):
-        for number, case in enumerate(cases.split(", ")):
+    for name, cases in re.findall(r"enum (\w+): Int64, ProtobufEnum \{((?:\s+case .*)+)", swift):
+        for number, case in enumerate(re.findall(r"(?:case|,) (\S+?)(?=,|\s|$)", cases)):
             value: str = enums[name].values_by_number[number].name
             if plain(case) not in (plain(value), plain(value.partition("_")[2])):
                 yield f"{name}.{case} is {value}"

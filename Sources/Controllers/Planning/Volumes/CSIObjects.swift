@@ -1,0 +1,93 @@
+internal import Primitives
+package import ResourceModel
+
+extension GroupVersionKind {
+    package static let csiDriver: GroupVersionKind = storage("CSIDriver")
+    package static let csiNode: GroupVersionKind = storage("CSINode")
+    package static let csiStorageCapacity: GroupVersionKind = storage("CSIStorageCapacity")
+    package static let volumeAttachment: GroupVersionKind = storage("VolumeAttachment")
+
+    private static func storage(_ kind: String) -> GroupVersionKind {
+        GroupVersionKind(group: "storage.k8s.io", version: "v1", kind: kind)
+    }
+}
+
+/// A volume as its CSI driver knows it, and the names that Kubernetes derives from that.
+package struct CSIHandle: Hashable, Sendable {
+    package let driver: String
+    package let id: String
+
+    package init(driver: String, id: String) {
+        (self.driver, self.id) = (driver, id)
+    }
+
+    /// As in a Node's `volumesInUse` and `volumesAttached`.
+    package var uniqueName: String { "kubernetes.io/csi/\(driver)^\(id)" }
+
+    package func attachmentName(on node: String) -> String {
+        "csi-" + Self.digest(id + driver + node)
+    }
+
+    /// SHA-256, in hexadecimal.
+    package static func digest(_ text: String) -> String {
+        var digest: Digest = Digest()
+        digest.update(Bytes(text.utf8))
+        return digest.text
+    }
+}
+
+extension PersistentVolume {
+    package var csi: CSIHandle? {
+        guard let source = json["spec"]["csi"] else { return nil }
+        return CSIHandle(
+            driver: source["driver"].stringValue ?? "",
+            id: source["volumeHandle"].stringValue ?? "")
+    }
+}
+
+extension Observed {
+    /// The volume that is bound to a claim.
+    func volume(ofClaim reference: ObjectReference) -> PersistentVolume? {
+        guard let claim = object(reference).map({ VolumeClaim($0.json) }),
+            let found = self[.persistentVolume][ObjectKey("", claim.volumeName ?? "")]
+        else { return nil }
+        let volume: PersistentVolume = PersistentVolume(found.json)
+        return volume.isBound(to: claim) ? volume : nil
+    }
+
+    /// How many volumes each driver can have on a node; drivers without a limit are left out.
+    func volumeLimits(of node: String) -> [(driver: String, limit: Int)] {
+        let drivers: JSON? = self[.csiNode][ObjectKey("", node)]?.json["spec"]["drivers"]
+        return (drivers.arrayValue ?? []).compactMap { driver in
+            driver["allocatable"]["count"].integerValue.map {
+                (driver["name"].stringValue ?? "", Int(clamping: $0))
+            }
+        }
+    }
+
+    /// The names of a driver's volumes that the pods of a node use.
+    func volumes(of driver: String, on node: String) -> Set<String> {
+        let claims: [ObjectReference] = self[.pod].pods(on: node).filter { !$0.isFinished }
+            .flatMap(\.claims)
+        return Set(
+            claims.compactMap(volume(ofClaim:)).filter { $0.csi?.driver == driver }.map(\.name))
+    }
+
+    /// Whether a driver that publishes its capacity has room for a claim where a node can reach it.
+    func hasCapacity(for claim: VolumeClaim, on node: Resource) -> Bool {
+        guard let storageClass = storageClass(of: claim),
+            let driver = self[.csiDriver][ObjectKey("", storageClass.provisioner)],
+            driver.json["spec"]["storageCapacity"] == true
+        else { return true }
+        let wanted: Quantity = PersistentVolume.amount(claim.storage)
+        let suitable: [Resource] = self[.csiStorageCapacity].all { object in
+            let room: JSON? = object.json["maximumVolumeSize"] ?? object.json["capacity"]
+            guard object.json["storageClassName"].stringValue == storageClass.name,
+                PersistentVolume.amount(room) >= wanted, let topology = object.json["nodeTopology"]
+            else { return false }
+            // Admission refuses what is no selector.
+            return (try? LabelSelector(object: topology))?.matches(node.labels) ?? false
+        }
+        return !suitable.isEmpty
+    }
+}

@@ -1,0 +1,199 @@
+internal import APIClient
+internal import HostSystem
+internal import Mounting
+internal import Planning
+internal import PodModel
+internal import Primitives
+internal import ResourceModel
+internal import Runtimes
+
+/// A volume whose content the node neither makes nor looks at: that could hang with its server.
+struct ForeignVolume: Sendable {
+    /// Of the directory or the device; for an image its ID.
+    var path: String
+    var isReadOnly: Bool = false
+    var isBlock: Bool = false
+    var isImage: Bool = false
+}
+
+/// CSI, NFS, raw block and image volumes.
+extension ContainerFactory {
+    var podVolumes: [JSON] { pod["spec"]["volumes"].arrayValue ?? [] }
+
+    /// Has the volumes mounted that the pod itself describes.
+    func requestInlineMounts() async throws {
+        for volume in podVolumes {
+            let name: String = volume["name"].stringValue ?? ""
+            let driver: String? = volume["csi"]["driver"].stringValue
+            guard foreign[name] == nil, driver == nil || driver != node.driver?.name,
+                var request = MountRequest(inline: volume, of: pod)
+            else { continue }
+            if driver == nil {
+                let namespace: JSON = try await client.get(
+                    ObjectClient.Address(.coreNamespace, name: Resource(pod).namespace))
+                request.isConfined = HostAccess.forbiddingLevel(of: namespace) != nil
+            }
+            foreign[name] = ForeignVolume(
+                path: await node.mounts.request(request), isReadOnly: request.isReadOnly)
+        }
+    }
+
+    /// Has a claim's volume mounted.
+    /// - Returns: nil if it is a plain directory of the node.
+    func requestMount(of volume: PersistentVolume, claim: String) async -> ForeignVolume? {
+        let uses: [JSON] = podVolumes.filter { PodReferences.claim(of: $0, in: pod) == claim }
+        let isReadOnly: Bool = uses.allSatisfy { $0["persistentVolumeClaim"]["readOnly"] == true }
+        let spec: JSON? = volume.json["spec"]
+        var found: ForeignVolume
+        if let request = MountRequest(volume, of: pod, isReadOnly: isReadOnly) {
+            found = ForeignVolume(
+                path: await node.mounts.request(request), isReadOnly: request.isReadOnly)
+        } else if volume.isBlock, let path = (spec["local"] ?? spec["hostPath"])["path"].stringValue
+        {
+            found = ForeignVolume(path: path, isReadOnly: isReadOnly)
+        } else {
+            return nil
+        }
+        found.isBlock = volume.isBlock
+        for use in uses { foreign[use["name"].stringValue ?? ""] = found }
+        return found
+    }
+
+    /// - Throws: a delay until all that was requested is mounted, and the images are there.
+    func awaitForeignVolumes() async throws {
+        for volume in podVolumes where volume["image"] != nil { try await findImage(of: volume) }
+        guard !foreign.isEmpty, let obstacle = await node.mounts.obstacle(toStarting: uid) else {
+            return
+        }
+        throw PodFailure.delay(reason: nil, message: obstacle, milliseconds: 500)
+    }
+
+    /// Makes a container's specification. It resolves `subPath`, which reads the volume.
+    func makeSpec(
+        of container: JSON, _ attempt: Int, _ environment: ContainerEnvironment, _ ground: PodGround
+    ) async throws -> ContainerSpec {
+        let make: @Sendable () throws -> ContainerSpec = { [pod] in
+            try ContainerSpec(container, of: pod, attempt: attempt, environment, ground)
+        }
+        let mounts: [JSON] = container["volumeMounts"].arrayValue ?? []
+        for mount in mounts {
+            let name: String = mount["name"].stringValue ?? ""
+            if foreign[name]?.isBlock == true {
+                throw ConfigurationFailure(
+                    "volume \(name) has volumeMode Block, but is specified in volumeMounts")
+            }
+            if foreign[name]?.isImage == true, mount["subPath"] ?? mount["subPathExpr"] ?? "" != ""
+            {
+                throw ConfigurationFailure("subPath is not supported for the image volume \(name)")
+            }
+        }
+        guard !foreign.isEmpty else { return try make() }
+        var spec: ContainerSpec = try await offPoolUntilCancelled(make)
+        for (index, mount) in mounts.enumerated() {
+            guard let volume = foreign[mount["name"].stringValue ?? ""] else { continue }
+            if volume.isReadOnly { spec.mounts[index].isReadOnly = true }
+            spec.mounts[index].isImage = volume.isImage
+        }
+        return spec
+    }
+
+    func addVolumeDevices(of container: JSON, to spec: inout ContainerSpec)
+        throws(ConfigurationFailure)
+    {
+        for device in container["volumeDevices"].arrayValue ?? [] {
+            let name: String = device["name"].stringValue ?? ""
+            guard let volume = foreign[name], volume.isBlock else {
+                throw ConfigurationFailure(
+                    "volume \(name) has volumeMode Filesystem, but is specified in volumeDevices")
+            }
+            spec.devices.add(
+                device: volume.path, at: device["devicePath"].stringValue ?? "",
+                isReadOnly: volume.isReadOnly)
+        }
+    }
+
+    /// Where a hostPath leads that device plugins and CSI drivers take for the kubelet's.
+    func nodePath(forHostPath path: String) throws(HostFailure) -> String {
+        if BytePath(path).isSame(as: DeviceManager.standardDirectory) {
+            return node.devices.directory
+        }
+        guard let suffix = KubeletDirectory.suffix(of: path) else { return path }
+        let directory: KubeletDirectory = node.mounts.directory
+        if !hasKubeletDirectory {
+            try directory.prepare()
+            directory.linkStandardPath()
+            hasKubeletDirectory = true
+        }
+        return directory.path + suffix
+    }
+
+    // MARK: Images
+
+    private func findImage(of volume: JSON) async throws {
+        let name: String = volume["name"].stringValue ?? ""
+        guard foreign[name] == nil else { return }
+        let status: RuntimeStatus = await runtime.status()
+        let version: [Int] = (status.version ?? "").split { !$0.isNumber }.prefix(2).compactMap {
+            Int($0)
+        }
+        guard status.problem == nil else { throw PodFailure.transient }
+        // An older one would skip the field that names the image.
+        guard let store = runtime.images,
+            status.name != "containerd" || !version.lexicographicallyPrecedes([2, 1])
+        else {
+            throw ConfigurationFailure(
+                "the image volume \(name) needs containerd 2.1 or later; this node has "
+                    + "\(status.name) \(status.version ?? "")")
+        }
+        let given: String = volume["image"]["reference"].stringValue ?? ""
+        guard let reference = ImageReference(given) else {
+            throw ConfigurationFailure(
+                "invalid image name \(GoText.quoted(given)) of volume \(name)")
+        }
+        let policy: PullPolicy = PullPolicy(
+            of: ["imagePullPolicy": volume["image"]["pullPolicy"] ?? ""], reference)
+        if policy != .always || volumePulls[given] == .done,
+            let image = try await store.image(reference.description)
+        {
+            foreign[name] = ForeignVolume(path: image.id, isReadOnly: true, isImage: true)
+            return
+        }
+        guard policy != .never else {
+            throw ConfigurationFailure(
+                "image \(GoText.quoted(given)) of volume \(name) is not present with pull policy of Never"
+            )
+        }
+        if case .failed(let reason) = volumePulls[given] {
+            volumePulls[given] = nil
+            throw PodFailure.delay(
+                reason: "FailedMount",
+                message:
+                    "failed to pull image \(GoText.quoted(given)) of volume \(name): \(reason)",
+                milliseconds: 30_000)
+        }
+        if volumePulls[given] != .running { volumePulls[given] = .wanted }
+        throw PodFailure.delay(
+            reason: nil, message: "pulling image \(GoText.quoted(given))", milliseconds: 500)
+    }
+
+    /// The images to pull now; `pulled` is to hear of each.
+    func takeWantedImages() -> [String] {
+        let wanted: [String] = volumePulls.filter { $0.value == .wanted }.map(\.key)
+        for image in wanted { volumePulls[image] = .running }
+        return wanted
+    }
+
+    func pulled(_ image: String, _ outcome: PullOutcome) {
+        switch outcome {
+        case .pulled, .imported: volumePulls[image] = .done
+        case .interrupted: volumePulls[image] = nil
+        case .failed(let reason): volumePulls[image] = .failed(reason)
+        }
+    }
+}
+
+/// How far the pull of an image volume is.
+enum VolumePull: Equatable {
+    case wanted, running, done
+    case failed(String)
+}

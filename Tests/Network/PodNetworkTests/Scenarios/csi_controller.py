@@ -1,0 +1,139 @@
+"""The provisioner, attacher and resizer of the CSI driver disks.test.
+
+    csi_controller.py DISKS
+
+It acts on the same annotations and phases as kubernetes-csi's sidecars.
+"""
+
+import base64
+import json
+import os
+import re
+import shutil
+import ssl
+import sys
+import time
+import urllib.request
+from pathlib import Path
+from typing import Any
+
+NAME: str = "disks.test"
+DISKS: Path = Path(sys.argv[1])
+KUBECONFIG: str = Path(os.environ["KUBECONFIG"]).read_text()
+VOLUMES: str = "/api/v1/persistentvolumes"
+ATTACHMENTS: str = "/apis/storage.k8s.io/v1/volumeattachments"
+SECRET: dict[str, str] = {"namespace": "kube-system", "name": "array"}
+
+Object = dict[str, Any]
+
+
+def setting(name: str) -> str:
+    return re.findall(rf'{name}"?: "?([^\s",]+)', KUBECONFIG)[0]
+
+
+def pem(name: str) -> str:
+    return base64.b64decode(setting(f"{name}-data")).decode()
+
+
+TLS: ssl.SSLContext = ssl.create_default_context(cadata=pem("certificate-authority"))
+(DISKS / "admin.pem").write_text(pem("client-certificate") + pem("client-key"))
+TLS.load_cert_chain(DISKS / "admin.pem")
+
+
+def call(method: str, path: str, body: Object | None = None) -> Object:
+    kind: str = "merge-patch+json" if method == "PATCH" else "json"
+    data: bytes | None = None if body is None else json.dumps(body).encode()
+    request = urllib.request.Request(
+        setting("server") + path, data, {"Content-Type": f"application/{kind}"}, method=method
+    )
+    with urllib.request.urlopen(request, timeout=60, context=TLS) as response:
+        return json.load(response)
+
+
+def provision(claim: Object) -> None:
+    metadata, spec = claim["metadata"], claim["spec"]
+    notes: Object = metadata.get("annotations", {})
+    if notes.get("volume.kubernetes.io/storage-provisioner") != NAME:
+        return
+    node: Object = call("GET", "/api/v1/nodes/" + notes["volume.kubernetes.io/selected-node"])
+    rack: str = node["metadata"]["labels"][f"{NAME}/rack"]
+    term: Object = {"key": f"{NAME}/rack", "operator": "In", "values": [rack]}
+    name: str = "pvc-" + metadata["uid"]
+    (DISKS / name).mkdir(exist_ok=True)
+    volume: Object = {key: spec[key] for key in ("accessModes", "storageClassName", "volumeMode")}
+    volume |= {
+        "capacity": spec["resources"]["requests"],
+        "claimRef": {key: metadata[key] for key in ("namespace", "name", "uid")},
+        "csi": {"driver": NAME, "volumeHandle": name, "fsType": "ext4"}
+        | {f"node{step}SecretRef": SECRET for step in ("Stage", "Expand")},
+        "mountOptions": ["noatime"],
+        "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [term]}]}},
+        "persistentVolumeReclaimPolicy": "Delete",
+    }
+    call("POST", VOLUMES, {"metadata": {"name": name}, "spec": volume})
+
+
+def resize(claim: Object, volume: Object) -> None:
+    wanted: Object = claim["spec"]["resources"]["requests"]
+    if volume["spec"]["capacity"] == wanted:
+        return
+    status: Object = {
+        "allocatedResources": wanted,
+        "allocatedResourceStatuses": {"storage": "NodeResizePending"},
+        "conditions": [{"type": "FileSystemResizePending", "status": "True"}],
+    }
+    path: str = "/api/v1/namespaces/{namespace}/persistentvolumeclaims/{name}/status"
+    call("PATCH", path.format(**claim["metadata"]), {"status": status})
+    call("PATCH", f"{VOLUMES}/{volume['metadata']['name']}", {"spec": {"capacity": wanted}})
+
+
+def attach(attachment: Object) -> None:
+    path: str = f"{ATTACHMENTS}/{attachment['metadata']['name']}"
+    node: str = attachment["spec"]["nodeName"]
+    volume: str = attachment["spec"]["source"]["persistentVolumeName"]
+    holder: Path = DISKS / f"{volume}.attached"
+    violation: str = ""
+    if "deletionTimestamp" in attachment["metadata"]:
+        if (DISKS / f"{volume}.staged").exists():
+            violation = "detached while it is staged"
+        holder.unlink(missing_ok=True)
+        call("PATCH", path, {"metadata": {"finalizers": None}})
+    elif not attachment["status"]["attached"]:
+        if holder.exists() and holder.read_text() != node:
+            violation = "attached to two nodes"
+        call("PATCH", path, {"metadata": {"finalizers": [f"{NAME}/attacher"]}})
+        holder.write_text(node)
+        status: Object = {"attached": True, "attachmentMetadata": {"node": node}}
+        call("PATCH", path + "/status", {"status": status})
+    if violation:
+        with (DISKS / "violations").open("a") as file:
+            file.write(f"{node} {volume}: {violation}\n")
+
+
+def reconcile() -> None:
+    claims: list[Object] = call("GET", "/api/v1/persistentvolumeclaims")["items"]
+    volumes: dict[str, Object] = {
+        each["metadata"]["name"]: each
+        for each in call("GET", VOLUMES)["items"]
+        if "csi" in each["spec"]
+    }
+    for claim in claims:
+        volume: Object | None = volumes.get("pvc-" + claim["metadata"]["uid"])
+        if volume is None and "volumeName" not in claim["spec"]:
+            provision(claim)
+        elif volume is not None and claim["status"]["phase"] == "Bound":
+            resize(claim, volume)
+    for attachment in call("GET", ATTACHMENTS)["items"]:
+        attach(attachment)
+    for name, volume in volumes.items():
+        if volume["status"]["phase"] == "Released" and not (DISKS / f"{name}.attached").exists():
+            call("DELETE", f"{VOLUMES}/{name}")
+            shutil.rmtree(DISKS / name, ignore_errors=True)
+
+
+while True:
+    try:
+        reconcile()
+    except (OSError, KeyError) as error:
+        print(repr(error), flush=True)
+    time.sleep(0.5)
