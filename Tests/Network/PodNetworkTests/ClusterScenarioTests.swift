@@ -12,11 +12,13 @@ import Testing
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
-        "csi", "cluster", "joining", "certificates", "guards", "machine-checks", "restore",
-        "stuck-log",
+        "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
         "identity", "node-powers", "harness-checks", "recovery", "volumes",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(arguments: ["csi", "nfs"])
+    func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }
 
     @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
         try Scenario.run("released", "959ea89")

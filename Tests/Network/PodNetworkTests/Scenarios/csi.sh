@@ -63,7 +63,7 @@ cordon s1 true
 must shop apply -f - <<END
 {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
  volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: disks, $SPEC}}],
- template: {metadata: {labels: {app: db}}, spec: {terminationGracePeriodSeconds: 0, securityContext: {fsGroup: 70},
+ template: {metadata: {labels: {app: db}}, spec: {terminationGracePeriodSeconds: 1, securityContext: {fsGroup: 70},
   containers: [{name: c, image: "localhost/hello:1",
    volumeMounts: [{name: data, mountPath: /data}, {name: data, mountPath: /logs, subPath: logs}]}]}}}}
 END
@@ -78,7 +78,7 @@ eventually says "disks.test.$volume.*disks.test.$volume" field node/a1 '.status.
 step "the pod moves with its data, once the volume is unmounted"
 cordon s1 false; cordon a1 true
 touch "$DISKS/fail-NodeUnpublishVolume"
-must shop delete pod db-0 --grace-period 1 --wait=false
+must shop delete pod db-0 --wait=false
 eventually says 'FailedUnmount .*the array does not respond' shop get events
 must says '^a1 20' shop get pod db-0 -o 'jsonpath={.spec.nodeName} {.metadata.deletionTimestamp}'
 rm "$DISKS/fail-NodeUnpublishVolume"
