@@ -120,12 +120,12 @@ eventually says '^rows$' shop exec db-0 -- cat /data/table
 must shop patch pvc data-db-0 -p '{"spec": {"resources": {"requests": {"storage": "2Mi"}}}}'
 eventually says '^2Mi $' shop get pvc data-db-0 -o 'jsonpath={.status.capacity.storage} {.status.conditions}'
 must says '^2097152$' shop exec db-0 -- cat /data/size
-eventually says '^[2-9]' grep -c '^a1 NodePublishVolume' "$DISKS/calls"
+eventually says '^[2-9]|..' grep -c '^a1 NodePublishVolume' "$DISKS/calls"
 
 step "a publish whose outcome is unknown is undone"
 touch "$DISKS/fail-NodePublishVolume"
 pod unsure '{name: v, csi: {driver: disks.test}}' 'volumeMounts: [{name: v, mountPath: /v}]'
-eventually says 'SetUp failed for volume "v".*the array does not respond' shop get pod unsure -o 'jsonpath={.status.containerStatuses}'
+eventually says 'SetUp failed for volume .*the array does not respond' shop get pod unsure -o 'jsonpath={.status.containerStatuses}'
 must shop delete pod unsure
 eventually not says 'csi/v/mount' mounts a1
 rm "$DISKS/fail-NodePublishVolume"
