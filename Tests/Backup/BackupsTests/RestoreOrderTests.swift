@@ -134,10 +134,9 @@ import Testing
     // Released, it would lose its data before its claim is back.
     @Test func `an external provisioner's volume goes back reserved for its claim`() async throws {
         var saved = try JSON(parsing: Bytes(volume("c1").utf8))
-        saved.merge([
-            "metadata": ["annotations": ["pv.kubernetes.io/provisioned-by": "disks.test"]],
-            "spec": ["persistentVolumeReclaimPolicy": "Delete"], "status": ["phase": "Bound"],
-        ])
+        saved["metadata"] = ["annotations": ["pv.kubernetes.io/provisioned-by": "disks.test"]]
+        saved.setValue("Delete", at: "spec.persistentVolumeReclaimPolicy")
+        saved["status"] = ["phase": "Bound"]
         let last = try #require(try await restored([volumeKey: saved.encodedText]).last)
         #expect(last.object["spec"]["claimRef"] == ["namespace": "shop", "name": "data"])
     }
