@@ -133,7 +133,9 @@ package struct SegmentedLog {
                 || cursor.nextSector * 2 > cursor.closingSector
         else { return nil }
         lastSpareAsker = last.name.sequence
-        return folder.options.standardSizeBytes
+        // Filling a file delays a write or two for every step. With sizes that double, that is the
+        // same small share of all writes from the start on.
+        return min(folder.options.standardSizeBytes, max(SpareFile.stepBytes, 2 * last.sizeBytes))
     }
 
     /// Takes over the file that `SpareFile.make` has made.

@@ -6,7 +6,7 @@ package enum SpareFile {
     /// A file in the making. No log looks at it before it is whole.
     static let name = "next"
     /// Synced at a time: the log's own sync waits behind whatever the disk has been given.
-    private static let stepBytes: Int = 2 << 20
+    static let stepBytes: Int = 2 << 20
 
     /// Makes a file of zeros in a log's folder, which `SegmentedLog.adoptSpare` may then take over.
     /// - Parameter sizeBytes: what `SegmentedLog.missingSpareBytes` has said.

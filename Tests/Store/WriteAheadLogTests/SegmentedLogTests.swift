@@ -99,6 +99,23 @@ import WriteAheadLog
         #expect(try LogRun.open(disk).recovered.lastEntry.index == LogIndex(4))
     }
 
+    @Test func `a new log's segments double up to the standard size`() throws {
+        let disk = try LogRun.makeDisk()
+        var options = LogRun.growing
+        options.segmentBytes = 5 << 20
+        var (log, _) = try LogRun.open(disk, options)
+        var sizes: [Int] = []
+        for index in UInt64(1)...25 {
+            if let bytes = log.missingSpareBytes() {
+                sizes.append(bytes)
+                #expect(SpareFile.make(disk: disk, directory: LogRun.directory, sizeBytes: bytes))
+                try log.adoptSpare()
+            }
+            try log.append([write([entry(index, count: 100_000)])])
+        }
+        #expect(sizes == [2 << 20, 4 << 20, 5 << 20])
+    }
+
     @Test func `a file in the making is nothing to a log that is opened`() throws {
         let disk = try LogRun.makeDisk()
         var (log, _) = try LogRun.open(disk, LogRun.growing)
