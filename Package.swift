@@ -83,6 +83,7 @@ let base: [Module] = [
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
+    module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
     module(.base, "ObjectStorage", .library, "CCrypto HTTPClient Primitives"),
     module(
@@ -137,8 +138,8 @@ let store: [Module] = [
         .store, "EtcdServer", .library,
         """
         AccessControl CCredentials CMalloc CYAML Certificates Console Environment EtcdAPI
-        EtcdGateway JSONModel Logging NIOCore NIOPosix Primitives Raft ReplicatedStore Storage
-        StoreModel Transport Wire
+        EtcdGateway JSONModel Logging NIOCore NIOPosix Primitives PrometheusText Raft
+        ReplicatedStore Storage StoreModel Transport Wire
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
@@ -525,10 +526,10 @@ let cli: [Module] = [
         """
         APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
         CBuildInfo Certificates Console Containerd Controllers Encryption Environment EtcdAPI
-        EtcdClient EtcdServer Gateway HTTPClient HostNetwork HostSystem Joining Logging
-        MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning ModelSources
-        ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning PodModel
-        Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
+        EtcdClient EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining
+        Logging MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning
+        ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning
+        PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
         StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),

@@ -48,17 +48,6 @@ static inline int keelson_tls_set_versions(SSL_CTX *context, int lowest, int hig
         && (highest == 0 || SSL_CTX_set_max_proto_version(context, highest));
 }
 
-/* Whether a CRL lists the other end's certificate, or one of the chain that it sent. */
-static inline int keelson_tls_is_revoked(const SSL *connection, X509_CRL *list) {
-    X509_REVOKED *entry = NULL;
-    X509 *leaf = SSL_get0_peer_certificate(connection);
-    STACK_OF(X509) *chain = SSL_get_peer_cert_chain(connection);
-    if (leaf != NULL && X509_CRL_get0_by_cert(list, &entry, leaf) == 1) return 1;
-    for (int index = 0; index < sk_X509_num(chain); index++)
-        if (X509_CRL_get0_by_cert(list, &entry, sk_X509_value(chain, index)) == 1) return 1;
-    return 0;
-}
-
 /* Chooses the first protocol of `known`, a list as ALPN has it with a zero behind it, that the
    client offers. Where there is none, the connection goes on without one. */
 static inline int keelson_tls_choose_protocol(

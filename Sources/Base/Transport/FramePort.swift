@@ -12,6 +12,8 @@ package final class FramePort: @unchecked Sendable {
     private let clientContexts: TLSContexts?
     private let accepted: (FrameConnection) -> Void
     private let connectionsMax: Int
+    /// Hears of failed TLS handshakes of incoming connections. To be set before `bind`.
+    package var refused: TLSHandler.Refusal?
     private var channels: [any Channel] = []
     private var open: [ObjectIdentifier: any Channel] = [:]
 
@@ -141,7 +143,7 @@ package final class FramePort: @unchecked Sendable {
         let pipeline = channel.pipeline.syncOperations
         if usesTLS {
             guard let serverContexts else { throw FramePortError.noCertificates }
-            try pipeline.addHandler(TLSHandler(server: serverContexts.current()))
+            try pipeline.addHandler(TLSHandler(server: serverContexts.current(), refused: refused))
         }
         let connection = FrameConnection()
         accepted(connection)

@@ -180,6 +180,7 @@ package final class GRPCCall: StreamReceiver {
     }
 
     private func take(_ message: ProtobufReader) {
+        route.received += 1
         router.receivedBytes += UInt64(message.remaining)
         switch method {
         case .unary(let handle):
@@ -214,6 +215,7 @@ package final class GRPCCall: StreamReceiver {
         // The writer gives its bytes up, or the next line would copy them.
         var bytes = writer.takeBytes()
         Self.writeLength(into: &bytes)
+        route.sent += 1
         router.sentBytes += UInt64(bytes.count - Self.prefixBytes)
         stream.start(status: 200, headers: Self.answerHeaders)
         stream.send(bytes)
@@ -221,6 +223,7 @@ package final class GRPCCall: StreamReceiver {
 
     /// Begins a message of `count` bytes, which `sendPart` then sends piece by piece.
     package func beginMessage(count: Int) {
+        route.sent += 1
         guard !isFinished else { return }
         invariant(count <= Int32.max, "a message of \(count) bytes")
         stream.start(status: 200, headers: Self.answerHeaders)

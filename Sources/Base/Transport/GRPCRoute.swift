@@ -12,6 +12,10 @@ package final class GRPCRoute {
     package let name: String
     let method: GRPCMethod
     package internal(set) var started: UInt64 = 0
+    /// Messages of requests.
+    package internal(set) var received: UInt64 = 0
+    /// Messages of responses.
+    package internal(set) var sent: UInt64 = 0
     private var handled: [UInt64] = Array(repeating: 0, count: GRPCStatus.Code.allCases.count)
     /// Calls by latency, with one more bucket for the slowest; counted while the router measures.
     package private(set) var buckets: [UInt64] = Array(repeating: 0, count: bucketBounds.count + 1)

@@ -15,6 +15,10 @@ package final class Listener: @unchecked Sendable {
     private let limits: HTTP2Limits
     private let contexts: TLSContexts?
     private let connectionsMax: Int
+    /// With TLS, serves the clients that come without it. To be set before `bind`.
+    package var plainRouter: (any StreamRouter)?
+    /// Hears of failed TLS handshakes. To be set before `bind`.
+    package var refused: TLSHandler.Refusal?
     private var channel: (any Channel)?
     private var socketPath: String?
     private var http2: [ObjectIdentifier: HTTP2Connection] = [:]
@@ -148,7 +152,8 @@ package final class Listener: @unchecked Sendable {
         channel.closeFuture.assumeIsolated().whenComplete { _ in self.accepted[key] = nil }
         let pipeline = channel.pipeline.syncOperations
         if let contexts {
-            try pipeline.addHandler(TLSHandler(server: contexts.current()))
+            let make = { [refused] in TLSHandler(server: contexts.current(), refused: refused) }
+            try pipeline.addHandler(plainRouter == nil ? make() : TLSDetector(make) as any ChannelHandler)
         }
         let patience = Patience(.seconds(Self.handshakeSeconds), on: loop) {
             channel.close(promise: nil)
@@ -181,7 +186,9 @@ package final class Listener: @unchecked Sendable {
         let pipeline = context.pipeline.syncOperations
         let certificate = Self.peerCertificate(pipeline)
         // Without TLS there is no handler.
-        let isPresented = (try? pipeline.handler(type: TLSHandler.self).hasPeerCertificate) ?? false
+        let tls: TLSHandler? = try? pipeline.handler(type: TLSHandler.self)
+        let isPresented = tls?.hasPeerCertificate ?? false
+        let router: any StreamRouter = tls == nil ? plainRouter ?? router : router
         if isHTTP2 {
             var key: ObjectIdentifier?
             let connection = HTTP2Connection(

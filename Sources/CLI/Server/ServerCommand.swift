@@ -91,6 +91,7 @@ struct ServerCommand: ParsableCommand {
         }
         let backups: BackupSupervisor = try options.backupSupervisor(
             node, EncryptingClient(node.client, options.security.encryption), keys: keys, log)
+        node.allowEtcdSnapshots(log)
         try await node.start()
         try await signals.interruptible { try await options.awaitPromotion(log) }
         let administration = try EmbeddedAdministration(

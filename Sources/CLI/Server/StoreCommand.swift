@@ -57,6 +57,7 @@ struct StoreCommand: ParsableCommand {
                 Glibc.exit(1)
             }
         }
+        node.allowEtcdSnapshots(log)
         let backups: BackupService?
         do {
             backups = try BackupService(settings, log: log)

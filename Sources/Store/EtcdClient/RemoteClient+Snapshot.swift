@@ -31,7 +31,8 @@ extension RemoteClient {
             case .success(let connection):
                 let download = SnapshotDownload(take, done)
                 let call = connection.start(
-                    "/etcdserverpb.Maintenance/Snapshot", metadata: link.metadata, download)
+                    "/etcdserverpb.Maintenance/Snapshot",
+                    metadata: link.metadata + [("keelson-snapshot-format", "keelson")], download)
                 download.call = call
                 call.send(GRPCCall.messageWriter())
                 call.endRequests()

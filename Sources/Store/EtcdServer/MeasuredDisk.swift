@@ -1,10 +1,12 @@
 internal import Environment
 internal import Synchronization
 internal import Primitives
+internal import PrometheusText
 
 /// How long syncs of log files took; written where the syncs happen, read for the metrics.
 final class SyncTimes: Sendable {
     private let times = Mutex(Histogram())
+    let writes: Mutex<(times: Histogram, bytes: Int)> = Mutex((Histogram(), 0))
 
     var histogram: Histogram { times.withLock { $0 } }
 
@@ -76,7 +78,12 @@ private final class MeasuredFile: DiskFile {
     }
 
     func write(_ bytes: Bytes, at offset: Int) throws(DiskError) {
+        let began: MonotonicInstant = Clock.now()
         try file.write(bytes, at: offset)
+        times.writes.withLock {
+            $0.times.observe(nanoseconds: Clock.now().nanoseconds(since: began))
+            $0.bytes += bytes.count
+        }
     }
 
     func preallocate(size: Int) throws(DiskError) {

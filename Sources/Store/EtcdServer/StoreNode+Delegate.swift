@@ -17,6 +17,7 @@ extension StoreNode: MemberServiceDelegate {
     /// Hands deliveries to the streams that they are for.
     package func deliver(_ deliveries: [WatchDelivery]) {
         for delivery in deliveries {
+            if case .events(let events, _) = delivery.body { metrics.events += events.count }
             sinks[delivery.stream]?.deliver(delivery)
         }
     }
@@ -81,6 +82,8 @@ extension StoreNode: MemberServiceDelegate {
                 case .success(.committed):
                     let nanoseconds = Clock.now().nanoseconds(since: began)
                     self.metrics.backendCommits.observe(nanoseconds: nanoseconds)
+                case .success(.snapshotInstalled(.success)):
+                    self.metrics.snapshotInstalls.observe(nanoseconds: Clock.now().nanoseconds(since: began))
                 default: break
                 }
                 completion.value(result)

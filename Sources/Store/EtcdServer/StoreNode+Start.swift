@@ -50,6 +50,7 @@ extension StoreNode {
                 metadata: ["to": "\(aside)"])
         }
         try folder.placeLog(walDirectory: settings.walDirectory)
+        if disk.exists(exportDirectory) { try disk.removeDirectory(exportDirectory) }
         if folder.isWorldWritable {
             log.warning(
                 "the data directory is world-writable; mode 0700 is recommended",
@@ -169,9 +170,11 @@ extension StoreNode {
         let opened = try Member.open(
             configuration: configuration, disk: disk, backends: backends, now: Clock.now())
         member = MemberService(member: opened, delegate: self)
+        member.measured = { [unowned self] in metrics.step(hasApplied: $0, nanoseconds: $1) }
         links = try PeerLinks(
             loop: loop, tls: peerFiles, checksAddresses: !settings.peerTLS.skipsAddressCheck,
             owner: self, log: log, now: Clock.now())
+        links.port.refused = refusals.handler(for: "peers")
         pages = HTTPPages(node: self)
         router = GRPCRouter(
             http: pages, messageBytesMax: settings.requestBytesMax + (512 << 10))
@@ -228,21 +231,42 @@ extension StoreNode {
             })
         }
         let tls: TLSFiles? = try clientTLSFiles()
-        for url in settings.listenClientURLs {
-            let served: any StreamRouter = clientRouter(url) {
-                $0.servesHTTP = settings.listenClientHTTPURLs.isEmpty
-            }
-            clientPorts.append(try bind(url, "clients", served, tls))
+        clientPorts = try bindClients(settings.listenClientURLs, "clients", tls) {
+            $0.servesHTTP = settings.listenClientHTTPURLs.isEmpty
         }
-        for url in settings.listenClientHTTPURLs {
-            _ = try bind(url, "http", clientRouter(url) { $0.servesGRPC = false }, tls)
-        }
+        _ = try bindClients(settings.listenClientHTTPURLs, "http", tls) { $0.servesGRPC = false }
         for url in settings.listenMetricsURLs {
             metricsPorts.append(try bind(url, "metrics", MetricsOnly(pages: pages), tls))
         }
         guard !settings.localSocketPath.isEmpty else { return }
         let local: ServerURL = ServerURL(socketPath: settings.localSocketPath)
         _ = try bind(local, "local", clientRouter(local) { $0.isPrivileged = true }, nil)
+    }
+
+    /// URLs of one address share a listener, which then serves with and without TLS (etcd).
+    /// - Returns: the port of each.
+    private func bindClients(
+        _ urls: [ServerURL], _ kind: String, _ tls: TLSFiles?, _ adjust: (ClientRouter) -> Void
+    ) throws -> [Int] {
+        var ports: [Int] = []
+        for (place, url) in urls.enumerated() {
+            let same: [Int] = urls.indices.filter { $0 == place || urls[$0].sharesAddress(with: url) }
+            guard same[0] == place else {
+                ports.append(ports[same[0]])
+                continue
+            }
+            let main: ServerURL = same.map { urls[$0] }.first(where: \.isSecure) ?? url
+            let plain: ServerURL? = same.map { urls[$0] }.first { main.isSecure && !$0.isSecure }
+            if plain != nil, tls?.requiresClientCertificate == true {
+                log.warning(
+                    "clients without TLS need no certificate", metadata: ["url": "\(main)"])
+            }
+            ports.append(
+                try bind(
+                    main, kind, clientRouter(main, adjust), tls,
+                    plain: plain.map { clientRouter($0, adjust) }))
+        }
+        return ports
     }
 
     private func clientRouter(_ url: ServerURL, _ adjust: (ClientRouter) -> Void) -> any StreamRouter {
@@ -255,13 +279,16 @@ extension StoreNode {
     }
 
     private func bind(
-        _ url: ServerURL, _ kind: String, _ router: any StreamRouter, _ tls: TLSFiles?
+        _ url: ServerURL, _ kind: String, _ router: any StreamRouter, _ tls: TLSFiles?,
+        plain: (any StreamRouter)? = nil
     ) throws -> Int {
         var limits = HTTP2Limits()
         limits.streamsMax = settings.concurrentStreamsMax
         settings.keepAlive.apply(to: &limits)
         let listener = try Listener(
             loop: loop, router: router, turn: turn, tls: url.isSecure ? tls : nil, limits: limits)
+        listener.plainRouter = plain
+        listener.refused = refusals.handler(for: kind)
         try loop.submit { self.listeners.append(listener) }.wait()
         return try bound(url, kind) {
             guard let path = url.socketPath else {
@@ -305,6 +332,12 @@ extension MemberDescription {
 extension ServerURL {
     /// `localhost` means the IPv4 address, as in etcd.
     var bindHost: String { host == "localhost" ? "127.0.0.1" : host }
+
+    /// Port zero is another port each time.
+    fileprivate func sharesAddress(with other: ServerURL) -> Bool {
+        guard socketPath == nil, other.socketPath == nil else { return socketPath == other.socketPath }
+        return port != 0 && port == other.port && bindHost == other.bindHost
+    }
 }
 
 extension MemberRecord {

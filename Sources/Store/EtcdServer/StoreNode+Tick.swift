@@ -46,6 +46,9 @@ extension StoreNode {
         publish()
         compactByItself(now)
         manageSpace(now)
+        checkCorruptionIfDue(now)
+        refusals.tick(now)
+        measureTick(now)
         finishTurn()
         turn.schedule()
     }

@@ -47,6 +47,8 @@ package final class StoreNode: @unchecked Sendable {
     /// Backups, which may run beside the jobs.
     let quietWork = QuietWork()
     let imagePace = ImagePace()
+    /// Writes a snapshot file in etcd's format, for `--snapshot-format etcd`. To be set before `start`.
+    package var exportSnapshot: (@Sendable (_ from: String, _ to: String) throws -> Void)?
 
     // The rest belongs to the event loop.
     var member: MemberService!
@@ -57,6 +59,8 @@ package final class StoreNode: @unchecked Sendable {
     var pages: HTTPPages!
     var listeners: [Listener] = []
     var metrics = ServerMetrics()
+    let refusals: RefusalLog
+    var corruptionCheck: CorruptionCheck = CorruptionCheck()
     var compactor: AutoCompactor
     var backupTap = BackupTap()
     /// Streams of clients that are open, by their call.
@@ -111,6 +115,7 @@ package final class StoreNode: @unchecked Sendable {
         self.settings = settings
         self.log = log
         self.onEnd = onEnd
+        refusals = RefusalLog(log)
         let folder = DataDirectory(disk: disk, root: settings.effectiveDataDirectory)
         self.folder = folder
         reserve = DiskReserve(directory: folder.memberPath, segmentBytes: settings.segmentBytes)

@@ -126,7 +126,7 @@ extension StateMachine {
 
 extension TransactionRequest {
     /// Whether any branch, nested ones included, stores a value.
-    fileprivate var hasPuts: Bool {
+    package var hasPuts: Bool {
         [success, failure].contains { branch in
             branch.contains { operation in
                 switch operation {

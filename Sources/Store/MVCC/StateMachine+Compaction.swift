@@ -16,7 +16,9 @@ extension StateMachine {
             let (keys, next) = compactibleKeys(from: cursor, max: min(budget, 1_024))
             var rest: Bytes?
             for key in keys where rest == nil {
+                let before: Int = budget
                 if !compactKey(key, &budget) { rest = key }
+                compactedRecordCount += UInt64(before - budget)
             }
             // Looking costs too.
             budget -= 1

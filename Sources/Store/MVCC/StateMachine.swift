@@ -68,6 +68,11 @@ package struct StateMachine {
     /// Keys that exist.
     package var keyCount: Int { index.liveCount }
 
+    /// Records that compactions have removed since the load. No part of the replicated state.
+    package internal(set) var compactedRecordCount: UInt64 = 0
+
+    package var leaseCount: Int { leases.count }
+
     /// The alarms raised, sorted.
     package var alarms: [Alarm] { meta.alarms }
 

@@ -55,12 +55,14 @@ extension Member {
         #if SIMULATION
             store.permissionMutation = configuration.permissionMutation
         #endif
+        let leaseCount: Int = store.leaseCount
         let outcome = store.apply(proposal.command, at: entry.index, term: entry.term)
         let deferred: [DeferredRange] = store.takeDeferredRanges()
         record(entry, proposal.command, outcome)
         if !outcome.events.isEmpty {
             hub.publish(outcome.events, revision: outcome.revision, into: &output.deliveries)
         }
+        count(outcome, of: proposal.command, leaseCount: leaseCount)
         follow(proposal.command, outcome)
         if store.usesAuth { followAuth(proposal.command, outcome) }
         guard proposal.origin == id, proposal.requestNumber != 0,

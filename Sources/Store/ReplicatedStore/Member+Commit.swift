@@ -136,14 +136,29 @@ extension Member {
         configuration.quotaBytes > 0 && backendSizes.allocatedBytes > configuration.quotaBytes
     }
 
-    /// Raises the NOSPACE alarm, unless it is raised, when the backend is above its quota, or when
-    /// the disk is full and the cluster cannot do without this member.
+    /// Raises the NOSPACE alarm, unless it is raised, when writes have taken the backend above its
+    /// quota, or when the disk is full and the cluster cannot do without this member.
     mutating func checkSpace() {
         let alarm = Alarm(member: id, kind: .noSpace)
         let isOverQuota: Bool = self.isOverQuota
+        diskHealth.wasOverQuota = isOverQuota
         // As in etcd, an alarm for the quota is the operator's to clear.
         if isOverQuota || wantsDiskAlarm { diskHealth.ownsAlarm = !isOverQuota }
         guard raft.leader != .zero, !store.alarms.contains(alarm) else { return }
-        if isOverQuota || wantsDiskAlarm { proposeQuietly(.activateAlarm(alarm)) }
+        if (isOverQuota && diskHealth.hasGrown) || wantsDiskAlarm {
+            proposeQuietly(.activateAlarm(alarm))
+        }
+    }
+
+    /// As in etcd, an alarm that was cleared above the quota returns with the next write, which is
+    /// refused: the alarm goes into the log before it.
+    mutating func checkQuota(before command: Command) {
+        switch command.bare {
+        case .put, .leaseGrant: break
+        case .transaction(let request) where request.hasPuts: break
+        default: return
+        }
+        diskHealth.hasGrown = true
+        checkSpace()
     }
 }

@@ -20,6 +20,10 @@ struct DiskHealth {
     var isLogShort: Bool = false
     /// This run has raised the alarm for the disk, and so will clear it.
     var ownsAlarm: Bool = false
+    /// Something has taken space since an alarm was last cleared.
+    var hasGrown: Bool = false
+    /// The backend was above its quota at the last check.
+    var wasOverQuota: Bool = false
     /// The highest commit index that a leader has reported; nil before the first report.
     var reportedIndex: LogIndex?
     /// The cluster has committed an entry since this member stepped aside.

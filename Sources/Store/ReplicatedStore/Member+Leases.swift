@@ -173,6 +173,7 @@ extension Member {
             return
         }
         let seconds = store.hasLease(lease) ? deadlines.renew(lease, now: now) : nil
+        if seconds != nil { counts.leasesRenewed += 1 }
         reply(renewal, lease, seconds)
     }
 

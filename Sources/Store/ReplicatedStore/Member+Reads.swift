@@ -49,6 +49,7 @@ extension Member {
     /// index from before reads that have joined since (etcd #20418).
     mutating func retryReads() {
         guard let request = reads.request, tick >= reads.retryTick || isReadLost else { return }
+        counts.slowReadIndexes += 1
         reads.lastTicks = tick - reads.sentTick
         if configuration.mutation.isActive(.reusesReadContext) {
             reads.inFlight += reads.waiting
@@ -71,6 +72,7 @@ extension Member {
             reads.lastTicks = tick - reads.sentTick
         }
         if let request = reads.request, refused.contains(request) {
+            counts.failedReadIndexes += 1
             // The next try comes with the next tick: at once would spin without a leader.
             reads.retryTick = tick + 1
         }

@@ -71,6 +71,7 @@ extension Member {
             respond(id, .failure(.store(error)))
             return
         }
+        if diskHealth.wasOverQuota { checkQuota(before: command) }
         let number = nextRequestNumber()
         let bytes = Proposal(origin: self.id, requestNumber: number, command: command).encoded()
         guard bytes.count <= configuration.requestBytesMax + 512 else {

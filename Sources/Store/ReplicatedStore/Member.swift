@@ -82,6 +82,7 @@ package struct Member {
     var hasUnpinnedRanges: Bool = false
     /// What the member does about a full or slow disk.
     var diskHealth: DiskHealth = DiskHealth()
+    var counts: MemberCounts = MemberCounts()
     /// How often an image has replaced the store.
     var storeGeneration: Int = 0
     /// Forwarded proposals seen in the present term, so that a duplicated message adds nothing.

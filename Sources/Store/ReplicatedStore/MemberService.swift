@@ -1,4 +1,5 @@
 package import Environment
+internal import MVCC
 internal import Primitives
 package import Raft
 package import StoreModel
@@ -33,6 +34,8 @@ package final class MemberService {
     private var completions: [RequestID: Completion] = [:]
     private var lastRequestID: UInt64 = 0
     private var hasFailed = false
+    /// Is told how long each step took that applied entries, or else swept a compaction's records.
+    package var measured: (_ hasApplied: Bool, _ nanoseconds: Int64) -> Void = { _, _ in }
 
     /// Wraps an opened member.
     package init(member: consuming Member, delegate: any MemberServiceDelegate) {
@@ -73,7 +76,21 @@ package final class MemberService {
 
     /// Takes any other input into the present turn.
     package func receive(_ input: MemberInput) {
-        member.receive(input)
+        measuring { $0.receive(input) }
+    }
+
+    @inline(__always)
+    private func measuring<Value>(_ step: (inout Member) -> Value) -> Value {
+        let (applied, swept): (LogIndex, UInt64) = look {
+            ($0.store.appliedIndex, $0.store.compactedRecordCount)
+        }
+        let began: MonotonicInstant = MemberThread.now()
+        let value: Value = step(&member)
+        let hasApplied: Bool = appliedIndex != applied
+        if hasApplied || look({ $0.store.compactedRecordCount }) != swept {
+            measured(hasApplied, MemberThread.now().nanoseconds(since: began))
+        }
+        return value
     }
 
     /// One tick of the clock; runs a turn.
@@ -84,7 +101,7 @@ package final class MemberService {
 
     /// Ends the turn: proposes, writes, syncs, applies and answers.
     package func turn() {
-        var output = member.finishTurn()
+        var output = measuring { $0.finishTurn() }
         while true {
             let needsSync = handOut(output)
             guard needsSync else { return }
@@ -92,7 +109,7 @@ package final class MemberService {
                 let began: MonotonicInstant = MemberThread.now()
                 let result: MemberJobResult = try member.perform(.syncLog)
                 member.noteSync(nanoseconds: MemberThread.now().nanoseconds(since: began))
-                output = member.step(.jobDone(result))
+                output = measuring { $0.step(.jobDone(result)) }
             } catch {
                 fail(error)
                 return

@@ -28,13 +28,21 @@ import Wire
         ("sss", [1, 2, 3], nil),
         ("sss", [1, 2], EtcdError.unhealthy),
         ("ssu", [1, 2], EtcdError.notEnoughStartedMembers),
-        ("sssu", [1, 2, 3], EtcdError.unhealthy),
+        ("sssu", [1, 2, 3], nil),
+        ("ssss", [1, 2, 3], nil),
+        ("sssss", [1, 2, 3, 4], nil),
+        ("sssss", [1, 2, 3], EtcdError.unhealthy),
         ("sl", [1], nil),
     ]
 
     @Test(arguments: adding)
     func `adding a voter`(kinds: String, connected: [UInt64], expected: GRPCStatus?) {
         #expect(check(kinds, connected: connected).objectionToAddingVoter() == expected)
+    }
+
+    @Test(arguments: [("sl", [1], true), ("sss", [1, 2], false), ("sssss", [1, 2, 3, 4], true)] as [(String, [UInt64], Bool)])
+    func `adding a learner`(kinds: String, connected: [UInt64], isAllowed: Bool) {
+        #expect((check(kinds, connected: connected).objectionToAdding() == nil) == isAllowed)
     }
 
     private static let removing: [(String, [UInt64], UInt64, GRPCStatus?)] = [

@@ -26,7 +26,7 @@ func runScript(_ name: String) throws {
 @Suite(.ownThreads) struct `What an etcd operator meets` {
     @Test(arguments: [
         "configuration", "authentication", "gateway", "differential", "ranges", "migration",
-        "space",
+        "space", "operation",
     ])
     func `works as in etcd`(script: String) throws {
         try runScript(script)

@@ -40,24 +40,71 @@ final class CertificateCheck: @unchecked Sendable {
         return unsafe lists
     }
 
+    /// Makes the check part of a server's handshakes, so that a client that fails it gets an alert.
+    /// The context must keep this object.
+    func install(in context: OpaquePointer) {
+        unsafe SSL_CTX_set_cert_verify_callback(
+            context,
+            { store, check in
+                guard unsafe X509_verify_cert(store) == 1, let check = unsafe check else {
+                    return 0
+                }
+                let flaw: Int32? = unsafe Unmanaged<CertificateCheck>.fromOpaque(check)
+                    .takeUnretainedValue().flaw(
+                        X509_STORE_CTX_get0_cert(store), X509_STORE_CTX_get0_untrusted(store),
+                        checksNames: true)
+                if let flaw { unsafe X509_STORE_CTX_set_error(store, flaw) }
+                return flaw == nil ? 1 : 0
+            }, Unmanaged.passUnretained(self).toOpaque())
+    }
+
     /// - Throws: why the other end of a finished handshake is not admitted.
     func admit(_ ssl: OpaquePointer, isServer: Bool) throws(TLSError) {
         defer { ERR_clear_error() }
-        if unsafe lists.contains(where: { unsafe keelson_tls_is_revoked(ssl, $0) == 1 }) {
-            throw .badCertificate("it is revoked")
+        guard let certificate = unsafe SSL_get0_peer_certificate(ssl) else {
+            guard isServer, !policy.allowedCommonNames.isEmpty || !policy.allowedHostnames.isEmpty
+            else { return }
+            throw .noCertificate
         }
-        let names: [String] = policy.allowedCommonNames
-        let hosts: [String] = policy.allowedHostnames
-        guard isServer, !names.isEmpty || !hosts.isEmpty else { return }
-        guard let certificate = unsafe SSL_get0_peer_certificate(ssl) else { throw .noCertificate }
-        if !names.isEmpty {
-            let name: Bytes = unsafe Self.commonName(certificate)
-            guard names.contains(where: { $0.utf8.elementsEqual(name) }) else {
-                throw .badCertificate("its common name is not allowed")
+        let code: Int32? = unsafe flaw(
+            certificate, SSL_get_peer_cert_chain(ssl), checksNames: isServer)
+        if let error = code.flatMap(Self.error) { throw error }
+    }
+
+    /// The meaning of a verification result that this check gives.
+    static func error(_ code: Int32) -> TLSError? {
+        switch code {
+        case X509_V_ERR_CERT_REVOKED: .badCertificate("it is revoked")
+        case X509_V_ERR_CERT_REJECTED: .badCertificate("its common name is not allowed")
+        case X509_V_ERR_HOSTNAME_MISMATCH:
+            .badCertificate("it is valid for none of the allowed host names")
+        default: nil
+        }
+    }
+
+    /// OpenSSL chooses the alert by this code.
+    private func flaw(_ certificate: OpaquePointer, _ chain: OpaquePointer?, checksNames: Bool)
+        -> Int32?
+    {
+        var entry: OpaquePointer?
+        for place in -1..<max(0, unsafe OPENSSL_sk_num(chain)) {
+            let one: OpaquePointer? =
+                unsafe place < 0 ? certificate : OpaquePointer(OPENSSL_sk_value(chain, place))
+            if unsafe lists.contains(where: { unsafe X509_CRL_get0_by_cert($0, &entry, one) == 1 })
+            {
+                return X509_V_ERR_CERT_REVOKED
             }
         }
-        guard hosts.isEmpty || hosts.contains(where: { unsafe Self.covers(certificate, $0) })
-        else { throw .badCertificate("it is valid for none of the allowed host names") }
+        guard checksNames else { return nil }
+        let (names, hosts): ([String], [String]) = (
+            policy.allowedCommonNames, policy.allowedHostnames
+        )
+        let name: Bytes = unsafe Self.commonName(certificate)
+        guard names.isEmpty || names.contains(where: { $0.utf8.elementsEqual(name) }) else {
+            return X509_V_ERR_CERT_REJECTED
+        }
+        return hosts.isEmpty || hosts.contains(where: { unsafe Self.covers(certificate, $0) })
+            ? nil : X509_V_ERR_HOSTNAME_MISMATCH
     }
 
     /// Whether a subject alternative name matches a host name or an IP address.

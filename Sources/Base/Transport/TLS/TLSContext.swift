@@ -148,6 +148,7 @@ package final class TLSContext: @unchecked Sendable {
         guard policy != TLSPolicy() else { return }
         try unsafe policy.restrict(pointer)
         check = try CertificateCheck(policy)
+        if isServer { unsafe check?.install(in: pointer) }
     }
 
     private func use(_ identity: Identity) throws(TLSFileError) {

@@ -25,6 +25,14 @@ package enum TLSError: Error, Equatable, CustomStringConvertible {
     /// What else OpenSSL says.
     case failed(String)
 
+    /// Whether it is the other end's certificate that is not accepted.
+    var isOfCertificate: Bool {
+        switch self {
+        case .certificateExpired, .unknownAuthority, .badCertificate, .noCertificate: true
+        default: false
+        }
+    }
+
     /// For logs and for people.
     package var description: String {
         switch self {

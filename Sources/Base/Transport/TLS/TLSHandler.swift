@@ -57,8 +57,13 @@ package final class TLSHandler: ChannelDuplexHandler {
     /// Farewell is said: what ends the wait for the other end, and whom to tell when it is over.
     private var leave: (patience: Scheduled<Void>, promise: EventLoopPromise<Void>?)?
 
+    /// Is told the client's IP address and why its handshake failed.
+    package typealias Refusal = (_ address: String, TLSError) -> Void
+    private var refused: Refusal?
+
     /// A server's end.
-    package init(server context: TLSContext) {
+    package init(server context: TLSContext, refused: Refusal? = nil) {
+        self.refused = refused
         session = TLSSession(server: context)
     }
 
@@ -124,7 +129,9 @@ package final class TLSHandler: ChannelDuplexHandler {
             let isDone = try session.shakeHands()
             if isDone { phase = .open }
         } catch {
-            return fail(context, error)
+            refused?(context.channel.remoteAddress?.ipAddress ?? "local", error)
+            return session.isServer && error.isOfCertificate
+                ? refuse(context, error) : fail(context, error)
         }
         answer(context)
         guard phase == .open else { return }
@@ -141,6 +148,19 @@ package final class TLSHandler: ChannelDuplexHandler {
         context.fireErrorCaught(error)
         forgetWrites()
         context.close(promise: nil)
+    }
+
+    /// The same for a client that takes the handshake for done, as in TLS 1.3, and is sending its
+    /// request. Closed at once, the connection would be reset before the client reads the alert.
+    private func refuse(_ context: ChannelHandlerContext, _ error: TLSError) {
+        phase = .over
+        let patience = context.eventLoop.assumeIsolated().scheduleTask(in: .seconds(1)) {
+            context.close(promise: nil)
+        }
+        leave = (patience, nil)
+        answer(context)
+        context.fireErrorCaught(error)
+        forgetWrites()
     }
 
     /// Says farewell (`close_notify`) behind all that was sent, and closes when the other end has

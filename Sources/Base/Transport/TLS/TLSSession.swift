@@ -241,6 +241,7 @@ extension TLSSession {
     /// What is wrong with the other end's certificate.
     private func flaw() -> TLSError {
         let code = unsafe SSL_get_verify_result(ssl)
+        if isServer, context.check != nil, let own = CertificateCheck.error(Int32(code)) { return own }
         switch Int32(code) {
         case X509_V_ERR_CERT_HAS_EXPIRED: return .certificateExpired
         case X509_V_ERR_HOSTNAME_MISMATCH, X509_V_ERR_IP_ADDRESS_MISMATCH:

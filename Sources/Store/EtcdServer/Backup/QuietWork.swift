@@ -37,6 +37,8 @@ final class QuietWork: Sendable {
         running.wait()
     }
 
+    var runningCount: Int { count.load(ordering: .relaxed) }
+
     private func end() {
         count.wrappingSubtract(1, ordering: .relaxed)
         running.leave()

@@ -29,8 +29,14 @@ struct Reconfiguration {
         let all = voters.count + 1
         if all == 2, started == 1 { return nil }
         guard started >= all / 2 + 1 else { return EtcdError.notEnoughStartedMembers }
-        guard voters.allSatisfy(isSettled) else { return EtcdError.unhealthy }
-        return nil
+        return objectionToAdding()
+    }
+
+    /// Whether any member may be added: the connected voters must be a majority of one more
+    /// (etcd 3.6.11; before it, all had to be connected).
+    func objectionToAdding() -> GRPCStatus? {
+        voters.count == 1 || voters.count(where: isSettled) >= (voters.count + 1) / 2 + 1
+            ? nil : EtcdError.unhealthy
     }
 
     /// Whether a member may be removed: those that stay must have a majority that runs.

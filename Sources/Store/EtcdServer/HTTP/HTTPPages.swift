@@ -94,6 +94,7 @@ final class HTTPPages: HTTPResponder {
 
     private func sayHealth(_ stream: HTTPStream, _ reason: String) {
         let isHealthy = reason.isEmpty
+        if isHealthy { node.metrics.healthSuccesses += 1 } else { node.metrics.healthFailures += 1 }
         answer(
             stream, isHealthy ? 200 : 503, "application/json",
             "{\"health\":\"\(isHealthy)\",\"reason\":\"\(reason)\"}")

@@ -7,6 +7,7 @@ struct ProcessFacts {
     var residentBytes = 0
     var virtualBytes = 0
     var openFiles = 0
+    var openFilesMax: UInt = 0
     var cpuSeconds = 0.0
 
     /// Reads the present facts; zeros where the system does not tell.
@@ -19,6 +20,10 @@ struct ProcessFacts {
             facts.residentBytes = pages[1] * pageBytes
         }
         facts.openFiles = countOpenFiles()
+        var limit: rlimit = rlimit()
+        if unsafe getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 {
+            facts.openFilesMax = limit.rlim_cur
+        }
         var usage = rusage()
         if unsafe getrusage(__rusage_who_t(RUSAGE_SELF.rawValue), &usage) == 0 {
             facts.cpuSeconds = [usage.ru_utime, usage.ru_stime].reduce(0) {

@@ -1,5 +1,6 @@
 internal import Console
 internal import Primitives
+internal import PrometheusText
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport
@@ -16,7 +17,19 @@ extension StoreNode {
         writePeers(&page)
         writeCalls(&page)
         writeProcess(&page)
+        writeActivity(&page)
+        metrics.scrapes += 1
         return page.text + (backupTap.metrics?() ?? "")
+    }
+
+    /// The same for any thread; empty once the member has stopped.
+    package func metricsPage() async -> String {
+        await withCheckedContinuation { continuation in
+            let isOpen: Bool = gate.enter { [self] in
+                continuation.resume(returning: hasEnded ? "" : metricsText)
+            }
+            if !isOpen { continuation.resume(returning: "") }
+        }
     }
 
     private func writeServer(_ page: inout MetricsPage, _ status: MemberStatus) {
@@ -121,6 +134,10 @@ extension StoreNode {
         page.counter(
             "keelson_log_dropped_lines_total", "Log lines that could not be written in time.",
             LogQueue.droppedLines)
+        page.gauge("os_fd_used", "Number of open file descriptors.", facts.openFiles)
+        for name in ["os_fd_limit", "process_max_fds"] {
+            page.gauge(name, "Limit of open file descriptors.", facts.openFilesMax)
+        }
         page.gauge("process_open_fds", "Number of open file descriptors.", facts.openFiles)
         page.line(
             "process_cpu_seconds_total", "counter",
@@ -159,6 +176,19 @@ extension StoreNode {
                     "{grpc_code=\"\(code.goName)\",\(route.labels)}", "\(route.handled(code))")
             }
         }
+        page.family(
+            "grpc_server_msg_received_total", "Messages of requests.",
+            routes.map { ($0.labels, "\($0.received)") })
+        page.family(
+            "grpc_server_msg_sent_total", "Messages of responses.",
+            routes.map { ($0.labels, "\($0.sent)") })
+        page.family(
+            "etcd_server_client_requests_total", "RPCs started, by type.",
+            ["stream", "unary"].map { type in
+                let count: UInt64 = routes.filter { $0.labels.hasSuffix(type + "\"") }
+                    .reduce(0) { $0 + $1.started }
+                return ("client_api_version=\"unknown\",type=\"\(type)\"", "\(count)")
+            })
         guard router.measuresLatency else { return }
         page.head("grpc_server_handling_seconds", "histogram", "Latency of RPCs.")
         for route in routes where route.started > 0 {
@@ -181,53 +211,6 @@ extension GRPCRoute {
             default: "unary"
             }
         return "grpc_method=\"\(name)\",grpc_service=\"\(service)\",grpc_type=\"\(type)\""
-    }
-}
-
-/// Text in Prometheus' format.
-struct MetricsPage {
-    private(set) var text = ""
-
-    mutating func head(_ name: String, _ type: String, _ help: String) {
-        text += "# HELP \(name) \(help)\n# TYPE \(name) \(type)\n"
-    }
-
-    mutating func value(_ name: String, _ labels: String, _ value: String) {
-        text += "\(name)\(labels) \(value)\n"
-    }
-
-    mutating func line(
-        _ name: String, _ type: String, _ help: String, _ labels: String, _ value: String
-    ) {
-        head(name, type, help)
-        self.value(name, labels, value)
-    }
-
-    mutating func gauge(_ name: String, _ help: String, _ number: some FixedWidthInteger) {
-        line(name, "gauge", help, "", "\(number)")
-    }
-
-    mutating func counter(_ name: String, _ help: String, _ number: some FixedWidthInteger) {
-        line(name, "counter", help, "", "\(number)")
-    }
-
-    mutating func histogram(_ name: String, _ help: String, _ histogram: Histogram) {
-        head(name, "histogram", help)
-        buckets(name, "", histogram)
-    }
-
-    /// One series of a histogram; `labels` without braces.
-    mutating func buckets(_ name: String, _ labels: String, _ histogram: Histogram) {
-        let (before, alone): (String, String) =
-            labels.isEmpty ? ("", "") : (labels + ",", "{\(labels)}")
-        var total: UInt64 = 0
-        for (bound, count) in zip(histogram.bounds, histogram.counts) {
-            total += count
-            value("\(name)_bucket", "{\(before)le=\"\(bound)\"}", "\(total)")
-        }
-        value("\(name)_bucket", "{\(before)le=\"+Inf\"}", "\(histogram.count)")
-        value("\(name)_sum", alone, "\(histogram.sumSeconds)")
-        value("\(name)_count", alone, "\(histogram.count)")
     }
 }
 

@@ -15,6 +15,8 @@ struct PeerGreeting: Equatable {
         case messages = 1
         /// The list of members, once.
         case members = 2
+        /// The hash of history as of the greeter's `appliedIndex` and `revision`, once.
+        case hash = 3
     }
 
     var purpose: Purpose
@@ -26,6 +28,8 @@ struct PeerGreeting: Equatable {
     var appliedIndex: LogIndex
     /// Where the greeter can be reached.
     var peerURLs: [String]
+    /// Only for a hash.
+    var revision: Revision = .zero
 
     var encoded: Bytes {
         var writer = ByteWriter(capacity: 128)
@@ -38,6 +42,7 @@ struct PeerGreeting: Equatable {
         writer.write(appliedIndex.rawValue)
         writer.write(UInt32(peerURLs.count))
         for url in peerURLs { writer.writeCounted(url) }
+        if purpose == .hash { writer.write(revision.rawValue) }
         return writer.bytes
     }
 
@@ -71,6 +76,7 @@ struct PeerGreeting: Equatable {
             for _ in 0..<(try reader.readCount(minimumSize: 4)) {
                 peerURLs.append(try reader.readText("peer URL"))
             }
+            if purpose == .hash { revision = Revision(try reader.read()) }
             try reader.finish()
         } catch {
             throw PeerRefusal(error)
@@ -84,6 +90,7 @@ enum PeerAnswer: Equatable {
     case welcome
     case refused(PeerRefusal)
     case members(clusterID: UInt64, [MemberDescription])
+    case hash(HistoryDigest)
 
     var encoded: Bytes {
         var writer = ByteWriter(capacity: 64)
@@ -100,6 +107,11 @@ enum PeerAnswer: Equatable {
             writer.write(clusterID)
             writer.write(UInt32(members.count))
             for member in members { writer.write(member) }
+        case .hash(let digest):
+            writer.write(UInt8(4))
+            writer.write(digest.hash)
+            writer.write(digest.revision.rawValue)
+            writer.write(digest.compactRevision.rawValue)
         }
         return writer.bytes
     }
@@ -124,6 +136,11 @@ enum PeerAnswer: Equatable {
                     members.append(try reader.readMember())
                 }
                 self = .members(clusterID: clusterID, members)
+            case 4:
+                self = .hash(
+                    HistoryDigest(
+                        hash: try reader.read(), revision: Revision(try reader.read()),
+                        compactRevision: Revision(try reader.read())))
             default: throw DecodingError.invalid(field: "answer", offset: start)
             }
             try reader.finish()

@@ -2,6 +2,7 @@ internal import Environment
 internal import Logging
 internal import NIOCore
 internal import Primitives
+internal import PrometheusText
 internal import ReplicatedStore
 internal import Transport
 
@@ -34,6 +35,7 @@ final class PeerLink {
     private var state: State
     private var failures = 0
     private var nextURL = 0
+    private var lastURL: ServerURL?
     /// Messages were dropped since the loss was last reported.
     private var hasLost = false
     private var lastProblem = ""
@@ -107,10 +109,14 @@ final class PeerLink {
         }
     }
 
+    /// The URL of the working connection; nil without one.
+    var openURL: ServerURL? { openSince == nil ? nil : lastURL }
+
     private func connect() {
         guard !urls.isEmpty else { return }
         let url = urls[nextURL % urls.count]
         nextURL += 1
+        lastURL = url
         state = .connecting
         let attempt = owner.port.connect(
             host: url.host, port: url.port, usesTLS: url.isSecure,
@@ -156,7 +162,7 @@ final class PeerLink {
                     "established connection to peer",
                     metadata: ["peer": "\(owner.hex(peer))", "url": "\(url)"])
             case .refused(let refusal): throw refusal
-            case .members: throw PeerRefusal(.malformed, "unexpected member list in the handshake")
+            case .members, .hash: throw PeerRefusal(.malformed, "unexpected response in the handshake")
             }
         } catch {
             connection.close(error.text)

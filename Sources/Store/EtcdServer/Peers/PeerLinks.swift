@@ -18,6 +18,8 @@ protocol PeerLinksOwner: AnyObject {
     func unreachable(_ peer: PeerID)
     /// Another member says that this one was removed.
     func wasRemoved(saidBy peer: PeerID)
+    /// The leader asks for a hash of history, which goes to the connection.
+    func sendHash(for greeting: PeerGreeting, to connection: FrameConnection)
 }
 
 /// What greetings are made of and judged by.
@@ -229,6 +231,10 @@ extension PeerLinks {
                 connection.send(
                     PeerAnswer.members(clusterID: facts.clusterID, facts.members).encoded)
                 connection.close("member list sent")
+            case .hash:
+                try Self.check(greeting, facts)
+                connection.received = { [weak connection] _ in connection?.close("unexpected frame") }
+                owner.sendHash(for: greeting, to: connection)
             case .messages:
                 try Self.check(greeting, facts)
                 learn(greeting)

@@ -17,7 +17,23 @@ enum PeerQuestion {
     static func ask(
         _ url: ServerURL, port: FramePort, loop: any EventLoop
     ) -> EventLoopFuture<Answer> {
-        let promise = loop.makePromise(of: Answer.self)
+        let greeting = PeerGreeting(
+            purpose: .members, clusterID: 0, from: .zero, to: .zero, appliedIndex: .zero,
+            peerURLs: [])
+        return ask(url, greeting, seconds: patienceSeconds, port: port, loop: loop).flatMapThrowing {
+            guard case .members(let clusterID, let members) = $0 else {
+                throw PeerRefusal(.malformed, "\(url): no list of members")
+            }
+            return Answer(clusterID: clusterID, members: members)
+        }
+    }
+
+    /// Greets the member at `url`, and waits so many seconds for its response. A refusal is an error.
+    static func ask(
+        _ url: ServerURL, _ greeting: PeerGreeting, seconds: Int64, port: FramePort,
+        loop: any EventLoop
+    ) -> EventLoopFuture<PeerAnswer> {
+        let promise = loop.makePromise(of: PeerAnswer.self)
         let attempt = port.connect(
             host: url.host, port: url.port, usesTLS: url.isSecure, timeoutSeconds: patienceSeconds,
             unixPath: url.socketPath
@@ -28,12 +44,9 @@ enum PeerQuestion {
             }
             connection.received = { body in
                 do throws(PeerRefusal) {
-                    switch try PeerAnswer(decoding: body) {
-                    case .members(let clusterID, let members):
-                        promise.succeed(Answer(clusterID: clusterID, members: members))
-                    case .refused(let refusal): throw refusal
-                    case .welcome: throw PeerRefusal(.malformed, "\(url): no list of members")
-                    }
+                    let answer: PeerAnswer = try PeerAnswer(decoding: body)
+                    if case .refused(let refusal) = answer { throw refusal }
+                    promise.succeed(answer)
                 } catch {
                     promise.fail(error)
                 }
@@ -44,13 +57,10 @@ enum PeerQuestion {
             case .failure(let error):
                 promise.fail(PeerRefusal(.malformed, "\(url): \(error)"))
             case .success(let connection):
-                let greeting = PeerGreeting(
-                    purpose: .members, clusterID: 0, from: .zero, to: .zero, appliedIndex: .zero,
-                    peerURLs: [])
                 connection.send(greeting.encoded)
                 connection.flush()
-                loop.assumeIsolated().scheduleTask(in: .seconds(patienceSeconds)) {
-                    connection.close("member list request timed out")
+                loop.assumeIsolated().scheduleTask(in: .seconds(seconds)) { [weak connection] in
+                    connection?.close("the request timed out")
                 }
             }
         }

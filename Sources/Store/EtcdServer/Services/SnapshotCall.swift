@@ -1,8 +1,10 @@
 internal import Dispatch
+internal import Environment
 internal import EtcdAPI
 internal import Logging
 internal import NIOCore
 internal import Primitives
+internal import PrometheusText
 internal import ReplicatedStore
 internal import Synchronization
 internal import Transport
@@ -17,6 +19,7 @@ final class SnapshotCall: StreamHandler {
     private var hasAsked = false
     private var isFull = false
     private let room = PartRoom()
+    private let start: MonotonicInstant = Clock.now()
 
     override func received(_ message: ProtobufReader) {
         guard !hasAsked else { return }
@@ -48,19 +51,23 @@ final class SnapshotCall: StreamHandler {
         let caretaker = node.member.caretaker
         let (loop, pace, room) = (node.loop, node.imagePace, room)
         let bound = LoopBound(self)
+        let export: EtcdExport? = node.export(for: call)
         let hasBegun = node.quietWork.start {
             let result = Result {
                 var parts = SnapshotParts(bytes: 0)
-                try caretaker.streamBackup { bytes in
+                let start: (Int) -> Void = { bytes in
                     parts = SnapshotParts(bytes: bytes)
                     loop.execute { bound.value.began(bytes: bytes) }
-                } to: { bytes in
+                }
+                let output: (Bytes) throws -> Void = { bytes in
                     for part in parts.cut(bytes) {
                         try room.wait()
                         loop.execute { bound.value.send(part) }
                     }
                     pace.rest(after: bytes.count)
                 }
+                guard let export else { return try caretaker.streamBackup(start: start, to: output) }
+                try export.stream(caretaker, start: start, to: output)
             }
             loop.execute { bound.value.end(result) }
         }
@@ -94,7 +101,9 @@ final class SnapshotCall: StreamHandler {
     private func end(_ result: Result<Void, any Error>) {
         guard !call.isOver else { return }
         switch result {
-        case .success: finish(.ok)
+        case .success:
+            node.metrics.snapshots.observe(nanoseconds: Clock.now().nanoseconds(since: start))
+            finish(.ok)
         case .failure(let error):
             node.log.error("snapshot failed", metadata: ["error": "\(error)"])
             finish(GRPCStatus(.internal, "keelson: snapshot failed: \(error)"))

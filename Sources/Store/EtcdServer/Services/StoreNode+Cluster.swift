@@ -21,9 +21,11 @@ extension StoreNode {
 
     private func listMembers(_ call: GRPCCall, _ message: ProtobufReader) throws {
         guard try WireMemberListRequest.isLinearizable(message) else {
-            answerNow(call) { [member] writer in
-                Self.encode(member!.memberList, field: 2, into: &writer)
-            }
+            // A second member counts from `answerEarly` on.
+            let isGrowing: Bool =
+                member.appliedMembership.voters == [member.id] && member.isMembershipDurable
+            let members: [MemberDescription] = isGrowing ? member.latestMembers : member.memberList
+            answerNow(call) { Self.encode(members, field: 2, into: &$0) }
             return
         }
         relay(call, .members) { answer, writer in Self.encode(answer, field: 2, into: &writer) }
@@ -63,9 +65,11 @@ extension StoreNode {
 
     private func checkAddition(_ request: WireMemberAddRequest, _ urls: [String]) throws {
         let members = member.latestMembers
+        let check: Reconfiguration = reconfiguration(members)
+        // A server that joins, as a learner, may be the replacement of one that is down.
         let objection: GRPCStatus? =
-            request.isLearner || !settings.checksReconfiguration
-            ? nil : reconfiguration(members).objectionToAddingVoter()
+            !settings.checksReconfiguration || (request.isLearner && settings.settleSeconds == 0)
+            ? nil : request.isLearner ? check.objectionToAdding() : check.objectionToAddingVoter()
         // etcd reports an unhealthy cluster before it looks at the URLs.
         if objection == EtcdError.unhealthy { throw EtcdError.unhealthy }
         let taken = Set(members.flatMap(\.attributes.peerURLs))
@@ -156,7 +160,8 @@ extension StoreNode {
         let check = reconfiguration(member.memberList)
         if let objection = check.objectionToPromoting(id) { throw objection }
         let known = member.attributes(of: id).map { [(id, $0)] } ?? []
-        relay(call, .changeMembership([.addVoter(id)], attributes: known)) { answer, writer in
+        relay(call, .changeMembership([.addVoter(id)], attributes: known)) { [unowned self] answer, writer in
+            metrics.promotions += 1
             Self.encode(answer, field: 2, into: &writer)
         }
     }

@@ -1,19 +1,19 @@
+internal import Environment
 internal import EtcdAPI
 internal import NIOCore
 internal import Primitives
+internal import PrometheusText
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport
 internal import Wire
 
-/// A client that waits for a hash of history.
+/// A client or a member that waits for a hash of history.
 struct HashCall {
-    let call: GRPCCall
-    /// The client has named no revision.
-    let isOfNewest: Bool
     var hash: MemberHash
-    /// Writes the part of the answer behind the header.
-    let encode: (WireHash, inout ProtobufWriter) -> Void
+    /// Whether it waits no more.
+    let isOver: () -> Bool
+    let done: (Result<WireHash, StoreError>) -> Void
 }
 
 /// Hashes of history, one after the other and each in parts, between which others are served.
@@ -21,33 +21,48 @@ extension StoreNode {
     /// Answers a call with the hash of history up to a revision, zero for the newest.
     func hash(
         _ call: GRPCCall, through revision: Revision,
+        times: WritableKeyPath<ServerMetrics, Histogram>,
         _ encode: @escaping (WireHash, inout ProtobufWriter) -> Void
     ) throws {
+        let began: MonotonicInstant = Clock.now()
+        try hash(through: revision, isOver: { call.isOver }) { [unowned self] result in
+            switch result {
+            case .failure(let error): call.finish(error.status)
+            case .success(let answer):
+                metrics[keyPath: times].observe(nanoseconds: Clock.now().nanoseconds(since: began))
+                // Clients compare hashes by the header, and others may have written since this
+                // one began.
+                answerNow(call, at: revision <= .zero ? answer.hashRevision : nil) {
+                    encode(answer, &$0)
+                }
+            }
+        }
+    }
+
+    func hash(
+        through revision: Revision, isOver: @escaping () -> Bool,
+        done: @escaping (Result<WireHash, StoreError>) -> Void
+    ) throws(StoreError) {
         let hash = try member.beginHash(through: revision)
-        hashCalls.append(
-            HashCall(call: call, isOfNewest: revision <= .zero, hash: hash, encode: encode))
+        hashCalls.append(HashCall(hash: hash, isOver: isOver, done: done))
         if hashCalls.count == 1 { hashNextPart() }
     }
 
     private func hashNextPart() {
         guard !hasEnded else { return }
         // Those behind the first too: clients may give up faster than hashes end.
-        hashCalls.removeAll { $0.call.isOver }
+        hashCalls.removeAll { $0.isOver() }
         guard let first = hashCalls.first else { return }
         do {
             if let (hash, revision, compactRevision) = try member.advance(&hashCalls[0].hash) {
                 hashCalls.removeFirst()
-                let answer = WireHash(
-                    hash: hash, compactRevision: compactRevision, hashRevision: revision)
-                // Clients compare hashes by the header, and others may have written since this
-                // one began.
-                answerNow(first.call, at: first.isOfNewest ? revision : nil) {
-                    first.encode(answer, &$0)
-                }
+                first.done(
+                    .success(
+                        WireHash(hash: hash, compactRevision: compactRevision, hashRevision: revision)))
             }
         } catch {
             hashCalls.removeFirst()
-            first.call.finish(Self.status(of: error))
+            first.done(.failure(error))
         }
         // Only here calls leave the list: as long as there are any, one more part is due.
         guard !hashCalls.isEmpty else { return }

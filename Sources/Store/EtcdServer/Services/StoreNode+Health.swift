@@ -19,11 +19,8 @@ extension StoreNode {
         registerStream(service, "Watch", servesLearner: true) { HealthCall($0, $1) }
     }
 
-    /// Whether requests can be served.
-    var serving: WireHealth.Status {
-        let isCorrupt = member.alarms.contains { $0.kind == .corrupt }
-        return member.leader == .zero || isCorrupt || isStopping ? .notServing : .serving
-    }
+    /// As in etcd, a member without a leader serves too: a liveness probe must not restart it.
+    var serving: WireHealth.Status { isStopping ? .notServing : .serving }
 }
 
 /// One stream of health changes.

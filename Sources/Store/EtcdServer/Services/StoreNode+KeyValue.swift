@@ -1,5 +1,7 @@
+internal import Environment
 internal import EtcdAPI
 internal import Primitives
+internal import PrometheusText
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport
@@ -30,6 +32,8 @@ extension StoreNode {
             return rangeAtOnce(call, .range(request, isSerializable: isSerializable), isStream)
         }
         let begin: (StoreNode) throws -> Void = { node in
+            let began: MonotonicInstant = Clock.now()
+            defer { node.metrics.rangeTimes.observe(nanoseconds: Clock.now().nanoseconds(since: began)) }
             let whole: ClientRequest = .range(request, isSerializable: isSerializable)
             // The other way has the waiting and the refusals.
             guard !node.member.isInstalling, node.refusal(whole, for: .client(call)) == nil else {
@@ -45,7 +49,9 @@ extension StoreNode {
 
     private func rangeAtOnce(_ call: GRPCCall, _ request: ClientRequest, _ isStream: Bool) {
         guard isStream else {
-            return relay(call, request) { answer, writer in
+            let began: MonotonicInstant = Clock.now()
+            return relay(call, request) { [unowned self] answer, writer in
+                metrics.rangeTimes.observe(nanoseconds: Clock.now().nanoseconds(since: began))
                 if case .range(let response) = answer.body { response.encode(into: &writer) }
             }
         }

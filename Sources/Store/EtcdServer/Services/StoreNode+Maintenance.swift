@@ -24,11 +24,11 @@ extension StoreNode {
             }
         }
         register(service, "Hash", servesLearner: true) { node, call, _ in
-            try node.hash(call, through: .zero) { $1.write(2, UInt64($0.hash)) }
+            try node.hash(call, through: .zero, times: \.hashes) { $1.write(2, UInt64($0.hash)) }
         }
         register(service, "HashKV", servesLearner: true) { node, call, message in
             let revision = try WireHash.revision(message)
-            try node.hash(call, through: revision) { $0.encode(into: &$1) }
+            try node.hash(call, through: revision, times: \.revisionHashes) { $0.encode(into: &$1) }
         }
         register(service, "MoveLeader") { try $0.moveLeader($1, $2) }
         register(service, "Downgrade") { _, call, _ in call.finish(EtcdError.noDowngrade) }
@@ -67,13 +67,13 @@ extension StoreNode {
         switch request.action {
         case .get:
             relay(call, .readBarrier) { [unowned self] _, writer in
-                for alarm in self.member.alarms where request.concerns(alarm) {
+                for alarm in self.member.alarms where (request.kind ?? alarm.kind) == alarm.kind {
                     alarm.encode(2, into: &writer)
                 }
             }
         case .activate:
-            let of = request.member == .zero ? member.id : request.member
-            let alarm = Alarm(member: of, kind: request.kind ?? .noSpace)
+            guard let kind = request.kind else { return relay(call, .readBarrier) { _, _ in } }
+            let alarm = Alarm(member: request.member, kind: kind)
             relay(call, .command(.activateAlarm(alarm))) { _, writer in
                 alarm.encode(2, into: &writer)
             }
@@ -112,8 +112,8 @@ extension StoreNode {
 }
 
 extension WireAlarmRequest {
-    /// Whether the request is about an alarm; nothing named means all.
+    /// Whether the request names an alarm. Member zero is a member like any other (etcd).
     fileprivate func concerns(_ alarm: Alarm) -> Bool {
-        (member == .zero || member == alarm.member) && (kind == nil || kind == alarm.kind)
+        member == alarm.member && kind == alarm.kind
     }
 }

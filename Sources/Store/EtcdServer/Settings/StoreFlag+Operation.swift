@@ -16,6 +16,34 @@ extension StoreFlag {
         choice("metrics", "basic, or extensive for gRPC latencies", ["basic", "extensive"]) {
             $0.measuresLatency = $1 == "extensive"
         },
+        choice(
+            "snapshot-format", "what etcdctl snapshot save gets: keelson or etcd",
+            ["keelson", "etcd"]
+        ) {
+            $0.sendsEtcdSnapshots = $1 == "etcd"
+        },
+        duration(
+            "corrupt-check-time", "interval of comparing the members' hashes (0s: never)",
+            atLeast: 0
+        ) {
+            $0.corruptCheckNanoseconds = $1
+        },
+        switches("compact-hash-check-enabled", "compare them after each compaction") {
+            $0.checksCompactHash = $1
+        },
+        duration("compact-hash-check-time", "interval of looking for a compaction (1m)", atLeast: 0)
+        {
+            if $1 > 0 { $0.compactHashCheckNanoseconds = $1 }
+        },
+        list("feature-gates", "only CompactHashCheck=true has an effect") { settings, gates in
+            for gate in gates {
+                switch gate {
+                case "CompactHashCheck=true": settings.checksCompactHash = true
+                case "CompactHashCheck=false": settings.checksCompactHash = false
+                default: settings.ignoredFlags.append("feature-gates=" + gate)
+                }
+            }
+        },
     ]
 
     /// A flag with a comma-separated list.

@@ -11,9 +11,9 @@ package enum StoreFlags {
     private static let ignored: Set<String> = [
         "snapshot-count", "max-snapshots", "max-wals", "logger", "log-rotation-config-json",
         "backend-batch-limit", "backend-batch-interval", "backend-bbolt-freelist-type",
-        "compact-hash-check-time", "corrupt-check-time", "compaction-batch-limit",
+        "compaction-batch-limit",
         "compaction-sleep-interval", "downgrade-check-time", "warning-apply-duration",
-        "warning-unary-request-duration", "feature-gates", "distributed-tracing-address",
+        "warning-unary-request-duration", "distributed-tracing-address",
         "distributed-tracing-service-name", "distributed-tracing-sampling-rate",
         "distributed-tracing-instance-id", "v2-deprecation", "enable-v2v3",
         "bootstrap-defrag-threshold-megabytes", "raft-read-timeout", "raft-write-timeout",
@@ -27,7 +27,7 @@ package enum StoreFlags {
     ]
     private static let ignoredSwitches: Set<String> = [
         "pre-vote", "enable-pprof", "enable-v2", "initial-election-tick-advance",
-        "initial-corrupt-check", "compact-hash-check-enabled", "enable-lease-checkpoint",
+        "initial-corrupt-check", "enable-lease-checkpoint",
         "enable-lease-checkpoint-persist", "stop-grpc-service-on-defrag", "socket-reuse-port",
         "socket-reuse-address", "memory-mlock", "enable-distributed-tracing",
         "txn-mode-write-with-shared-buffer", "enable-log-rotation", "unsafe-no-fsync", "debug",
@@ -40,7 +40,7 @@ package enum StoreFlags {
     /// Durations, which a configuration file gives in nanoseconds.
     private static let durations: Set<String> = [
         "grpc-keepalive-min-time", "grpc-keepalive-interval", "grpc-keepalive-timeout",
-        "watch-progress-notify-interval",
+        "watch-progress-notify-interval", "corrupt-check-time", "compact-hash-check-time",
     ]
 
     /// What was given for auto compaction: its parts depend on each other.
@@ -94,7 +94,8 @@ package enum StoreFlags {
         for (name, value, variable) in given where name != "config-file" {
             // Beside a file etcd reads no flag of its own; those that it lacks still count here.
             let isOwn: Bool =
-                StoreFlag.backups.contains { $0.name == name } || name == "wal-segment-bytes"
+                StoreFlag.backups.contains { $0.name == name }
+                || ["wal-segment-bytes", "snapshot-format"].contains(name)
             if isKnown(name), file.isEmpty || isOwn {
                 try set(name, value, &settings, &compaction)
             } else {

@@ -91,6 +91,13 @@ package struct StoreSettings: Sendable, Equatable {
     package var selfSignedYears: Int = 1
     /// Seconds for which a peer must have been connected to count in a membership check.
     package var settleSeconds: Int64 = 0
+    /// Time between comparisons of the members' hashes; zero for none.
+    package var corruptCheckNanoseconds: Int64 = 0
+    /// Whether they are also compared after each compaction, and how often that is looked for.
+    package var checksCompactHash: Bool = false
+    package var compactHashCheckNanoseconds: Int64 = 60_000_000_000
+    /// Whether the Snapshot call gives etcd's format to clients other than Keelson's.
+    package var sendsEtcdSnapshots: Bool = false
     /// Whether the member compacts, defragments and clears its NOSPACE alarm by itself.
     package var recoversQuota: Bool = false
     /// The flag that asks for discovery, which only a member's first start would use.

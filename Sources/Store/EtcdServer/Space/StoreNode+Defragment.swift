@@ -2,6 +2,7 @@ internal import Dispatch
 internal import Environment
 internal import Logging
 internal import NIOCore
+internal import PrometheusText
 internal import ReplicatedStore
 
 extension StoreNode {
@@ -9,6 +10,7 @@ extension StoreNode {
     /// wait meanwhile; reads and writes go on. `done` is told what went wrong, if anything.
     func defragment(_ done: @escaping (_ failure: String?) -> Void) {
         let began: MonotonicInstant = Clock.now()
+        metrics.runningDefragmentations += 1
         wait { [unowned self] in
             if member.waitsForSpace {
                 defragmented(.backend(.noSpace), began, done)
@@ -38,6 +40,8 @@ extension StoreNode {
         _ failure: MemberFailure?, _ began: MonotonicInstant, _ done: (String?) -> Void
     ) {
         guard !hasEnded else { return }
+        metrics.runningDefragmentations -= 1
+        metrics.defragmentations.observe(nanoseconds: Clock.now().nanoseconds(since: began))
         do throws(MemberFailure) {
             if let failure { throw failure }
             try member.refreshBackend()

@@ -52,7 +52,7 @@ class Ranges(Case):
         until("the compaction", lambda: in_use() < 5 << 20)
         connection = ["--endpoints", self.store.url, "--command-timeout=60s"]
         self.assertIn("Finished defragmenting", run(KEELSON, "defrag", *connection)[1])
-        self.store.call("maintenance/alarm", {"action": "ACTIVATE", "alarm": "NOSPACE"})
+        self.store.call("maintenance/alarm", {"action": "ACTIVATE", "memberID": 7, "alarm": "NOSPACE"})
         for verb in "list", "disarm":
             self.assertRegex(run(KEELSON, "alarm", verb, *connection)[1], r"^memberID:\d+ alarm:NOSPACE$")
         self.assertEqual(run(KEELSON, "alarm", "list", *connection), (0, ""))

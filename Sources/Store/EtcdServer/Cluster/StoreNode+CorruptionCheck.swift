@@ -1,0 +1,160 @@
+internal import Environment
+internal import EtcdAPI
+internal import Logging
+internal import NIOCore
+internal import Primitives
+internal import Raft
+internal import ReplicatedStore
+internal import StoreModel
+internal import Transport
+
+/// What members compare. It is comparable only under the same compact revision.
+struct HistoryDigest: Hashable, Sendable {
+    var hash: UInt32
+    var revision: Revision
+    var compactRevision: Revision
+}
+
+/// The state of `StoreNode.checkCorruptionIfDue`, and its verdict.
+struct CorruptionCheck {
+    var nextPeriodic: MonotonicInstant?
+    var nextAfterCompaction: MonotonicInstant?
+    /// The compact revision at which all members last agreed.
+    var agreedCompaction: Revision = .zero
+    var isRunning: Bool = false
+
+    /// The members that differ from a majority of all; member zero if there is none (etcd).
+    static func suspects(_ digests: [PeerID: HistoryDigest], memberCount: Int) -> [PeerID] {
+        let groups: [HistoryDigest: [(key: PeerID, value: HistoryDigest)]] = Dictionary(
+            grouping: digests, by: \.value)
+        guard groups.count > 1 else { return [] }
+        guard let common = groups.first(where: { $0.value.count > memberCount / 2 })?.key else {
+            return [.zero]
+        }
+        return digests.filter { $0.value != common }.keys.sorted()
+    }
+}
+
+/// The leader compares its hash of history with the other members', and raises CORRUPT.
+extension StoreNode {
+    /// For a member to catch up and to read all of its history.
+    private static let hashSeconds: Int64 = 120
+
+    /// To be called at every tick.
+    func checkCorruptionIfDue(_ now: MonotonicInstant) {
+        func isDue(_ next: inout MonotonicInstant?, _ period: Int64) -> Bool {
+            guard period > 0, next.map({ $0 <= now }) ?? true else { return false }
+            defer { next = MonotonicInstant(nanoseconds: now.nanoseconds + min(period, 1 << 60)) }
+            return next != nil
+        }
+        guard !corruptionCheck.isRunning else { return }
+        let isPeriodic: Bool = isDue(
+            &corruptionCheck.nextPeriodic, settings.corruptCheckNanoseconds)
+        let followsCompaction: Bool =
+            settings.checksCompactHash
+            && isDue(&corruptionCheck.nextAfterCompaction, settings.compactHashCheckNanoseconds)
+            && member.compactRevision != corruptionCheck.agreedCompaction
+        guard isPeriodic || followsCompaction, member.isLeader, !links.links.isEmpty else { return }
+        var greeting: PeerGreeting = links.greeting(to: .zero)
+        (greeting.purpose, greeting.revision) = (.hash, member.revision)
+        corruptionCheck.isRunning = true
+        digest(through: greeting.revision, isOver: { false }) { [unowned self] own in
+            guard let own else {
+                corruptionCheck.isRunning = false
+                return
+            }
+            compare(own, greeting)
+        }
+    }
+
+    func sendHash(for greeting: PeerGreeting, to connection: FrameConnection) {
+        wait { [unowned self] in
+            guard connection.isWritable else { return true }
+            guard member.appliedIndex >= greeting.appliedIndex, !member.isInstalling else {
+                return false
+            }
+            // A revision other than the leader's at the same entry is a difference too.
+            let revision: Revision =
+                member.appliedIndex == greeting.appliedIndex
+                ? member.revision : min(member.revision, greeting.revision)
+            digest(through: revision, isOver: { !connection.isWritable }) { digest in
+                if let digest { connection.send(PeerAnswer.hash(digest).encoded) }
+                connection.close("hash sent")
+            }
+            return true
+        }
+    }
+
+    /// - Parameter done: gets nil if the revision has been compacted.
+    private func digest(
+        through revision: Revision, isOver: @escaping () -> Bool,
+        _ done: @escaping (HistoryDigest?) -> Void
+    ) {
+        do {
+            try hash(through: revision, isOver: isOver) { result in
+                // The next check takes a newer revision.
+                done(
+                    (try? result.get()).map {
+                        HistoryDigest(
+                            hash: $0.hash, revision: $0.hashRevision,
+                            compactRevision: $0.compactRevision)
+                    })
+            }
+        } catch {
+            done(nil)
+        }
+    }
+
+    private func compare(_ own: HistoryDigest, _ question: PeerGreeting) {
+        let members: [PeerID] = member.appliedMembership.everyone
+        let asked: [(peer: PeerID, url: ServerURL)] = links.links.compactMap { link in
+            members.contains(link.peer) ? link.openURL.map { (link.peer, $0) } : nil
+        }
+        let answers: [EventLoopFuture<PeerAnswer>] = asked.map { peer, url in
+            var greeting: PeerGreeting = question
+            greeting.to = peer
+            return PeerQuestion.ask(
+                url, greeting, seconds: Self.hashSeconds, port: links.port, loop: loop)
+        }
+        EventLoopFuture.whenAllComplete(answers, on: loop).assumeIsolated().whenSuccess {
+            [weak self] results in
+            guard let self, !hasEnded else { return }
+            corruptionCheck.isRunning = false
+            // Members that are down, of an earlier release, or compacted since are left out.
+            var digests: [PeerID: HistoryDigest] = [member.id: own]
+            for case (let link, .success(.hash(let digest))) in zip(asked, results)
+            where digest.compactRevision == own.compactRevision {
+                digests[link.peer] = digest
+            }
+            judge(digests, own, memberCount: members.count)
+        }
+    }
+
+    private func judge(_ digests: [PeerID: HistoryDigest], _ own: HistoryDigest, memberCount: Int) {
+        let suspects: [PeerID] = CorruptionCheck.suspects(digests, memberCount: memberCount)
+        guard !suspects.isEmpty else {
+            if digests.count == memberCount {
+                corruptionCheck.agreedCompaction = own.compactRevision
+            }
+            return log.info(
+                "finished corruption check",
+                metadata: [
+                    "members": "\(digests.count) of \(memberCount)", "revision": "\(own.revision)",
+                ])
+        }
+        let hashes: [String] = digests.sorted { $0.key < $1.key }.map {
+            "\(links.hex($0.key))=\($0.value.hash)@\($0.value.revision)"
+        }
+        for suspect in suspects {
+            let alarm: Alarm = Alarm(member: suspect, kind: .corrupt)
+            guard !member.alarms.contains(alarm) else { continue }
+            log.error(
+                "members have different data; raising the CORRUPT alarm",
+                metadata: [
+                    "member": "\(links.hex(suspect))", "hashes": "\(hashes.joined(separator: ","))",
+                ])
+            // If it fails, the next check raises it.
+            ask(.command(.activateAlarm(alarm))) { _ in }
+        }
+    }
+}
