@@ -155,6 +155,9 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	@$(call conda,kubernetes,$(KUBERNETES))
 	@[ -d $(TOOLS)/patroni ] || $(PIP) --target $(TOOLS)/patroni 'patroni[etcd3]~=4.0' psycopg2-binary
 	@$(call conda,postgresql,postgresql=17)
+	@$(call conda,prometheus,prometheus)
+	@[ -d $(TOOLS)/promtool ] || (cd $(TOOLS) && apt-get download prometheus \
+	    && dpkg-deb -x prometheus_*.deb promtool && rm prometheus_*.deb)
 	@[ -s $(TOOLS)/cri.proto ] || $(MACHINE)/debian.py trixie golang-github-kubernetes-cri-api \
 	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'
 	@[ -s $(TOOLS)/deviceplugin.proto ] || $(MACHINE)/debian.py bookworm kubernetes \

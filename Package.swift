@@ -328,6 +328,8 @@ let node: [Module] = [
         .node, "MachineInspection", .library,
         "HostNetwork HostSystem MachineChecks ResourceModel Runtimes ServiceModel ServiceRules",
         release: "-Osize"),
+    module(.node, "NodeMetrics", .pure, "PrometheusText ResourceModel", release: "-Osize"),
+    module(.node, "NodeMetricsTests", .tests, "NodeMetrics ResourceModel"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks ResourceModel ServiceModel", exclude: ["Recorded"]),
     module(
         .node, "VolumeData", .library,
@@ -347,8 +349,8 @@ let node: [Module] = [
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
-        Mounting NetworkAgent Planning PodModel Primitives Reconciliation ResourceModel Runtimes
-        ServiceModel VolumeData
+        Mounting NetworkAgent NodeMetrics Planning PodModel Primitives PrometheusText Reconciliation
+        ResourceModel Runtimes ServiceModel VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -359,8 +361,8 @@ let node: [Module] = [
     module(
         .node, "NodeAgentTests", .liveTests,
         """
-        APIClient Environment Logging NodeAgent Planning Reconciliation ResourceModel ServiceModel
-        VolumeData
+        APIClient Environment Logging Mounting NodeAgent Planning Reconciliation ResourceModel
+        Runtimes ServiceModel VolumeData
         """),
     module(
         .node, "ContainerTests", .liveTests,

@@ -64,7 +64,7 @@ struct AgentCommand: ParsableCommand {
             machine: machine, dataFolder: options.dataDirectory, pods: pods, address: address,
             log: log)
         let streams: PodStreamServer = PodStreamServer(
-            node: machine.nodeName, directory: options.dataDirectory + "/pki",
+            node: machine.nodeName, certificate: await session.certificate,
             api: session.transport, podStreams: pods, surroundings: ServerCommand.surroundings,
             log: log)
         let (listening, listens) = AsyncStream<JSON>.makeStream(
@@ -78,9 +78,10 @@ struct AgentCommand: ParsableCommand {
             }
             group.addTask {
                 try await streams.run(
-                    port: options.port, host: { options.streamHost(address, toward: server.host) }
-                ) { way in
-                    await session.serve(at: way)
+                    port: options.port, hosts: { options.hosts(address, toward: server.host) }
+                ) { way, port in
+                    plane.kubelet.listens(on: port)
+                    await session.serve(at: way, plane.kubelet)
                     listens.yield(way)
                 }
                 return true
@@ -120,7 +121,7 @@ struct AgentOptions: Sendable {
     let networkMode: ClusterNetwork.Mode
     /// Where logs and exec are served.
     private(set) var host: IPv4Address?
-    private(set) var port: Int = 10_250
+    private(set) var port: Int = KubeletEndpoint.defaultPort
 
     init(_ given: [String]) throws {
         var arguments: [String] = try DefaultRuntime.resolved(in: given) {

@@ -21,6 +21,12 @@ extension AgentOptions {
             }, log: log)
     }
 
+    /// Where the node's port is bound: for the servers, and at the Node's address.
+    func hosts(_ node: NodeAddress, toward server: IPv4Address) -> [IPv4Address] {
+        let first: IPv4Address = streamHost(node, toward: server)
+        return first == node.current ? [first] : [first, node.current]
+    }
+
     /// Where logs and exec are served. A fixed address that is stale cannot be bound.
     func streamHost(_ node: NodeAddress, toward server: IPv4Address) -> IPv4Address {
         let choices: [IPv4Address?] = [
@@ -36,17 +42,19 @@ extension AgentOptions {
 }
 
 extension PodStreamServer {
-    /// Serves until the task is cancelled, and moves whenever `host` changes.
+    /// Serves until the task is cancelled, and moves whenever `hosts` changes.
     func run(
-        port: Int, host: @escaping @Sendable () -> IPv4Address,
-        ready: @escaping @Sendable (JSON) async -> Void
+        port: Int, hosts: @escaping @Sendable () -> [IPv4Address],
+        ready: @escaping @Sendable (JSON, Int) async -> Void
     ) async throws {
         while !Task.isCancelled {
-            let bound: IPv4Address = host()
+            let bound: [IPv4Address] = hosts()
             try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { try await run(host: bound.octets, port: port, ready: ready) }
                 group.addTask {
-                    while (try? await Task.sleep(for: .seconds(2))) != nil, host() == bound {}
+                    try await run(hosts: bound.map(\.octets), port: port, ready: ready)
+                }
+                group.addTask {
+                    while (try? await Task.sleep(for: .seconds(2))) != nil, hosts() == bound {}
                 }
                 try await group.next()
                 group.cancelAll()

@@ -17,6 +17,9 @@ actor AgentSession {
     private var state: JSON
     /// Where logs and exec are served.
     private var way: JSON = .emptyObject
+    /// The cluster CA's certificate for that address; empty until a server has issued one.
+    private var servingCertificate: String = ""
+    private var endpoint: KubeletEndpoint?
     private(set) var isRemoved: Bool = false
 
     /// Joins the cluster, unless the data directory says that it has.
@@ -91,10 +94,28 @@ actor AgentSession {
     }
 
     /// Takes the address at which the next check-in says that logs and exec are served.
-    func serve(at way: JSON) {
+    func serve(at way: JSON, _ endpoint: KubeletEndpoint) {
+        (servingCertificate, self.endpoint) = ("", endpoint)
         // Connections from the address that the machine had before would hang.
         if self.way != .emptyObject { transport.reconnect() }
         self.way = way
+    }
+
+    var certificate: NodeCertificate {
+        .agent(
+            dataDirectory: options.dataDirectory,
+            clusterAuthority: state["authority"].stringValue ?? "")
+    }
+
+    /// The listener takes new files for its next connection.
+    private func install(_ serving: JSON) {
+        let identity: CertificateAuthority.Identity = CertificateAuthority.Identity(
+            certificate: serving["certificate"].stringValue ?? "",
+            key: serving["key"].stringValue ?? "")
+        // On a full disk the present certificate serves on, and the next check-in asks again.
+        guard (try? PrivateFiles.write(identity.files(certificate.stem))) != nil else { return }
+        servingCertificate = identity.certificate
+        endpoint?.uses(certificate: identity.certificate, as: "server")
     }
 
     /// The cluster's network, and a server for pods in loopback mode.
@@ -169,7 +190,12 @@ actor AgentSession {
         body["renew"] = .bool(
             CertificateAuthority.needsRenewal(state["certificate"].stringValue ?? "", now: Self.now)
         )
-        let response: JSON = try await transport.post("/keelson/v1/node", body)
+        body["certifyAddress"] = .bool(
+            CertificateAuthority.needsRenewal(servingCertificate, now: Self.now))
+        endpoint?.uses(certificate: state["certificate"].stringValue ?? "", as: "client")
+        var response: JSON = try await transport.post("/keelson/v1/node", body)
+        if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
+        response["serving"] = nil
         var next: JSON = state
         for member in response.objectValue?.members ?? [] { next[member.name] = member.value }
         guard next != state else { return }

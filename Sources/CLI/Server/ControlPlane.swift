@@ -6,6 +6,7 @@ internal import Dispatch
 internal import Environment
 internal import EtcdServer
 internal import FoundationEssentials
+internal import Gateway
 internal import Glibc
 internal import HTTPClient
 internal import HostSystem
@@ -35,6 +36,7 @@ struct ControlPlane: Sendable {
     /// What a server runs besides, until it stops.
     var housekeeping: @Sendable (any APITransport) async -> Void = { _ in }
     let log: Logger
+    let kubelet: KubeletEndpoint = KubeletEndpoint()
 
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
     /// those of another server. If the task is cancelled, they do not.
@@ -69,6 +71,9 @@ struct ControlPlane: Sendable {
                 group.addTask { await authority.run() }
             }
             if machine.roles.contains(.node) {
+                if machine.roles.contains(.api) {
+                    group.addTask { await serveKubeletAPI(on: transport) { network.nodeAddress() } }
+                }
                 group.addTask { await services.run() }
                 group.addTask { await gateway.run(beside: services) }
                 group.addTask { await runNode(on: transport, services, settings.on(network)) }
@@ -123,6 +128,7 @@ struct ControlPlane: Sendable {
             driver: ModelVolumeDriver(models, transport, network: services),
             services: services, clockwork: Self.clockwork, log: log)
         pods.serve(node, runtime, engine?.daemon)
+        await kubelet.awaitFirstAttempt()
         await withDiscardingTaskGroup { [engine] group in
             group.addTask { await engine?.runtime.run() }
             await node.run()
@@ -146,6 +152,11 @@ struct ControlPlane: Sendable {
             bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
         settings.osImage = Machine.osImage
         settings.startSeconds = Self.clockwork.wall().seconds
+        settings.kubeletPort = { [kubelet] in kubelet.port }
+        settings.addedMetrics = [
+            { [kubelet] in kubelet.metrics },
+            { [nodeFolder] in await GatewayMetricsSocket.read(directory: nodeFolder + "/gateway") },
+        ]
         settings.podsMax = machine.podsMax
         settings.pauseImage = PauseImage.name
         settings.eviction = machine.eviction

@@ -114,6 +114,8 @@ final class LocalPods: PodStreams {
         throw UnreachablePort(description: problem ?? "")
     }
 
+    func node() throws(APIFailure) -> NodeService { try present().node }
+
     private func present() throws(APIFailure) -> Way {
         guard let way = way.withLock({ $0 }) else {
             throw .serviceUnavailable("the node agent is not running on this server yet")

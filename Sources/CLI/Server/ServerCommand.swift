@@ -97,6 +97,7 @@ struct ServerCommand: ParsableCommand {
         let administration = try EmbeddedAdministration(
             node, socketPath: options.store.localSocketPath, peers: options.peerIdentity)
         hooks.administration = administration
+        hooks.storeMetrics = { await node.metricsPage() }
         hooks.memberName = options.store.name
         let isPrivate: Bool =
             options.store.listenPeerURLs.isEmpty && options.store.listenClientURLs.isEmpty

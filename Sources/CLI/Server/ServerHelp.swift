@@ -108,8 +108,9 @@ enum ServerHelp {
                                        the only server's address has changed
           --token TOKEN                Join token; or --token-file FILE, or KEELSON_TOKEN
           --data-dir DIR               Data directory (default agent.keelson)
-          --listen IPV4:PORT           Where servers reach pods' logs and exec (default: the
-                                       address that leads to the server, port 10250)
+          --listen IPV4:PORT           Where logs, exec and metrics are served (default: the
+                                       address that leads to the server, port 10250); a free
+                                       port stands in for one that is taken
           --log-level LEVEL            debug, info, warn or error (default info)
 
         The Node flags of "keelson server --help" apply as well, and --node-ip and --resolv-conf.

@@ -23,19 +23,23 @@ package struct ModelRoutes: GatewayExtension, Sendable {
         OpenAIEndpoint(models: routes).serve(request, on: client)
     }
 
+    package func metrics(of routes: [LiveRoute]) -> String {
+        let seconds: Int64 = Int64(Date().timeIntervalSince1970)
+        return GatewayMetrics.text(
+            routes.map {
+                let codes: GatewayMetrics.Codes = ($0.observer as? TrialObserver)?.codes ?? [:]
+                return ($0.balancer.route, $0.report(wallSeconds: seconds), codes)
+            })
+    }
+
     private static func servePage(
         _ request: MessageHead, on client: any MessageStream, _ routes: () -> [LiveRoute]
     ) -> Bool {
         guard request.method == "GET" else { return false }
         switch request.path {
         case "/-/metrics":
-            let seconds: Int64 = Int64(Date().timeIntervalSince1970)
-            let text: String = GatewayMetrics.text(
-                routes().map {
-                    let codes: GatewayMetrics.Codes = ($0.observer as? TrialObserver)?.codes ?? [:]
-                    return ($0.balancer.route, $0.report(wallSeconds: seconds), codes)
-                })
-            client.respond(status: 200, type: "text/plain; version=0.0.4", text)
+            client.respond(
+                status: 200, type: "text/plain; version=0.0.4", ModelRoutes().metrics(of: routes()))
         case "/-/replicas":
             let targets: JSON = GatewayMetrics.targets(routes().map(\.balancer.route))
             client.respond(status: 200, type: "application/json", targets.encodedText + "\n")

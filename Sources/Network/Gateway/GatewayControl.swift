@@ -36,23 +36,32 @@ package struct GatewayControl: Sendable {
 
     /// - Throws: if no gateway runs there.
     package init(directory: String) async throws {
+        let (stream, sink) = AsyncStream<GatewayStatus>.makeStream(
+            bufferingPolicy: .bufferingNewest(1))
+        statuses = stream
+        let bootstrap: ClientBootstrap = ClientBootstrap(
+            group: MultiThreadedEventLoopGroup.singleton
+        )
+        .channelInitializer { channel in
+            channel.eventLoop.makeCompletedFuture {
+                try channel.pipeline.syncOperations.addHandler(
+                    JSONLines<GatewayStatus> { sink.yield($0) })
+            }
+        }
+        channel = try await Self.connect(to: Self.socketName, in: directory) { bootstrap }
+        channel.closeFuture.whenComplete { _ in sink.finish() }
+    }
+
+    static func connect(to socket: String, in directory: String, _ bootstrap: () -> ClientBootstrap)
+        async throws -> any Channel
+    {
         // SAFETY: the path outlives the call. A socket's path holds 107 bytes, so the directory is
         // named through a descriptor.
         let descriptor: Int32 = unsafe open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { throw IOError(errnoCode: errno, reason: directory) }
         defer { Glibc.close(descriptor) }
-        let (stream, sink) = AsyncStream<GatewayStatus>.makeStream(
-            bufferingPolicy: .bufferingNewest(1))
-        statuses = stream
-        channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(
-                        JSONLines<GatewayStatus> { sink.yield($0) })
-                }
-            }
-            .connect(unixDomainSocketPath: "/proc/self/fd/\(descriptor)/\(Self.socketName)").get()
-        channel.closeFuture.whenComplete { _ in sink.finish() }
+        return try await bootstrap()
+            .connect(unixDomainSocketPath: "/proc/self/fd/\(descriptor)/\(socket)").get()
     }
 
     /// What the gateway of a directory serves, or served last.

@@ -8,6 +8,8 @@ package protocol GatewayExtension {
     /// - Returns: false if the request is to be routed.
     func intercept(_ request: MessageHead, on client: any MessageStream, at route: LiveRoute)
         -> Bool
+    /// What the routes that have a policy add to the node's `/metrics`.
+    func metrics(of routes: [LiveRoute]) -> String
     /// Serves a namespace's entry.
     /// - Parameter routes: gives those of the namespace that have a policy, sorted by name.
     func serve(

@@ -85,6 +85,9 @@ package final class GatewayMain: @unchecked Sendable {
                     exit(1)
                 }
             }
+        GatewayMetricsSocket.serve(on: loop) { self.server.metrics }.whenFailure {
+            Self.log("cannot serve metrics: \($0)")
+        }
         loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in self.tick()
         }
     }

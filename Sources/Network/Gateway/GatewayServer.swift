@@ -109,6 +109,11 @@ final class GatewayServer: @unchecked Sendable {
         return status
     }
 
+    var metrics: String {
+        added.metrics(
+            of: routes.sorted { $0.key < $1.key }.map(\.value).filter { $0.observer != nil })
+    }
+
     private var addressesInUse: Set<String> {
         (routes.values + leaving).reduce(into: []) { all, live in
             all.formUnion(live.balancer.inFlight.keys)

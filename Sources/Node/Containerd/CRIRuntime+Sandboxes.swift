@@ -159,6 +159,13 @@ extension CRIRuntime {
         return details
     }
 
+    package func placement(of sandbox: String) async -> SandboxPlacement? {
+        // The caller then asks for each container's stats.
+        guard let details = try? await details(of: sandbox) else { return nil }
+        return SandboxPlacement(
+            cgroup: details.cgroup, networkProcess: details.hasHostNetwork ? nil : details.process)
+    }
+
     package func networkNamespace(of sandbox: String) async throws(RuntimeFailure) -> String? {
         try await namespaces(of: sandbox).first
     }

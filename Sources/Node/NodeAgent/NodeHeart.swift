@@ -1,6 +1,7 @@
 internal import APIClient
 internal import HostSystem
 internal import Logging
+internal import NodeMetrics
 internal import Planning
 internal import PodModel
 internal import Reconciliation
@@ -61,7 +62,11 @@ struct NodeHeart {
         if await isShuttingDown() { status.problem = "node is shutting down" }
         guard status.problem == nil else { return status }
         do throws(RuntimeFailure) {
+            let began: ContinuousClock.Instant = .now
             try await runtime.limitPods(to: NodeResources(settings).podLimits)
+            settings.meter.note {
+                $0.observe(.cgroupManager, ["operation_type": "update"], began.duration(to: .now))
+            }
         } catch {
             // The runtime's status tells of an engine that stays away.
             if case .unavailable = error { return status }
@@ -142,6 +147,7 @@ struct NodeHeart {
             ["type": "InternalIP", "address": .string(settings.address)],
             ["type": "Hostname", "address": .string(settings.name)],
         ]
+        status["daemonEndpoints"] = ["kubeletEndpoint": ["Port": .integer(Int64(settings.kubeletPort()))]]
         let info: [(String, String)] = [
             ("architecture", settings.architecture), ("bootID", settings.bootID),
             ("containerRuntimeVersion", "\(runtime.name)://\(runtime.version ?? settings.version)"),

@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import Glibc
 internal import Logging
+internal import NodeMetrics
 internal import Planning
 internal import PodModel
 internal import ResourceModel
@@ -46,6 +47,7 @@ actor NodePressure {
                     usage.append((await worker.life.pod, bytes))
                 }
                 guard let index = Eviction.victim(among: usage, for: signal) else { continue }
+                settings.meter.note { $0.add(.evictions, ["eviction_signal": signal.rawValue]) }
                 await candidates[index].evict(message)
             }
         }
@@ -92,11 +94,13 @@ actor NodePressure {
     }
 
     // SAFETY: `statvfs` fills the structure that is passed to it.
-    static func disk(of path: String) -> (available: Int64, capacity: Int64)? {
+    static func fileSystem(of path: String) -> statvfs? {
         var facts: statvfs = statvfs()
-        guard unsafe statvfs(path, &facts) == 0, facts.f_blocks > 0 else {
-            return nil
-        }
+        return unsafe statvfs(path, &facts) == 0 && facts.f_blocks > 0 ? facts : nil
+    }
+
+    static func disk(of path: String) -> (available: Int64, capacity: Int64)? {
+        guard let facts = fileSystem(of: path) else { return nil }
         return (
             Int64(clamping: facts.f_bavail &* facts.f_frsize),
             Int64(clamping: facts.f_blocks &* facts.f_frsize)

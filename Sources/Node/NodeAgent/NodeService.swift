@@ -2,6 +2,7 @@ package import APIClient
 package import Logging
 internal import Mounting
 package import NetworkAgent
+internal import NodeMetrics
 internal import Planning
 package import PodModel
 internal import Primitives
@@ -19,6 +20,7 @@ package actor NodeService {
     private let runtime: any ContainerRuntime
     private let clockwork: Clockwork
     private let pace: RestartBackOff.Pace
+    private let sampler: NodeSampler
     private let log: Logger
     private let services: ServiceAgent?
     private let driver: (any VolumeDriver)?
@@ -48,7 +50,8 @@ package actor NodeService {
         pace: RestartBackOff.Pace = RestartBackOff.Pace(), log: Logger
     ) {
         self.settings = settings
-        client = ObjectClient(transport, manager: "kubelet")
+        sampler = NodeSampler(settings, runtime: runtime)
+        client = ObjectClient(MeteredTransport(base: transport, meter: settings.meter), manager: "kubelet")
         self.runtime = runtime
         self.clockwork = clockwork
         self.pace = pace
@@ -86,7 +89,8 @@ package actor NodeService {
             settings: settings, client: client, clockwork: clockwork, log: log,
             setAside: volumes.keepDeleted, notice: { [mounts] in await mounts.notice($0) })
         let usage = UsageReporter(
-            node: settings.name, client: client, runtime: runtime, clockwork: clockwork, log: log)
+            node: settings.name, meter: settings.meter, client: client, runtime: runtime,
+            clockwork: clockwork, log: log)
         await driver?.open()
         await withDiscardingTaskGroup { group in
             group.addTask { [heart] in await heart.run() }
@@ -134,6 +138,12 @@ package actor NodeService {
         guard !wanted.isEmpty, runtime.images != nil, pod["status"]["startTime"] == nil else { return false }
         return await activePods().filter { $0["metadata"]["deletionTimestamp"] == nil }.flatMap(HostPort.all)
             .contains { wanted.contains(where: $0.conflicts) }
+    }
+
+    package var pages: KubeletPages {
+        KubeletPages(
+            settings: settings, runtime: runtime, sampler: sampler,
+            workers: workers.values.sorted { $0.uid < $1.uid })
     }
 
     private func followNodeAddress() async {
@@ -245,6 +255,7 @@ package actor NodeService {
         if !Task.isCancelled { await mounts.release(pods: [worker.uid]) }
         guard workers[worker.uid] === worker else { return }
         workers[worker.uid] = nil
+        settings.meter.note { $0.forget(pod: worker.uid) }
         addresses.release(worker.uid)
     }
 

@@ -19,6 +19,11 @@ package struct NodeSettings: Sendable {
     package var apiPort: UInt16? = nil
     /// Whether Services can take ports of the node's address, as they can in the pod network.
     package var servesLoadBalancers: Bool = false
+    /// The port of the kubelet API at `address`; zero while there is none.
+    package var kubeletPort: @Sendable () -> Int = { 0 }
+    /// Further families for the node's `/metrics`, in Prometheus' text format.
+    package var addedMetrics: [@Sendable () async -> String] = []
+    let meter: NodeMeter = NodeMeter()
     /// The name of the built-in pause image.
     package var pauseImage: String = ""
     /// Processors, in whole ones.

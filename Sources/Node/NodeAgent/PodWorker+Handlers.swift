@@ -25,6 +25,7 @@ extension PodWorker {
                 answer.isUnknown = true
             }
             if due.isFirst, answer.isGood { answer = await verified(answer, to: due.action) }
+            measure(key, isGood: answer.isUnknown ? nil : answer.isGood, began.duration(to: .now))
             take(.probed(key, answer, isEarly: isEarly))
         }
     }

@@ -38,6 +38,7 @@ actor PodWorker {
     nonisolated let uid: String
     nonisolated let address: ObjectClient.Address
     let node: NodeParts
+    let firstSeen: Duration
     let factory: ContainerFactory
     var life: PodLife
     /// What `admit` has found, for the creation that follows.
@@ -50,6 +51,7 @@ actor PodWorker {
         uid = object.uid
         address = ObjectClient.Address(.pod, namespace: object.namespace, name: object.name)
         self.node = node
+        firstSeen = node.now
         factory = ContainerFactory(pod, on: node)
         life = PodLife(
             pod, podAddress: podAddress, hostAddress: node.settings.address,
@@ -72,9 +74,11 @@ actor PodWorker {
         await withDiscardingTaskGroup { group in
             group.addTask { for await _ in hints { await self.take(.woken) } }
             for await _ in wakeups.stream {
+                let roundBegan: Duration = node.now
                 while !Task.isCancelled,
                     let effect = life.nextEffect(at: node.now, wallSeconds: node.clockwork.wall().seconds)
                 {
+                    let began: Duration = node.now
                     let outcome: PodEvent
                     do {
                         outcome = try await perform(effect, &group) { hint.yield() }
@@ -84,9 +88,11 @@ actor PodWorker {
                             group.addTask { await self.factory.pulled(image, self.pull(image)) }
                         }
                     }
+                    measure(effect, outcome, since: began)
                     for note in await factory.takeWarnings() { life.take(.warned(note), at: node.now) }
                     life.take(outcome, at: node.now)
                 }
+                measureRound(since: roundBegan)
                 if life.isDone { break }
                 let next: MonotonicInstant = life.nextRound.instant
                 if alarms.add(next) { group.addTask { await self.sleep(until: next) } }
@@ -229,10 +235,12 @@ actor PodWorker {
             for login in logins.isEmpty ? [nil] : logins.map(Optional.some) {
                 do throws(RuntimeFailure) {
                     try await store.pull(reference.description, credential: login)
+                    measure("pull_image", hasFailed: false, since: began)
                     return .pulled(milliseconds: (node.now - began).milliseconds)
                 } catch {
                     if case .unavailable = error { return .interrupted }
                     if error == .cancelled { return .interrupted }
+                    measure("pull_image", hasFailed: true, since: began)
                     reason = error.description
                 }
             }

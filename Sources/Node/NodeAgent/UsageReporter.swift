@@ -2,6 +2,7 @@ internal import APIClient
 internal import Environment
 internal import FoundationEssentials
 internal import Logging
+internal import NodeMetrics
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
@@ -20,6 +21,7 @@ struct UsageReporter {
     private static let periodMilliseconds: Int64 = 15_000
 
     let node: String
+    let meter: NodeMeter
     let client: ObjectClient
     let runtime: any ContainerRuntime
     let clockwork: Clockwork
@@ -41,13 +43,17 @@ struct UsageReporter {
                 log.debug(
                     "failed to report resource usage", metadata: ["reason": "\(error.message)"])
             }
+            let interval: Duration = .nanoseconds(next.time.nanoseconds - previous.time.nanoseconds)
+            meter.note { $0.observe(.relistInterval, [:], interval) }
             previous = next
         }
     }
 
     private func sample() async -> Sample {
+        let began: ContinuousClock.Instant = .now
         let running: [ContainerRecord] = ((try? await runtime.containers()) ?? []).filter(
             \.state.isRunning)
+        meter.note { $0.observe(.relist, [:], began.duration(to: .now)) }
         let stats: [String: ContainerStats] = await runtime.stats(of: running.map(\.id))
         return Sample(
             time: clockwork.monotonic(), machine: Self.machine(), running: running, stats: stats)
@@ -84,7 +90,7 @@ struct UsageReporter {
         ]
     }
 
-    private static func machine() -> ContainerStats {
+    static func machine() -> ContainerStats {
         func numbers(_ name: String, in file: String) -> [Int64] {
             let text: String = (try? String(contentsOfFile: file, encoding: .utf8)) ?? ""
             let line: Substring = text.split(separator: "\n").first { $0.hasPrefix(name) } ?? ""

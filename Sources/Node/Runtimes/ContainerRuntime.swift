@@ -28,6 +28,8 @@ package protocol ContainerRuntime: Sendable {
     func sandboxes(ofPod uid: String) async throws(RuntimeFailure) -> [SandboxRecord]
     /// The file of a sandbox's network namespace; nil if it has the host's.
     func networkNamespace(of sandbox: String) async throws(RuntimeFailure) -> String?
+    /// Nil if the runtime keeps no cgroup or network for it, or is away.
+    func placement(of sandbox: String) async -> SandboxPlacement?
     /// All sandboxes.
     func sandboxes() async throws(RuntimeFailure) -> [SandboxRecord]
 

@@ -57,8 +57,13 @@ extension ClusterService {
                 try await record.publish(for: node, store)
             }
         }
-        return try await agentFacts(
+        var result: JSON = try await agentFacts(
             node, registration: given["renew"] == true ? registration : nil, cluster)
+        if given["certifyAddress"] == true, let address = given["address"].stringValue {
+            result["serving"] = try await servingCertificate(
+                for: node, at: address, request, cluster)
+        }
+        return result
     }
 
     private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure) -> JSON {

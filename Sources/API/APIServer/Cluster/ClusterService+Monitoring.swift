@@ -96,10 +96,14 @@ extension ClusterService {
         for reason in ClusterProblem.Reason.allCases.map(\.rawValue) {
             text += "keelson_problem{reason=\"\(reason)\"} \(found.contains(reason) ? 1 : 0)\n"
         }
-        return text + """
+        text += """
             # HELP keelson_ca_expiration_timestamp_seconds When the CA certificate expires.
             # TYPE keelson_ca_expiration_timestamp_seconds gauge
             keelson_ca_expiration_timestamp_seconds \(await authorityExpiry(cluster))
+
+            """
+        if let store = await cluster.hooks.storeMetrics?() { return text + store }
+        return text + """
             # HELP keelson_log_dropped_lines_total Log lines that could not be written in time.
             # TYPE keelson_log_dropped_lines_total counter
             keelson_log_dropped_lines_total \(LogQueue.droppedLines)

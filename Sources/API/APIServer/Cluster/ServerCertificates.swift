@@ -128,6 +128,8 @@ actor ServerCertificates {
         return stem
     }
 
+    func covers(_ address: [UInt8]) -> Bool { (addresses + laterAddresses).contains(address) }
+
     func include(address: [UInt8]) {
         guard !addresses.contains(address) else { return }
         addresses.append(address)

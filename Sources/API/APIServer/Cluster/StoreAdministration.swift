@@ -59,6 +59,8 @@ package struct ClusterHooks: Sendable {
     package var administration: (any StoreAdministration)?
     /// Identifies the key that encrypts Secrets; empty for none. Joining servers must have it.
     package var encryptionKey: String = ""
+    /// The embedded member's page for Prometheus, which has the process's own series too.
+    package var storeMetrics: (@Sendable () async -> String)?
     /// The name of this server's store member.
     package var memberName: String?
     package var audit: (any AuditSink)?

@@ -43,7 +43,9 @@ final class APIRouter: StreamRouter {
     func accept(_ stream: HTTPStream) {
         do throws(MalformedTarget) {
             var request = try HTTPRequest(stream.head, peerCertificate: stream.peerCertificate)
-            if notesSources { request.sourceAddress = stream.remoteIP }
+            if notesSources || request.segments.first == "keelson" {
+                request.sourceAddress = stream.remoteIP
+            }
             request.hasInvalidCertificate = stream.hasInvalidPeerCertificate
             request.sender = authentication.user(of: request)
             let inlet = RequestInlet(stream: stream, request: request, router: self)
