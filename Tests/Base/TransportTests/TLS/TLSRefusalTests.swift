@@ -1,5 +1,6 @@
 import CTLS
 import NIOCore
+import NIOEmbedded
 import Primitives
 import Testing
 
@@ -52,6 +53,8 @@ import Testing
                 host: row.host, version: version)
             pair.client.say([1])
             try pair.carry()
+            // A server leaves the client a second to read its alert.
+            pair.server.channel.embeddedEventLoop.advanceTime(by: .seconds(1))
             let (atClient, atServer) = (pair.client.listener.errors, pair.server.listener.errors)
             let isRefused = row.atClient != nil || row.atServer != nil
             #expect(pair.server.listener.heard == (isRefused ? [] : [1]), "\(row)")
