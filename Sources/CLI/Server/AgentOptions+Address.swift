@@ -24,7 +24,8 @@ extension AgentOptions {
     /// Where the node's port is bound: for the servers, and at the Node's address.
     func hosts(_ node: NodeAddress, toward server: IPv4Address) -> [IPv4Address] {
         let first: IPv4Address = streamHost(node, toward: server)
-        return first == node.current ? [first] : [first, node.current]
+        let own: IPv4Address = networkMode == .pod ? node.current : .localhost
+        return first == own ? [first] : [first, own]
     }
 
     /// Where logs and exec are served. A fixed address that is stale cannot be bound.
