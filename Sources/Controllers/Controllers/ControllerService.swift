@@ -46,6 +46,7 @@ package struct ControllerService: Sendable {
                 Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? []),
                 watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
+            await loop.showRefusals(inStatusOf: Self.kindsWithConditions)
             let autoscaler: AutoscalerController = AutoscalerController(
                 client, instance: instance, clockwork: clockwork, log: log,
                 mayWrite: { leadership.isHeld })
@@ -64,6 +65,12 @@ package struct ControllerService: Sendable {
         AttachmentPlanner(), EphemeralVolumePlanner(),
         ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
     ]
+
+    /// ReplicaSets and ModelDeployments have conditions of their own for a refused write.
+    private static let kindsWithConditions: Set<GroupVersionKind> = Set(
+        watched.filter {
+            ["DaemonSet", "Deployment", "Job", "Service", "StatefulSet"].contains($0.kind)
+        })
 
     /// What the garbage collector sees beside what the others read: all that may be deleted in the
     /// foreground, or without its dependents, as that ends only when it has looked.

@@ -28,7 +28,7 @@ public actor ControllerLoop {
     var client: ObjectClient
     let clockwork: Clockwork
     let log: Logger
-    private let mayWrite: @Sendable () -> Bool
+    let mayWrite: @Sendable () -> Bool
 
     var observed = Observed()
     var custom = CustomWatches()
@@ -39,12 +39,15 @@ public actor ControllerLoop {
     /// What waits for its own writes to be seen.
     var blocked: Set<Work> = []
     var performed = 0
-    private let events: EventRecorder
+    let events: EventRecorder
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
     private var alarms = Alarms()
     /// Why the last attempt at a plan failed.
-    private var failures: [Work: APIFailure] = [:]
+    private(set) var failures: [Work: APIFailure] = [:]
+    /// Nil unless refused writes are shown on their owners.
+    var refusalKinds: Set<GroupVersionKind>?
+    var shownRefusals: Set<Work> = []
     /// What could not be written lately, since a plan last went through.
     private var refused: [Work: Set<ObjectReference>] = [:]
     /// The time of day, less that of the clock that never goes back, when last looked at.
@@ -200,11 +203,13 @@ extension ControllerLoop {
             }
         } catch {
             if !Task.isCancelled { failed(work, error) }
+            await show(error, for: work, by: type(of: planner).name)
             return
         }
         failures[work] = nil
         refused[work] = nil
         queue.forgetFailures(of: work)
+        await clearRefusal(for: work, by: type(of: planner).name)
         if let seconds = plan.requeueAfterSeconds {
             queue.add(work, at: clockwork.monotonic().adding(seconds: seconds))
         }

@@ -243,6 +243,7 @@ extension DaemonStep {
             "numberReady": .integer(Int64(pods.count { $0.isReady })),
             "observedGeneration": .integer(set.generation),
         ]
+        status["conditions"] = set.json["status"]["conditions"]
         let counts = [
             ("updatedNumberScheduled", pods.count { isNew($0) }), ("numberAvailable", available),
             ("numberUnavailable", wanted.count - available),

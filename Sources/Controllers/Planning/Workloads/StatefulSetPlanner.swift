@@ -352,6 +352,7 @@ extension StatefulSetStep {
             "replicas": .integer(Int64(all.count)),
             "availableReplicas": .integer(Int64(ready.count { isAvailable($0) })),
         ]
+        status["conditions"] = set.json["status"]["conditions"]
         let counts = [
             ("readyReplicas", ready.count), ("updatedReplicas", updated),
             ("currentReplicas", staying.count { isOfRevision($0, current) }),
