@@ -304,6 +304,8 @@ faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and br
 	bash $(SCENARIOS)/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
 	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash $(SCENARIOS)/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
 	    $$(($(MINUTES) * 60)) '$(SEED)' seaweedfs
+	TIME_LIMIT=$$(($(MINUTES) * 20 + 900)) bash Tests/Models/ModelServingTests/Scenarios/faults.sh '$(PROGRAM)' \
+	    $$(($(MINUTES) * 20)) '$(SEED)'
 
 # The binary of an earlier commit.
 .build/%/.build/release/keelson:
@@ -461,9 +463,15 @@ benchmark-reconcile: ## Measures pods from manifest to process; as root (ONLY=na
 	unshare --net sh -c 'ip link set lo up && \
 	    .build/release/benchmark reconcile $(if $(ONLY),--only $(ONLY))'
 
-benchmark-gateway: test-deps $(if $(KEELSON),,keelson) ## Measures the model gateway beside nginx; as root (ONLY=part)
-	@$(call install,nginx-light wrk)
+benchmark-tools: test-deps application-tools ## Fetches nginx and the load generators of the next two
+	@$(call install,nghttp2-client wrk)
+
+benchmark-gateway: benchmark-tools $(if $(KEELSON),,keelson) ## Measures the model gateway beside nginx; as root (ONLY=part)
 	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark $(ONLY)
+	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' containerd benchmark $(ONLY)
+
+benchmark-llm: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures prefix routing and API keys on llama.cpp; as root (ONLY=part)
+	bash Tests/Models/ModelServingTests/Scenarios/benchmark_llm.sh '$(PROGRAM)' $(ONLY)
 
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)

@@ -474,11 +474,11 @@ let models: [Module] = [
     module(.models, "ModelKinds", .pure, "Kinds Primitives ResourceModel", release: "-Osize"),
     module(
         .models, "ModelRouting", .pure,
-        "GatewayModel JSONModel",
+        "GatewayModel JSONModel Primitives",
         release: "-enforce-exclusivity=unchecked"),
     module(
         .models, "ModelPlanning", .pure,
-        "GatewayModel ModelKinds ModelRouting Planning ResourceModel",
+        "GatewayModel ModelKinds ModelRouting Planning Primitives ResourceModel",
         release: "-Osize"),
     module(
         .models, "ModelSources", .pure,
@@ -496,7 +496,7 @@ let models: [Module] = [
         .models, "ModelGateway", .library,
         """
         Gateway GatewayModel JSONModel ModelPlanning ModelRouting NIOCore NetworkAgent Planning
-        ResourceModel
+        ResourceModel Transport
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.models, "ModelKindsTests", .tests, "ModelKinds ResourceModel"),
@@ -560,9 +560,9 @@ let cli: [Module] = [
         """
         APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
         Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds
-        MachineChecks MachineInspection Manifests ModelKinds ModelPlanning NIOCore NIOPosix Patching
-        Planning Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport
-        VolumeProtocol Wire
+        MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting NIOCore
+        NIOPosix Patching Planning Primitives Printing ResourceModel Runtimes ServiceModel
+        ServiceRules Transport VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

@@ -58,6 +58,7 @@ struct ControlPlane: Sendable {
             transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
             program: ProcessInfo.processInfo.executable, policy: ModelRoutePolicy(node: machine.nodeName),
             clockwork: Self.clockwork, log: log)
+        pods.forward(through: gateway)
         let services = ServiceAgent(
             transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)
         let authority: ServerCAPublisher = ServerCAPublisher(

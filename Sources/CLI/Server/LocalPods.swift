@@ -2,6 +2,7 @@ internal import APIServer
 internal import Containerd
 internal import HostSystem
 internal import Logging
+internal import NetworkAgent
 internal import NodeAgent
 internal import ResourceModel
 internal import Runtimes
@@ -16,6 +17,7 @@ final class LocalPods: PodStreams {
     }
 
     private let way: Mutex<Way?> = Mutex(nil)
+    private let gateway: Mutex<GatewayAgent?> = Mutex(nil)
     private let isOver: Atomic<Bool> = Atomic(false)
     private let ports = ConnectionMaker()
 
@@ -23,6 +25,9 @@ final class LocalPods: PodStreams {
     func serve(_ node: NodeService, _ runtime: any ContainerRuntime, _ daemon: ContainerdDaemon?) {
         way.withLock { $0 = Way(node: node, runtime: runtime, daemon: daemon) }
     }
+
+    /// Forwarded ports of the replicas that it serves lead to this gateway.
+    func forward(through agent: GatewayAgent) { gateway.withLock { $0 = agent } }
 
     var hasShutDown: Bool { isOver.load(ordering: .relaxed) }
 
@@ -98,6 +103,11 @@ final class LocalPods: PodStreams {
     }
 
     func connect(to pod: JSON, port: Int) async throws -> any PodConnection {
+        if let front = await gateway.withLock({ $0 })?.listener(forPort: port, of: pod) {
+            return LocalPort(
+                connection: try await ports.connect(
+                    to: front.address, port: front.port, namespace: nil))
+        }
         let namespace = try await present().node.networkNamespace(of: pod)
         let own = pod.value(at: "status.podIP").stringValue ?? ""
         // In a namespace of its own a server may listen on any of these alone.

@@ -77,6 +77,9 @@ package struct NodePower: Sendable {
             safeguard: "[NetworkPolicies hold for its client](NETWORKING.md#through-the-gateway)",
             covers: [.route("route"), .route("namespace")]),
         NodePower(
+            name: "rollout-webhook", power: "the gateway calls a rollout's webhook",
+            safeguard: "only a pod that a Service of the same namespace selects"),
+        NodePower(
             name: "ingress", power: "all Ingresses share the nodes' ports 80 and 443",
             safeguard:
                 "the same; [a host has an owner](INGRESS.md#who-owns-a-host); withheld rules refuse",

@@ -19,7 +19,7 @@ package enum ServerCommands {
     /// for one; then it does not return.
     package static func runHelperIfAsked(_ arguments: [String]) {
         ContainerShim.runIfAsked(arguments)
-        GatewayMain.runIfAsked(arguments, with: ModelRoutes())
+        GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
     }
 }

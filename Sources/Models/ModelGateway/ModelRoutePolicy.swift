@@ -25,10 +25,20 @@ package struct ModelRoutePolicy: RoutePolicy {
         service.annotation(ReleasedNames.endpointAnnotation) == "openai"
     }
 
+    package func callee(of route: Route) -> (service: String, port: Int)? {
+        let webhook: JSON? = route.policy["trial"]["webhook"]
+        return webhook["service"].stringValue.map { ($0, Int(webhook["port"].integerValue ?? 80)) }
+    }
+
+    package func service(ofReplica pod: Resource) -> String? {
+        pod.labels[GatewayContract.deploymentLabel].stringValue.map(GatewayContract.serviceName)
+    }
+
     package func isUrgent(_ report: RouteReport, after previous: RouteReport) -> Bool {
         (report.queued > 0 && previous.queued == 0 && previous.inFlight < 1)
             || report.trial?.verdict != previous.trial?.verdict
             || report.trial?.checksPassed != previous.trial?.checksPassed
+            || report.trial?.webhook != previous.trial?.webhook
             || (report.trial?.needsStable == true && previous.trial?.needsStable != true)
     }
 

@@ -5,8 +5,14 @@ internal import JSONModel
 internal import ModelRouting
 
 /// What models add to the gateway: trials, metrics and the OpenAI-style endpoint.
-package struct ModelRoutes: GatewayExtension, Sendable {
-    package init() {}
+package struct ModelRoutes: GatewayExtension {
+    private let ledger: KeyLedger
+
+    package init(peers: Peers) { ledger = KeyLedger(peers: peers) }
+
+    package func handler(of route: LiveRoute) -> any RouteHandler {
+        ModelHandler(route, ledger: ledger)
+    }
 
     package func observer(of route: LiveRoute) -> any RouteObserver { TrialObserver(route) }
 
@@ -20,7 +26,7 @@ package struct ModelRoutes: GatewayExtension, Sendable {
         _ request: MessageHead, on client: any MessageStream, routes: @escaping () -> [LiveRoute]
     ) {
         guard !Self.servePage(request, on: client, routes) else { return }
-        OpenAIEndpoint(models: routes).serve(request, on: client)
+        OpenAIEndpoint(routes: routes).serve(request, on: client)
     }
 
     package func metrics(of routes: [LiveRoute]) -> String {

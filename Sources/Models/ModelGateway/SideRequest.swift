@@ -2,8 +2,8 @@ internal import Gateway
 internal import GatewayModel
 internal import NIOCore
 
-/// A request of the gateway's own to a replica: a shadow, a replay or a check. No client sees its
-/// response.
+/// A request of the gateway's own: a shadow, a replay, a check, a scrape or a webhook's. No client
+/// sees its response.
 final class SideRequest {
     struct Result {
         var outcome: FinishedRequest.Outcome = .serverError
@@ -18,7 +18,9 @@ final class SideRequest {
 
     private let route: LiveRoute
     private let choice: RouteBalancer.Choice
-    private let start: NIODeadline = .now()
+    private var start: NIODeadline = .now()
+    private var isChosen: Bool = false
+    private var permit: Permit?
     private var done: ((Result) -> Void)?
     private var stream: (any MessageStream)?
     private var timer: Scheduled<Void>?
@@ -28,6 +30,7 @@ final class SideRequest {
         (self.route, self.choice, self.done) = (route, choice, done)
     }
 
+    /// Sends it to a choice of the balancer, within that replica's concurrency limit.
     /// - Parameter headWithin: if given, only the response's head is waited for, and for so long.
     func send(
         _ request: MessageHead, body: [ByteBuffer], port: String, headWithin: TimeAmount? = nil
@@ -35,18 +38,39 @@ final class SideRequest {
         let settings: Route = route.balancer.route
         let seconds: Int =
             settings.timeoutSeconds.flatMap { $0 > 0 ? $0 : nil } ?? Self.defaultTimeoutSeconds
-        timer = route.loop.assumeIsolated().scheduleTask(in: headWithin ?? .seconds(Int64(seconds)))
-        {
-            self.end()
-        }
         var copy: MessageHead = request
         copy.fields.append(HeaderField("x-keelson-shadow", "true"))
-        route.pool.open(choice, usesHTTP2: request.isGRPC || settings.http2Ports.contains(port)) {
+        func go() {
+            transmit(
+                copy, body: body, usesHTTP2: request.isGRPC || settings.http2Ports.contains(port),
+                within: headWithin ?? .seconds(Int64(seconds)), endsWithHead: headWithin != nil)
+        }
+        isChosen = true
+        permit = route.permit(for: choice) { isGranted in
+            if isGranted { go() } else { self.end() }
+        }
+        if permit == nil { go() }
+    }
+
+    /// Sends it to an address that the balancer has not chosen.
+    func call(_ request: MessageHead, body: [ByteBuffer], timeoutSeconds: Int) {
+        transmit(
+            request, body: body, usesHTTP2: false, within: .seconds(Int64(timeoutSeconds)),
+            endsWithHead: false)
+    }
+
+    private func transmit(
+        _ request: MessageHead, body: [ByteBuffer], usesHTTP2: Bool, within time: TimeAmount,
+        endsWithHead: Bool
+    ) {
+        start = .now()
+        timer = route.loop.assumeIsolated().scheduleTask(in: time) { self.end() }
+        route.pool.open(choice, usesHTTP2: usesHTTP2) {
             guard case .success(let stream) = $0 else { return self.end() }
             guard self.done != nil else { return stream.abort() }
             (self.stream, self.result.isConnected) = (stream, true)
-            stream.onEvent = { self.take($0, endsWithHead: headWithin != nil) }
-            stream.send(head: copy)
+            stream.onEvent = { self.take($0, endsWithHead: endsWithHead) }
+            stream.send(head: request)
             for piece in body { stream.send(body: piece) }
             stream.finish(trailers: [])
         }
@@ -76,7 +100,8 @@ final class SideRequest {
         (self.done, timer, stream) = (nil, nil, nil)
         if !keepsOutcome { result.outcome = .serverError }
         result.microseconds = Int((NIODeadline.now() - start).nanoseconds / 1_000)
-        route.release(choice)
+        permit?.release()
+        if isChosen { route.release(choice) }
         done(result)
     }
 }

@@ -15,6 +15,7 @@ final class TrialObserver: RouteObserver {
     private var judge: TrialJudge<FinishedRequest>?
     private var tracks: [String: Track] = [:]
     private var hasBegunChecks: Bool = false
+    private let webhook: RolloutWebhook = RolloutWebhook()
     private var told: (isHolding: Bool, verdict: String?) = (false, nil)
 
     init(_ route: LiveRoute) { self.route = route }
@@ -41,6 +42,13 @@ final class TrialObserver: RouteObserver {
         guard let route, let trial = judge?.trial else { return }
         judge?.tick(hasStable: route.balancer.load(of: trial.stable) != nil, isTimed: isTimed)
         proceed()
+        if trial.webhook == nil || route.balancer.route.callee == nil { judge?.note(nil) }
+        webhook.tick(route, trial.webhook, isTimed: isTimed) { answer in
+            guard self.judge?.trial.webhook == trial.webhook else { return }
+            self.judge?.note(answer)
+            self.proceed()
+            route.reportSoon()
+        }
         guard !trial.checks.isEmpty, !hasBegunChecks else { return }
         hasBegunChecks = true
         RolloutChecks(route: route, candidate: trial.candidate) { result in
@@ -129,7 +137,8 @@ final class TrialObserver: RouteObserver {
         guard let route, let expected = request.response, let body = request.body,
             let status = request.status, status != 101, !request.head.isOpaque,
             judge?.wantsShadow(route.balancer) == true,
-            let choice = route.balancer.choose(port: request.port, of: trial.candidate)
+            let choice = route.balancer.choose(
+                port: request.port, of: trial.candidate, avoiding: forbidden(to: request))
         else { return }
         SideRequest(route, to: choice) { result in
             guard self.judge?.trial.id == trial.id else { return }
@@ -144,14 +153,29 @@ final class TrialObserver: RouteObserver {
         }.send(request.head, body: body, port: request.port)
     }
 
+    /// A copy of a request goes only where its client's NetworkPolicies would let the request go.
+    private func forbidden(to request: FinishedRequest) -> [String] {
+        guard let route else { return [] }
+        return request.head.origin?.forbiddenReplicas(of: route.balancer.route, port: request.port)
+            ?? []
+    }
+
     /// Starts the replays that are due, and tells the route when the candidate is held or let go.
     private func proceed() {
         guard let route, let trial = judge?.trial else { return }
-        while judge?.isReplayDue == true, let port = judge?.nextRequest?.port,
-            let choice = route.balancer.choose(port: port, of: trial.stable),
-            let replay = judge?.nextReplay()
-        {
-            let request: FinishedRequest = replay.request
+        while judge?.isReplayDue == true, let request = judge?.nextRequest {
+            let (port, denied): (String, [String]) = (request.port, forbidden(to: request))
+            let stable: [Replica] = route.balancer.route.replicas.filter {
+                $0.revision == trial.stable
+            }
+            if !stable.isEmpty, stable.allSatisfy({ denied.contains($0.address) }) {
+                judge?.skipReplay()
+                continue
+            }
+            guard
+                let choice = route.balancer.choose(port: port, of: trial.stable, avoiding: denied),
+                let replay = judge?.nextReplay()
+            else { break }
             // Where the candidate was too slow, the stable revision must be twice as fast.
             let wasSlow: Bool = request.outcome == .abandoned || request.outcome == .overdue
             SideRequest(route, to: choice) { result in

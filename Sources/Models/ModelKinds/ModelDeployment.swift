@@ -85,6 +85,7 @@ extension Findings {
         range("spec.maxQueuedRequests", spec["maxQueuedRequests"], 1...10_000)
         range("spec.containerConcurrency", spec["containerConcurrency"], 0...1_000_000)
         modelRollout(spec)
+        modelGateway(spec)
         form("spec.model.version", model["version"], .labelValue)
         form("spec.runtime", spec["runtime"], .dns1123Subdomain)
         for name in ["replicas", "minReplicas", "maxReplicas", "timeoutSeconds"] {
@@ -116,7 +117,7 @@ extension ObjectSchema {
     static let modelDeploymentSpec = ObjectSchema(
         "dev.keelson.models.v1alpha1.ModelDeploymentSpec",
         "The model, runtime and replicas.",
-        [
+        modelGatewayFields + [
             Field(1, "model", .object(.modelDeploymentModel), "The model.", isRequired: true),
             Field(
                 2, "runtime", .text,
@@ -172,7 +173,7 @@ extension ObjectSchema {
                 "Set by `rollout restart`; a change makes a new revision."),
             Field(
                 21, "containerConcurrency", .int64,
-                "The most requests that a node sends to one replica at a time; others wait."),
+                "The most requests that one replica gets at a time; others wait in the gateway."),
         ])
 
     static let modelDeploymentModel = ObjectSchema(

@@ -21,6 +21,7 @@ extension ObjectSchema {
             Field(9, "latestReadyRevision", .text, "The revision that was promoted last."),
             Field(10, "latestCreatedRevision", .text, "The revision of the current spec."),
             Field(11, "rollout", .object(.modelRolloutStatus), "The rollout under way."),
+            Field(40, "apiKeys", .object(.modelAPIKeysStatus), "Present while requests need a key."),
             Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
             Field(13, "fallback", .object(.modelFallbackStatus), "The rollback revision."),
         ])

@@ -123,6 +123,7 @@ extension ObjectSchema {
             Field(
                 9, "sessionHeader", .text,
                 "Requests with the same value of this header go to the same revision."),
+            Field(10, "webhook", .object(.modelWebhook), "Is asked at the end of each step."),
         ])
 
     private static let stageFields: [Field] = [
@@ -154,6 +155,14 @@ extension ObjectSchema {
             Field(
                 3, "maxDisagreementPercent", .int32,
                 "Percent of shadowed responses that may differ. Not checked by default."
+            ).keepingZero,
+            Field(
+                4, "maxTimeToFirstTokenIncreasePercent", .int32,
+                "Percent above the stable revision's p95, of streams. Not checked by default."
+            ).keepingZero,
+            Field(
+                5, "maxTimePerTokenIncreasePercent", .int32,
+                "Percent above the stable revision's p95, of streams. Not checked by default."
             ).keepingZero,
         ])
 
@@ -194,5 +203,6 @@ extension ObjectSchema {
         [
             Field(1, "desiredReplicas", .int32, "The replicas that the load needs.").keepingZero,
             Field(2, "lastNeededTime", .time(isMicro: false), "When all of them were last needed."),
+            Field(3, "message", .text, "Why `scaleMetrics` are not followed."),
         ])
 }

@@ -7,6 +7,7 @@ package import ResourceModel
 /// the model's Service. Counts come back in one Lease for each deployment and node.
 package enum GatewayContract {
     package static let settingsAnnotation: String = "keelson.dev/gateway"
+    package static let keysAnnotation: String = "models.keelson.dev/api-keys"
     package static let reportAnnotation: String = "models.keelson.dev/report"
     package static let deploymentLabel: String = "models.keelson.dev/deployment"
 
@@ -24,6 +25,13 @@ package enum GatewayContract {
         route.timeoutSeconds = number(settings["timeoutSeconds"])
         route.queueLimit = number(settings["queueLimit"]) ?? 0
         route.queueSeconds = number(settings["queueSeconds"]) ?? 0
+        if let most = number(settings["backlog"]["replicas"]) {
+            route.backlog = Backlog.Settings(
+                replicas: most, requests: number(settings["backlog"]["requests"]) ?? 1)
+        }
+        for name in ["openAI", "scaleMetrics"] { route.policy[name] = settings[name] }
+        // Keys that cannot be read admit nobody.
+        route.policy["apiKeys"] = service.annotation(keysAnnotation).map { parsed($0) ?? [] }
         let shares: JSON? = parsed(service.annotation(EndpointSlicePlanner.trafficAnnotation))
         for member in shares.objectValue?.members ?? [] {
             route.shares[member.name] = number(member.value)
@@ -55,6 +63,8 @@ package enum GatewayContract {
         margins.errorPercent = number(json["maxErrorRateIncrease"]) ?? margins.errorPercent
         margins.latencyPercent = number(json["maxLatencyIncreasePercent"])
         margins.disagreementPercent = number(json["maxDisagreementPercent"])
+        margins.firstTokenPercent = number(json["maxTimeToFirstTokenIncreasePercent"])
+        margins.perTokenPercent = number(json["maxTimePerTokenIncreasePercent"])
         return margins
     }
 
@@ -103,6 +113,7 @@ package enum GatewayContract {
     {
         var total: RouteReport = RouteReport()
         var trials: TrialReport?
+        var usage: ModelUsage = ModelUsage()
         for lease in leases {
             guard var report = parsed(lease.annotation(reportAnnotation)).map(report) else {
                 continue
@@ -115,8 +126,9 @@ package enum GatewayContract {
                 (report.inFlight, report.queued) = (0, 0)
             }
             total.add(report)
+            usage.add(report.usage, since: Int(now.seconds - loadSeconds))
         }
-        total.trial = trials
+        (total.trial, total.usage) = (trials, usage)
         return total
     }
 
@@ -129,6 +141,7 @@ package enum GatewayContract {
             result["revisions"][name] = counts.json
         }
         result["trial"] = report.findings?.json
+        result["usage"] = report.measures?.json
         return result
     }
 
@@ -142,6 +155,7 @@ package enum GatewayContract {
             report.revisions[member.name] = RequestCounts(member.value)
         }
         report.findings = json["trial"].map(CodableJSON.init)
+        report.measures = json["usage"].map(CodableJSON.init)
         return report
     }
 

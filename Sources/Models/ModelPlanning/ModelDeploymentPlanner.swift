@@ -11,7 +11,7 @@ package struct ModelDeploymentPlanner: Planner {
     package static let name = "modeldeployment-controller"
     package static let reads: [GroupVersionKind] = [
         .modelDeployment, .model, .servingRuntime, .deployment, .service, .pod, .leaseResource,
-        .controllerRevision,
+        .controllerRevision, APIKeySecret.kind,
     ]
     /// On a ModelDeployment, with `status.rollout.id` as the value: end that rollout now.
     package static let promoteAnnotation: String = "models.keelson.dev/promote"
@@ -38,6 +38,9 @@ package struct ModelDeploymentPlanner: Planner {
                 $0.json.value(at: "spec.model.name").stringValue == name
             }.map(\.reference)
         case .servingRuntime: return deployments.inNamespace(object.namespace).map(\.reference)
+        case APIKeySecret.kind:
+            guard APIKeySecret(object) != nil else { return [] }
+            return deployments.inNamespace(object.namespace).map(\.reference)
         case .pod:
             guard let name = object.labels[ModelRevision.deploymentLabel].stringValue else {
                 return []

@@ -29,7 +29,7 @@ extension ModelRollout {
         }
         let left: Int64 = WallTime(fallback["endTime"])?.seconds(since: now) ?? 0
         let report: TrialReport? = load.trial?.id == id.stringValue ? load.trial : nil
-        var trouble: Trouble? = verdict(on: report)
+        var trouble: Trouble? = verdict(on: report) ?? tokenVerdict(on: name, against: previous)
         let ends: [Trouble?] = crashes(of: name, since: WallTime(fallback["startTime"]) ?? now)
         // While another replica is sound, a crash is no reason to make all requests wait.
         if left > 0, let first = ends.first, !ends.contains(where: { $0 == nil }) {

@@ -21,12 +21,13 @@ extension ModelRollout {
         for (name, share) in traffic.sorted(by: { $0.key < $1.key }) {
             shares[name] = JSON(count: share)
         }
-        let annotations: JSON = [
+        var annotations: JSON = [
             EndpointSlicePlanner.trafficAnnotation: .string(shares.encodedText),
             GatewayContract.settingsAnnotation: .string(gatewaySettings.encodedText),
         ]
         let wanted: [JSON] = (try? target.get())?.servicePorts ?? []
         guard let service else {
+            annotations[GatewayContract.keysAnnotation] = apiKeys?.annotation
             if !wanted.isEmpty { plan.append(.create(newService(annotations, ports: wanted))) }
             return
         }
@@ -61,18 +62,19 @@ extension ModelRollout {
         // Requests wait for a replica that is on its way, not for one that is known to fail.
         let isFailing: Bool =
             failure["reason"] != "Unschedulable" && !deployment.recreates && fallback == nil
-            && failure["modelRevisionName"].stringValue.map { traffic[$0] == 100 } == true
+            && failure["modelRevisionName"].stringValue.map { traffic[$0] == 100 || stable == nil }
+                == true
         if !scaling.isStopped, !isFailing {
             settings["queueLimit"] = deployment.json["spec"]["maxQueuedRequests"] ?? 1_000
             settings["queueSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
         }
-        guard let stable else { return settings }
+        addServingSettings(to: &settings)
         if let id = progress["id"], progress["percent"] != nil {
             settings["trial"] = [
-                "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable),
+                "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable ?? ""),
                 "shadows": .bool(progress["phase"] == "Shadowing"),
             ]
-        } else if let id = fallback["id"], let previous = fallback["revision"] {
+        } else if let stable, let id = fallback["id"], let previous = fallback["revision"] {
             settings["trial"] = ["id": id, "candidate": .string(stable), "stable": previous]
         } else {
             return settings
@@ -80,7 +82,10 @@ extension ModelRollout {
         let rollout: JSON? = deployment.json["spec"]["rollout"]
         settings["trial"]["analysis"] = rollout["analysis"]
         settings["trial"]["sessionHeader"] = rollout["sessionHeader"]
-        if progress["phase"] == "Checking" { settings["trial"]["checks"] = rollout["checks"] }
+        settings["trial"]["webhook"] = webhookSettings
+        if progress["phase"] == "Checking", !asksWebhook {
+            settings["trial"]["checks"] = rollout["checks"]
+        }
         // With Recreate the old revision cannot run beside the new one.
         if rollout["replay"] == false || deployment.recreates {
             settings["trial"]["replays"] = false

@@ -25,7 +25,7 @@ private struct RolloutStage {
             seconds: deployment.integer("spec.rollout.verifySeconds") ?? 30)
         guard !isPlain else { return [last] }
         var first: [RolloutStage] = rollout["shadow"].map { [held("Shadowing", $0)] } ?? []
-        if rollout["checks"].arrayValue?.isEmpty == false {
+        if rollout["checks"][0] != nil || (rollout["webhook"] != nil && !deployment.recreates) {
             first.insert(RolloutStage(phase: "Checking", percent: 0), at: 0)
         }
         if let percent = deployment.canaryPercent {
@@ -109,7 +109,7 @@ extension ModelRollout {
         progress[name].integerValue.map { Int($0) }
     }
 
-    private func isRequested(_ annotation: String) -> Bool {
+    func isRequested(_ annotation: String) -> Bool {
         progress["id"] != nil && deployment.annotation(annotation) == progress["id"].stringValue
     }
 
@@ -117,7 +117,7 @@ extension ModelRollout {
         revisions[name]?.replicas ?? 0 > 0 || pods(of: name).contains { !$0.isFinished }
     }
 
-    private var trialReport: TrialReport? {
+    var trialReport: TrialReport? {
         load.trial?.id == progress["id"].stringValue ? load.trial : nil
     }
 
@@ -143,7 +143,11 @@ extension ModelRollout {
     private mutating func advance(
         from stage: RolloutStage, _ index: Int, isLast: Bool, _ name: String
     ) {
-        guard stage.phase != "Paused" else { return }
+        // The webhook can fail a manual canary, but not promote it.
+        guard stage.phase != "Paused" else {
+            asksWebhook = hasWebhook
+            return
+        }
         // A gateway that was restarted counts from zero again.
         let start: Int = min(progressNumber("stepStartRequests") ?? 0, candidateRequests)
         progress["stepStartRequests"] = JSON(count: start)
@@ -151,7 +155,7 @@ extension ModelRollout {
         let left: Int64 = Int64(stage.seconds) - now.seconds(since: since)
         guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
         guard candidateRequests - start >= stage.requests, !isInDoubt,
-            stage.phase != "Checking" || trialReport?.checksPassed == true
+            stage.phase != "Checking" || havePassedChecks, webhookPasses(step: index)
         else { return }
         guard !isLast else {
             guard scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 else { return }
@@ -197,6 +201,7 @@ extension ModelRollout {
         }
         guard let start = WallTime(progress["startTime"]) else { return nil }
         return crashes(of: name, since: start).compactMap { $0 }.first ?? verdict(on: trialReport)
+            ?? tokenVerdict(on: name, against: stable)
     }
 
     func verdict(on report: TrialReport?) -> Trouble? {

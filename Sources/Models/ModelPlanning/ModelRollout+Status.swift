@@ -19,6 +19,7 @@ extension ModelRollout {
         status["rollout"] = progress
         status["fallback"] = fallback
         status["scaling"] = scaling.status
+        status["apiKeys"] = apiKeys?.status
         status["latestReadyRevision"] = stable.map(JSON.string)
         status["latestCreatedRevision"] =
             targetName.map(JSON.string) ?? deployment.json.value(at: "status.latestCreatedRevision")

@@ -50,6 +50,10 @@ struct ModelRollout {
     var progress: JSON?
     /// `status.fallback`.
     var fallback: JSON?
+    /// The present step waits only for the webhook.
+    var asksWebhook: Bool = false
+    /// Nil unless requests need a key.
+    var apiKeys: (annotation: JSON, status: JSON)?
 
     init(of deployment: ModelDeployment, in observed: Observed, at now: WallTime) {
         self.deployment = deployment
@@ -98,6 +102,7 @@ struct ModelRollout {
     }
 
     mutating func step() {
+        publishKeys()
         settleSupersededTrial()
         watchPromoted()
         switch target {
@@ -120,6 +125,8 @@ struct ModelRollout {
             }
             if let stable, stable != revision.name {
                 roll(from: stable, to: revision)
+            } else if stable == nil, hasChecks || hasWebhook, !scaling.isStopped {
+                serveOnceChecked(revision)
             } else {
                 serveAlone(revision)
             }
@@ -136,7 +143,7 @@ struct ModelRollout {
     private mutating func settleSupersededTrial() {
         guard progress["phase"] == "Verifying", let name = progress["revision"].stringValue,
             name != targetName, stable != targetName, revisions[name]?.available ?? 0 > 0,
-            objection(to: name) == nil,
+            objection(to: name) == nil, !hasWebhook,
             load.trial.map({ RolloutAnalysis.allowsNextStep($0, margins) }) != false
         else { return }
         promote(name)

@@ -28,12 +28,13 @@ struct ModelScaling {
         let current: Int = before["desiredReplicas"].integerValue.map { Int($0) } ?? fixed
         var needed: WallTime = WallTime(before["lastNeededTime"]) ?? now
         let delay: Int64 = Int64(deployment.integer("spec.scaleDownDelaySeconds") ?? 60)
-        let limit: Int? = deployment.integer("spec.containerConcurrency").flatMap {
-            $0 > 0 ? $0 : nil
-        }
-        let perReplica: Double = Double(
-            max(1, deployment.integer("spec.scaleTarget") ?? limit ?? 4))
-        var demand: Int = Int((max(load.inFlight, Double(load.queued)) / perReplica).rounded(.up))
+        let usage: ModelUsage =
+            deployment.json["spec"]["scaleMetrics"][0] == nil ? ModelUsage() : load.usage
+        // Requests that wait in a gateway are in no engine's queue yet.
+        let engine: Double? = usage.engineProblem == nil ? usage.engineLoad : nil
+        let work: Double =
+            engine.map { $0 + Double(load.queued) } ?? max(load.inFlight, Double(load.queued))
+        var demand: Int = Int((work / Double(Self.target(of: deployment))).rounded(.up))
         let idleLeft: Int64 = load.lastActive + delay - now.seconds
         if idleLeft > 0 { demand = max(1, demand) }
         demand = min(max(demand, least), most)
@@ -48,8 +49,19 @@ struct ModelScaling {
         }
         (replicas, isStopped) = (desired, false)
         status = ["desiredReplicas": JSON(count: desired), "lastNeededTime": needed.json]
+        status["message"] = usage.engineProblem.map {
+            .string("scaling by requests in flight, since a replica's \($0)")
+        }
         guard desired > least, !isLoading else { return }
         let left: Int64 = delay - now.seconds(since: needed)
         recheckSeconds = max(1, left > 0 ? left : idleLeft)
+    }
+
+    /// The load that one replica is meant to have.
+    static func target(of deployment: ModelDeployment) -> Int {
+        let limit: Int? = deployment.integer("spec.containerConcurrency").flatMap {
+            $0 > 0 ? $0 : nil
+        }
+        return max(1, deployment.integer("spec.scaleTarget") ?? limit ?? 4)
     }
 }

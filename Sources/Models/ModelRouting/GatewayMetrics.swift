@@ -37,6 +37,19 @@ package enum GatewayMetrics {
         func sample(_ name: String, _ labels: String, _ value: some CustomStringConvertible) {
             lines.append("keelson_model_\(name){\(labels)} \(value)")
         }
+        func histogram(_ name: String, _ help: String, _ series: [(String, RequestCounts)]) {
+            family(name, "histogram", help)
+            for (labels, counts) in series {
+                var sum: Int = 0
+                for (bound, count) in zip(RequestCounts.boundsMicroseconds, counts.buckets) {
+                    sum += count
+                    sample(name + "_bucket", labels + ",le=\"\(Double(bound) / 1e6)\"", sum)
+                }
+                sample(name + "_bucket", labels + ",le=\"+Inf\"", counts.requests)
+                sample(name + "_sum", labels, Double(counts.microseconds) / 1e6)
+                sample(name + "_count", labels, counts.requests)
+            }
+        }
         let models: [(labels: String, route: Route, report: RouteReport)] = routes.map {
             let labels: String =
                 "namespace=\(quoted($0.route.namespace)),deployment=\(quoted($0.route.deployment)),"
@@ -68,25 +81,42 @@ package enum GatewayMetrics {
         }
         family("traffic_percent", "gauge", "Configured share of requests.")
         for entry in revisions { sample("traffic_percent", entry.labels, entry.share) }
-        family("request_duration_seconds", "histogram", "Time until the response ended.")
-        for (labels, _, counts) in revisions {
-            var sum: Int = 0
-            for (bound, count) in zip(RequestCounts.boundsMicroseconds, counts.buckets) {
-                sum += count
-                sample(
-                    "request_duration_seconds_bucket", labels + ",le=\"\(Double(bound) / 1e6)\"",
-                    sum)
-            }
-            sample("request_duration_seconds_bucket", labels + ",le=\"+Inf\"", counts.requests)
-            sample("request_duration_seconds_sum", labels, Double(counts.microseconds) / 1e6)
-            sample("request_duration_seconds_count", labels, counts.requests)
-        }
+        histogram(
+            "request_duration_seconds", "Time until the response ended.",
+            revisions.map { ($0.labels, $0.counts) })
         family("requests_in_flight", "gauge", "Concurrent requests, averaged over a few seconds.")
         for entry in models { sample("requests_in_flight", entry.labels, entry.report.inFlight) }
         family("requests_queued", "gauge", "Requests that wait for a replica.")
         for entry in models { sample("requests_queued", entry.labels, entry.report.queued) }
         family("requests_refused_total", "counter", "Requests that no replica could take.")
         for entry in models { sample("requests_refused_total", entry.labels, entry.report.refused) }
+        var keys: [(labels: String, counts: ModelUsage.Counts)] = []
+        var streams: [(labels: String, usage: ModelUsage.Revision)] = []
+        for (labels, _, report) in models {
+            let usage: ModelUsage = report.usage
+            keys += usage.keys.sorted { $0.key < $1.key }.map {
+                (labels + ",key=\(quoted($0))", $1)
+            }
+            streams += usage.revisions.sorted { $0.key < $1.key }
+                .map { (labels + ",revision=\(quoted($0))", $1) }
+        }
+        family("key_requests_total", "counter", "Admitted requests by API key.")
+        for entry in keys { sample("key_requests_total", entry.labels, entry.counts.requests) }
+        family("key_requests_limited_total", "counter", "Requests refused for a key's limit.")
+        for entry in keys {
+            sample("key_requests_limited_total", entry.labels, entry.counts.limited)
+        }
+        family("tokens_total", "counter", "Tokens by API key.")
+        for (labels, counts) in keys {
+            sample("tokens_total", labels + ",type=\"prompt\"", counts.promptTokens)
+            sample("tokens_total", labels + ",type=\"completion\"", counts.completionTokens)
+        }
+        histogram(
+            "time_to_first_token_seconds", "Of streams, without the wait in the gateway's queue.",
+            streams.map { ($0.labels, $0.usage.firstToken) })
+        histogram(
+            "time_per_output_token_seconds", "Of each stream, the mean after its first token.",
+            streams.map { ($0.labels, $0.usage.perToken) })
         return lines.joined(separator: "\n") + "\n"
     }
 

@@ -8,6 +8,9 @@ package struct RolloutMargins: Equatable, Sendable {
     package var latencyPercent: Int?
     /// Percent of shadowed requests; nil only reports them.
     package var disagreementPercent: Int?
+    /// As `latencyPercent`, for streams of tokens. Only the controller judges these.
+    package var firstTokenPercent: Int?
+    package var perTokenPercent: Int?
 
     package init() {}
 }
@@ -40,21 +43,41 @@ package enum RolloutAnalysis {
             return "\(trial.disagreements) of \(trial.compared) shadowed responses differ from "
                 + "the stable revision's"
         }
-        let (candidate, stable): (RequestCounts, RequestCounts) = (trial.candidate, trial.stable)
-        guard let margin = margins.latencyPercent,
-            min(candidate.requests, stable.requests) >= samplesMin,
+        return slowness(
+            "latency", trial.candidate, trial.stable, margin: margins.latencyPercent,
+            slack: slackMilliseconds)
+    }
+
+    /// The same by the speed of a revision's streams.
+    package static func verdict(
+        on candidate: ModelUsage.Revision, against stable: ModelUsage.Revision,
+        _ margins: RolloutMargins
+    ) -> String? {
+        slowness(
+            "time to first token", candidate.firstToken, stable.firstToken,
+            margin: margins.firstTokenPercent, slack: slackMilliseconds)
+            ?? slowness(
+                "time per token", candidate.perToken, stable.perToken,
+                margin: margins.perTokenPercent, slack: slackMilliseconds / 5)
+    }
+
+    private static func slowness(
+        _ what: String, _ candidate: RequestCounts, _ stable: RequestCounts, margin: Int?,
+        slack: Double
+    ) -> String? {
+        guard let margin, min(candidate.requests, stable.requests) >= samplesMin,
             let usual = stable.milliseconds(atQuantile: 0.95),
             let seen = candidate.milliseconds(atQuantile: 0.95)
         else { return nil }
         // By definition a twentieth may be slower. Judging that fraction, not the percentile
         // itself, keeps a few slow requests during warm-up from deciding.
-        let limit: Double = usual * (1 + Double(margin) / 100) + slackMilliseconds
+        let limit: Double = usual * (1 + Double(margin) / 100) + slack
         let slow: Int = zip(RequestCounts.boundsMicroseconds, candidate.buckets.dropFirst())
             .reduce(0) { Double($1.0) >= limit * 1_000 ? $0 &+ $1.1 : $0 }
         guard slow >= errorsMin, bound(slow, of: candidate.requests, -deviations) > 0.05 else {
             return nil
         }
-        return "p95 latency is \(Int(seen)) ms (stable revision: \(Int(usual)) ms)"
+        return "p95 \(what) is \(Int(seen)) ms (stable revision: \(Int(usual)) ms)"
     }
 
     /// The rate over a whole trial would take long to notice a revision that breaks late.

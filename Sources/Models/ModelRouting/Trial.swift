@@ -13,6 +13,8 @@ package struct Trial: Equatable, Sendable {
     package var replays: Bool = true
     /// `spec.rollout.checks`, while they are due.
     package var checks: [JSON] = []
+    /// `spec.rollout.webhook` with the `body` to send, while it is to be asked.
+    package var webhook: JSON?
     /// Requests with the same value of this header go to the same revision.
     package var sessionHeader: String?
     package var margins: RolloutMargins = RolloutMargins()
@@ -36,6 +38,7 @@ package struct TrialReport: Equatable, Sendable {
     /// The gateway holds requests until the stable revision has answered its replays.
     package var needsStable: Bool = false
     package var checksPassed: Bool = false
+    package var webhook: WebhookAnswer?
     private var byKind: [Evidence]?
 
     /// By `RequestKind`. A gateway of an earlier release reports only `candidate` and `stable`.
@@ -111,6 +114,7 @@ extension Route {
                     "checks": .array(trial.checks),
                 ]
                 json["sessionHeader"] = trial.sessionHeader.map(JSON.string)
+                json["webhook"] = trial.webhook
                 return json
             }
         }
@@ -129,7 +133,7 @@ extension Trial {
 
     package mutating func read(optionsOf json: JSON) {
         (shadows, replays) = (json["shadows"] == true, json["replays"] != false)
-        checks = json["checks"].arrayValue ?? []
+        (checks, webhook) = (json["checks"].arrayValue ?? [], json["webhook"])
         sessionHeader = json["sessionHeader"].stringValue?.lowercased()
     }
 }
@@ -148,6 +152,7 @@ extension TrialReport {
         (compared, disagreements) = (json["compared"].count, json["disagreements"].count)
         verdict = json["verdict"].stringValue
         (needsStable, checksPassed) = (json["needsStable"] == true, json["checksPassed"] == true)
+        webhook = WebhookAnswer(json["webhook"])
         byKind = json["evidence"].map { all in
             RequestKind.allCases.map { Evidence(all[$0.rawValue]) }
         }
@@ -160,6 +165,7 @@ extension TrialReport {
         ]
         json["verdict"] = verdict.map(JSON.string)
         json["evidence"] = byKind.map { .array($0.map(\.json)) }
+        json["webhook"] = webhook?.json
         if needsStable { json["needsStable"] = true }
         if checksPassed { json["checksPassed"] = true }
         return json
@@ -170,6 +176,12 @@ extension TrialReport {
         byKind = zip(evidence, other.evidence).map(+)
         needsStable = needsStable || other.needsStable
         checksPassed = checksPassed || other.checksPassed
+        // The webhook's pod may have moved, and left an earlier answer on a lost node.
+        if let answer = other.webhook,
+            (answer.step, answer.verdict == .pass ? 1 : 0) > (webhook?.step ?? -1, 0)
+        {
+            webhook = answer
+        }
         candidate.add(other.candidate)
         stable.add(other.stable)
         compared &+= other.compared

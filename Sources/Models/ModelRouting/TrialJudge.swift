@@ -199,6 +199,20 @@ package struct TrialJudge<Request> {
         (counts.checksPassed, counts.verdict) = (failure == nil, verdict ?? failure)
     }
 
+    /// - Parameter answer: nil once this gateway does not ask.
+    package mutating func note(_ answer: WebhookAnswer?) {
+        counts.webhook = answer
+        guard let answer, answer.verdict == .fail else { return }
+        counts.verdict = verdict ?? answer.describing("failed step \(answer.step)")
+    }
+
+    /// Gives up the next replay, whose client may not reach the stable revision.
+    package mutating func skipReplay() {
+        guard !waiting.isEmpty else { return }
+        let replay: Replay = waiting.removeFirst()
+        settle(replay.kind, replay.streak, stableFailed: replay.isControl ? false : nil)
+    }
+
     /// Whether `nextReplay` has one.
     package var isReplayDue: Bool {
         !waiting.isEmpty && verdict == nil && budget > 0

@@ -14,7 +14,10 @@ package final class Exchange {
     /// How often a request goes back to the queue because every replica refused its connection.
     private static let roundsMax: Int = 10
 
+    let arrival: NIODeadline
     private let route: LiveRoute
+    private let filter: (any ExchangeFilter)?
+    private var permit: Permit?
     private let port: String
     private var request: MessageHead
     private var client: (any MessageStream)?
@@ -33,7 +36,7 @@ package final class Exchange {
     private var rounds: Int = 0
     private var overdue: Scheduled<Void>?
     private var isQueued: Bool = false
-    private var start: NIODeadline = .now()
+    private var start: NIODeadline
     private var queueDeadline: NIODeadline?
     private var timer: Scheduled<Void>?
     /// The response's body, while it is wanted for a comparison.
@@ -45,8 +48,11 @@ package final class Exchange {
     /// - Parameter body: the whole body, if it was read already.
     package init(
         _ request: MessageHead, from client: any MessageStream, to route: LiveRoute, port: String,
-        body: ByteBuffer? = nil
+        body: ByteBuffer? = nil, filter: (any ExchangeFilter)? = nil
     ) {
+        arrival = .now()
+        start = arrival
+        self.filter = filter
         self.request = request
         self.client = client
         self.route = route
@@ -71,22 +77,39 @@ package final class Exchange {
 
     /// - Returns: false if there is none.
     func takeReplica() -> Bool {
-        let steering: RouteBalancer.Steering =
+        var steering: RouteBalancer.Steering =
             route.observer?.steering(for: request) ?? RouteBalancer.Steering()
+        if let filter { steering.ranking = filter.rank(route.balancer.route.replicas) }
         let denied: [String] =
             request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
         guard let next = route.balancer.choose(port: port, avoiding: avoided + denied, steering)
         else {
-            // With a concurrency limit, a replica that it may reach can be busy.
+            // A replica that it may reach can be busy.
+            let settings: Route = route.balancer.route
             let mayWait: Bool =
-                route.balancer.route.concurrencyLimit != nil
-                && denied.count < route.balancer.route.replicas.count
+                (settings.concurrencyLimit ?? route.balancer.backlog.limit(of: settings)) != nil
+                && denied.count < settings.replicas.count
             guard !denied.isEmpty, avoided.isEmpty, !mayWait else { return false }
             fail(403, RequestOrigin.refusal)
             return true
         }
         if isQueued { route.dequeue(self) }
         (choice, isQueued) = (next, false)
+        guard counts, let limit = route.balancer.route.concurrencyLimit else {
+            connect(to: next)
+            return true
+        }
+        route.acquire(next.address, limit: limit) { permit in
+            guard self.client != nil else { return permit?.release() ?? () }
+            self.permit = permit
+            guard permit == nil else { return self.connect(to: next) }
+            self.releaseReplica()
+            self.dispatch()
+        }
+        return true
+    }
+
+    private func connect(to next: RouteBalancer.Choice) {
         attempts += 1
         if attempts == 1 { startClock() }
         let usesHTTP2: Bool =
@@ -102,7 +125,6 @@ package final class Exchange {
                 self.retry(avoiding: true, or: "cannot connect to the backend")
             }
         }
-        return true
     }
 
     private func wait() {
@@ -142,6 +164,7 @@ package final class Exchange {
     private func attach(_ stream: any MessageStream) {
         guard let client else { return stream.abort() }
         upstream = stream
+        if let choice { filter?.sent(to: choice) }
         stream.onEvent = { self.fromReplica($0) }
         if overdue == nil, counts, let choice,
             let patience = route.observer?.patience(for: request, at: choice.revision)
@@ -185,6 +208,8 @@ package final class Exchange {
     private func releaseReplica() {
         upstream?.onEvent = nil
         upstream = nil
+        permit?.release()
+        permit = nil
         guard let released = choice else { return }
         choice = nil
         route.release(released)
@@ -230,16 +255,18 @@ package final class Exchange {
             if let choice, let field = route.revisionFields[choice.revision] {
                 head.fields.append(field)
             }
+            filter?.edit(response: &head)
             client.send(head: head)
         case .body(let piece):
             if request.isOpaque { (status, outcome) = (200, .success) }
             response?.append(contentsOf: piece.readableBytesView)
             if response?.count ?? 0 > Self.keptBytesMax { response = nil }
-            client.send(body: piece)
+            client.send(body: filter?.pass(piece) ?? piece)
             if !client.isWritable { upstream?.setReading(false) }
         case .end(let trailers):
             outcome.take(trailers: trailers)
             if requestTrailers == nil { upstream?.abort() }
+            if let filter { client.send(body: filter.pass(nil)) }
             client.finish(trailers: trailers)
             end(records: true)
         case .writable: client.setReading(true)
@@ -261,7 +288,9 @@ package final class Exchange {
         guard let client else { return }
         upstream?.abort()
         let text: String = "\(route.balancer.route.name): \(message)"
-        if status == nil {
+        if status == nil, let filter {
+            filter.refuse(on: client, status: code, text)
+        } else if status == nil {
             client.refuse(request, status: code, text)
         } else if request.isGRPC {
             client.finish(trailers: grpcStatus(code, text))
@@ -283,7 +312,9 @@ package final class Exchange {
         if isQueued { route.dequeue(self) }
         let now: NIODeadline = .now()
         if counts { route.changeActive(by: -1, at: now) }
-        if records, counts { report(outcome, at: now) }
+        filter?.end()
+        // A request that still waits for its permit says nothing about the replica.
+        if records, counts, attempts > 0 { report(outcome, at: now) }
         releaseReplica()
     }
 

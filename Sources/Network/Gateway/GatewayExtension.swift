@@ -4,6 +4,7 @@ package import NIOCore
 /// What a subject above the gateway adds to the routes that have a policy.
 package protocol GatewayExtension {
     func observer(of route: LiveRoute) -> any RouteObserver
+    func handler(of route: LiveRoute) -> any RouteHandler
     /// Responds to a request that is for the gateway itself, such as for its metrics.
     /// - Returns: false if the request is to be routed.
     func intercept(_ request: MessageHead, on client: any MessageStream, at route: LiveRoute)
@@ -14,6 +15,32 @@ package protocol GatewayExtension {
     /// - Parameter routes: gives those of the namespace that have a policy, sorted by name.
     func serve(
         _ request: MessageHead, on client: any MessageStream, routes: @escaping () -> [LiveRoute])
+}
+
+/// Admits the requests of one route, from whichever listener.
+package protocol RouteHandler: AnyObject {
+    /// Called after the route has changed.
+    func update(_ route: Route)
+    /// Called every second.
+    func tick()
+    /// Responds, or begins an `Exchange`.
+    func serve(_ request: MessageHead, on client: any MessageStream, port: String)
+    var measures: CodableJSON? { get }
+}
+
+/// Takes part in one exchange.
+package protocol ExchangeFilter: AnyObject {
+    /// See `RouteBalancer.Steering.ranking`.
+    func rank(_ replicas: [Replica]) -> [String]
+    /// Called again after a retry.
+    func sent(to choice: RouteBalancer.Choice)
+    func edit(response: inout MessageHead)
+    /// What the client gets for a piece of the response; nil is its end.
+    func pass(_ piece: ByteBuffer?) -> ByteBuffer
+    /// Responds with an error of the gateway's own.
+    func refuse(on client: any MessageStream, status: Int, _ message: String)
+    /// Called once, however the exchange has ended.
+    func end()
 }
 
 /// Sees the requests of one route, and steers its balancer.

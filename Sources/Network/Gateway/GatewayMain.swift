@@ -13,8 +13,10 @@ internal import ResourceModel
 /// SAFETY: `@unchecked Sendable` because after `init` it is used only on its event loop. Paths
 /// passed to the C library outlive the calls.
 package final class GatewayMain: @unchecked Sendable {
-    /// How long a retiring gateway keeps listening, so that its successor can bind first.
-    private static let handOverTime: TimeAmount = .seconds(5)
+    /// How long a retiring gateway waits for a successor to take its listeners.
+    private static let handOverTime: TimeAmount = .seconds(10)
+    /// Time for connections that were just accepted, or are kept alive, to send their last request.
+    private static let lingerTime: TimeAmount = .seconds(3)
     private static let drainTime: TimeAmount = .minutes(10)
 
     private let loop: any EventLoop
@@ -28,12 +30,13 @@ package final class GatewayMain: @unchecked Sendable {
     private var lastStatus: GatewayStatus?
     private var isReportDue: Bool = false
     private var isRetiring: Bool = false
-    private var exitDeadline: NIODeadline?
+    private var handover: (any Channel)?
+    private var drainStart: NIODeadline?
     private var termination: (any DispatchSourceSignal)?
 
     /// Runs the gateway if the program's arguments ask for one; then it does not return.
     package static func runIfAsked(
-        _ arguments: [String], with added: any GatewayExtension & Sendable
+        _ arguments: [String], with extend: @escaping @Sendable (Peers) -> any GatewayExtension
     ) {
         guard arguments.count == 3, arguments[1] == ReleasedNames.gatewayVerb else { return }
         _ = signal(SIGPIPE, SIG_IGN)
@@ -55,21 +58,22 @@ package final class GatewayMain: @unchecked Sendable {
         _ = ftruncate(lock, 0)
         _ = unsafe pwrite(lock, pid, pid.utf8.count, 0)
         MultiThreadedEventLoopGroup.withCurrentThreadAsEventLoop { loop in
-            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock, added)
+            let gateway: GatewayMain = GatewayMain(loop: loop, lock: lock, extend)
             loop.execute { gateway.start() }
         }
         exit(0)
     }
 
-    private init(loop: any EventLoop, lock: Int32, _ added: any GatewayExtension) {
+    private init(loop: any EventLoop, lock: Int32, _ extend: (Peers) -> any GatewayExtension) {
         self.loop = loop
         self.lock = lock
-        server = GatewayServer(loop: loop, added: added)
+        server = GatewayServer(loop: loop, extend: extend)
     }
 
     private func start() {
         server.onUrgentReport = { self.reportSoon() }
         drainOnSIGTERM()
+        server.inherited = ListenerHandover.receive()
         // Without a readable file there is nothing to serve until the agent sends the routes.
         if let stored = GatewayControl.storedConfiguration(in: ".") { server.apply(stored) }
         ServerBootstrap(group: loop)
@@ -113,12 +117,36 @@ package final class GatewayMain: @unchecked Sendable {
         isRetiring = true
         control?.close(promise: nil)
         disk.sync {}
-        _ = lockf(lock, F_ULOCK, 0)
-        agent?.close(promise: nil)
-        loop.scheduleTask(in: delay) {
-            self.server.drain()
-            self.exitDeadline = .now() + Self.drainTime
+        ServerBootstrap(group: loop)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { self.handOver(to: channel) }
+            }
+            .bind(
+                unixDomainSocketPath: ListenerHandover.socketName, cleanupExistingSocketFile: true
+            )
+            .whenComplete { result in
+                // Without the socket, a successor binds its own listeners.
+                self.handover = try? result.get()
+                _ = lockf(self.lock, F_ULOCK, 0)
+                self.agent?.close(promise: nil)
+                self.loop.scheduleTask(in: delay) { self.drain(hasSuccessor: false) }
+            }
+    }
+
+    private func handOver(to successor: any Channel) {
+        if drainStart == nil, let socket = successor.descriptor,
+            ListenerHandover.send(server.listeningSockets, over: socket)
+        {
+            drain(hasSuccessor: true)
         }
+        loop.execute { successor.close(promise: nil) }
+    }
+
+    private func drain(hasSuccessor: Bool) {
+        guard drainStart == nil else { return }
+        drainStart = .now()
+        handover?.close(promise: nil)
+        server.drain(hasSuccessor: hasSuccessor)
     }
 
     /// An agent that is connected starts a successor, which must listen first.
@@ -148,7 +176,10 @@ package final class GatewayMain: @unchecked Sendable {
         var status: stat = stat()
         // The data directory was removed: nothing will ever stop this process otherwise.
         if unsafe fstat(lock, &status) == 0, status.st_nlink == 0 { exit(0) }
-        if let exitDeadline, server.isIdle || .now() > exitDeadline { exit(0) }
+        if let drainStart, .now() > drainStart + (server.isIdle ? Self.lingerTime : Self.drainTime)
+        {
+            exit(0)
+        }
         if server.configuration.listeners.isEmpty, agent?.isActive != true, server.isIdle,
             lastStatus != nil
         {

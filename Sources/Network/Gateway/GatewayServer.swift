@@ -21,11 +21,14 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     var onUrgentReport: () -> Void = {}
+    /// The listening sockets of a predecessor, by place, until the next configuration is applied.
+    var inherited: [String: Int32] = [:]
     private(set) var configuration: GatewayConfiguration = GatewayConfiguration()
 
     private let loop: any EventLoop
     private let connections: ConnectionSet
     private let pool: ReplicaPool
+    private let peers: Peers
     private let added: any GatewayExtension
     private var routes: [String: LiveRoute] = [:]
     /// Routes that were removed while they had requests.
@@ -37,18 +40,20 @@ final class GatewayServer: @unchecked Sendable {
     private var ingress: IngressMatcher?
     private var isDraining: Bool = false
 
-    init(loop: any EventLoop, added: any GatewayExtension) {
-        self.added = added
+    init(loop: any EventLoop, extend: (Peers) -> any GatewayExtension) {
         self.loop = loop
         connections = ConnectionSet(loop: loop)
         pool = ReplicaPool(connections)
+        peers = Peers(pool: pool, loop: loop)
+        added = extend(peers)
         pool.onUnreachable = { [unowned self] address in
             for live in routes.values where live.balancer.inFlight[address] != nil {
                 live.balancer.noteUnreachable(address)
             }
         }
-        connections.sourceAddress = { [clients] in
-            clients.policy?.isPod($0) == true ? clients.policy?.source : nil
+        connections.sourceAddress = { [clients, unowned peers] in
+            if peers.isGateway($0) { return peers.network?.address }
+            return clients.policy?.isPod($0) == true ? clients.policy?.source : nil
         }
     }
 
@@ -57,6 +62,7 @@ final class GatewayServer: @unchecked Sendable {
         if new.ingress != configuration.ingress { ingress = new.ingress.map(IngressMatcher.init) }
         configuration = new
         clients.policy = new.clients
+        peers.network = new.peers
         for (key, live) in routes where new.routes[key] == nil {
             var empty: Route = Route()
             empty.name = live.balancer.route.name
@@ -67,14 +73,17 @@ final class GatewayServer: @unchecked Sendable {
         for (key, route) in new.routes {
             let live: LiveRoute =
                 routes[key]
-                ?? LiveRoute(pool: pool, loop: loop) { [unowned self] in onUrgentReport() }
+                ?? LiveRoute(pool: pool, peers: peers) { [unowned self] in onUrgentReport() }
             routes[key] = live
             if live.observer == nil, route.policy != .emptyObject {
                 live.observer = added.observer(of: live)
+                live.handler = added.handler(of: live)
             }
             live.update(route)
         }
-        listen(on: new.listeners)
+        listen(on: new.listeners + (peers.listener.map { [$0] } ?? []))
+        for descriptor in inherited.values { close(descriptor) }
+        inherited = [:]
     }
 
     /// Called every second.
@@ -82,7 +91,9 @@ final class GatewayServer: @unchecked Sendable {
         let now: NIODeadline = .now()
         for live in routes.values { live.tick(at: now) }
         for connection in Array(connections.all.values) { connection.sweep(at: now) }
-        pool.sweep(keeping: addressesInUse)
+        let callees: [String] = routes.values.compactMap(\.balancer.route.callee?.address)
+        pool.sweep(keeping: addressesInUse.union(peers.addresses + callees))
+        peers.tick()
         clients.sweep(at: now)
         budget.sweep(at: now)
         leaving.removeAll { $0.balancer.inFlight.isEmpty }
@@ -90,11 +101,14 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     /// Stops accepting; requests under way go on.
-    func drain() {
+    func drain(hasSuccessor: Bool) {
         isDraining = true
-        listen(on: [])
+        for port in ports.values { port.channel?.close(promise: nil) }
         for connection in Array(connections.all.values) { connection.drain() }
+        if hasSuccessor { peers.handOver() }
     }
+
+    var listeningSockets: [Int32] { ports.values.compactMap(\.channel?.descriptor) }
 
     var isIdle: Bool {
         (routes.values + leaving).allSatisfy { $0.active == 0 && $0.balancer.inFlight.isEmpty }
@@ -136,14 +150,14 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     private func bind(_ place: String) {
-        guard let port = ports[place], port.channel == nil, !port.isBinding,
+        guard let port = ports[place], port.channel == nil, !port.isBinding, !isDraining,
             let address = try? SocketAddress(
                 ipAddress: port.listener.address, port: port.listener.port)
         else { return }
         ports[place]?.isBinding = true
-        // SO_REUSEPORT lets a newer gateway listen before this one stops. IP_FREEBIND allows an
-        // address that the pod network has yet to create.
-        ServerBootstrap(group: loop)
+        // SO_REUSEPORT lets it listen beside a gateway of a release that hands no sockets over.
+        // IP_FREEBIND allows an address that the pod network has yet to create.
+        let bootstrap: ServerBootstrap = ServerBootstrap(group: loop)
             .serverChannelOption(.backlog, value: 4_096)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelOption(.socketOption(.init(rawValue: SO_REUSEPORT)), value: 1)
@@ -157,11 +171,13 @@ final class GatewayServer: @unchecked Sendable {
                 )
                 .flatMapThrowing { try self.accept(channel, at: place) }
             }
-            .bind(to: address).whenComplete { result in
+        (inherited.removeValue(forKey: place).map { bootstrap.withBoundSocket($0) }
+            ?? bootstrap.bind(to: address))
+            .whenComplete { result in
                 self.ports[place]?.isBinding = false
                 switch result {
                 case .success(let channel):
-                    guard self.ports[place] != nil, self.ports[place]?.channel == nil else {
+                    guard let port = self.ports[place], port.channel == nil, !self.isDraining else {
                         return channel.close(promise: nil)
                     }
                     self.ports[place]?.channel = channel
@@ -176,6 +192,12 @@ final class GatewayServer: @unchecked Sendable {
             connections.all.count < Self.connectionsMax
         else { return channel.close(promise: nil) }
         let peer: String = channel.remoteAddress?.ipAddress ?? ""
+        guard place != peers.listener?.place else {
+            guard peers.isGateway(peer) else { return channel.close(promise: nil) }
+            ReplicaPool.probeOften(channel, losesUnacknowledged: true)
+            return try channel.pipeline.syncOperations.addHandler(
+                HTTP2Link(in: connections) { self.peers.serve($1, on: $0) })
+        }
         let usesTLS: Bool = target == .ingress(usesTLS: true)
         let http: FirstBytes = FirstBytes { bytes, pipeline in
             guard var wire = FirstBytes.wire(of: bytes) else { return false }
@@ -291,6 +313,7 @@ final class GatewayServer: @unchecked Sendable {
             }
             guard origin.mayUse(live.balancer.route, port: port) else { throw denial }
             if origin.ingressPort == nil, added.intercept(request, on: client, at: live) { return }
+            if let handler = live.handler { return handler.serve(request, on: client, port: port) }
             Exchange(request, from: client, to: live, port: port).begin()
         case .namespace(let namespace):
             let usable: () -> [LiveRoute] = {

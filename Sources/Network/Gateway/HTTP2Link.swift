@@ -67,7 +67,9 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection, HTTP2SessionDel
 
     private func deliver() {
         let batch: [(stream: HTTP2Stream, event: StreamEvent)] = events
+        guard !batch.isEmpty else { return }
         events = []
+        events.reserveCapacity(min(batch.count, 64))
         for (stream, event) in batch {
             if case .head(let head) = event, let accept {
                 accept(stream, head)
@@ -158,9 +160,13 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection, HTTP2SessionDel
     func received(_ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>)
         -> Bool
     {
-        let field: HeaderField = unsafe HeaderField(
-            name: String(decoding: name, as: UTF8.self), value: ByteBuffer(bytes: value))
-        return streams[id]?.take(field) ?? true
+        guard let stream = streams[id] else { return true }
+        let text: String = unsafe String(decoding: name, as: UTF8.self)
+        // Short strings need no allocation, and buffers need two.
+        guard text.utf8.first != UInt8(ascii: ":") || text == ":authority" else {
+            return unsafe stream.take(pseudo: text, String(decoding: value, as: UTF8.self))
+        }
+        return unsafe stream.take(HeaderField(name: text, value: ByteBuffer(bytes: value)))
     }
 
     func received(_ id: Int32, _ bytes: UnsafeRawBufferPointer) {

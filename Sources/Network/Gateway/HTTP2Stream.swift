@@ -84,15 +84,33 @@ final class HTTP2Stream: MessageStream {
     }
 
     /// - Returns: false if the header block is too large.
+    func take(pseudo name: String, _ text: String) -> Bool {
+        incomingBytes += name.utf8.count + text.utf8.count + 32
+        switch name {
+        case ":method": incoming.method = text
+        case ":path": incoming.target = text
+        case ":status": incoming.status = Int(text) ?? 502
+        default: break
+        }
+        return incomingBytes <= HTTP1Parser.headBytesMax
+    }
+
+    /// The same for `:authority` and ordinary headers.
     func take(_ field: HeaderField) -> Bool {
         incomingBytes += field.name.utf8.count + field.value.readableBytes + 32
+        if incoming.fields.isEmpty { incoming.fields.reserveCapacity(8) }
         switch field.name {
-        case ":method": incoming.method = field.text
-        case ":path": incoming.target = field.text
-        case ":status": incoming.status = Int(field.text) ?? 502
         case ":authority": incoming.fields.append(HeaderField(name: "host", value: field.value))
         case "host" where incoming.hasHost: break
-        case ":scheme", ":protocol", "te", "expect": break
+        case "content-type":
+            let type: ByteBufferView = field.value.readableBytesView
+            if !incoming.fields.contains(where: { $0.name == "content-type" }) {
+                incoming.isGRPC =
+                    type.starts(with: "application/grpc".utf8)
+                    && !type.starts(with: "application/grpc-web".utf8)
+            }
+            incoming.fields.append(field)
+        case "te", "expect": break
         case "cookie":
             // RFC 9113 §8.2.3: an HTTP/1.1 server expects them in one header.
             guard let first = incoming.fields.firstIndex(where: { $0.name == "cookie" }) else {

@@ -6,13 +6,16 @@ package final class LiveRoute {
     package var balancer: RouteBalancer = RouteBalancer()
     var refused: Int = 0
     package internal(set) var observer: (any RouteObserver)?
+    package internal(set) var handler: (any RouteHandler)?
     /// What is added to the responses of each revision.
     package var revisionFields: [String: HeaderField] = [:]
     package let pool: ReplicaPool
+    package let peers: Peers
     package let loop: any EventLoop
     /// Has the gateway report now instead of at its next tick.
     package let reportSoon: () -> Void
 
+    var permits: IdlePermits = IdlePermits()
     private(set) var active: Int = 0
     private var queue: ArraySlice<Exchange> = []
     private var isResumeDue: Bool = false
@@ -24,9 +27,10 @@ package final class LiveRoute {
     private var wasActive: Bool = false
     private var lastActive: Int64 = 0
 
-    init(pool: ReplicaPool, loop: any EventLoop, reportSoon: @escaping () -> Void) {
+    init(pool: ReplicaPool, peers: Peers, reportSoon: @escaping () -> Void) {
         self.pool = pool
-        self.loop = loop
+        self.peers = peers
+        loop = peers.loop
         self.reportSoon = reportSoon
     }
 
@@ -34,28 +38,38 @@ package final class LiveRoute {
         guard route != balancer.route else { return }
         balancer.update(route, others: observer?.update(route) ?? [])
         observer?.tick(isTimed: false)
+        handler?.update(route)
         dispatchAll()
     }
 
     private func dispatchAll() {
+        renewPermits()
+        noteBacklog()
         let waiting: ArraySlice<Exchange> = queue
         queue = []
         for exchange in waiting { exchange.dispatch() }
+        noteBacklog()
+    }
+
+    private func noteBacklog() {
+        balancer.backlog.note(isWaiting: !queue.isEmpty, ready: balancer.route.replicas.count)
     }
 
     /// Ends a choice of the balancer.
     package func release(_ choice: RouteBalancer.Choice) {
         if balancer.release(choice) { reportSoon() }
-        if balancer.route.concurrencyLimit != nil { resume() }
+        if !queue.isEmpty { resume() }
     }
 
     /// Offers replicas to the requests that wait, in their order.
     package func resume() {
-        guard !queue.isEmpty, !isResumeDue else { return }
+        guard !queue.isEmpty || !permits.spare.isEmpty, !isResumeDue else { return }
         isResumeDue = true
         loop.assumeIsolated().execute {
             self.isResumeDue = false
             while self.queue.first?.takeReplica() == true {}
+            self.releaseSparePermits()
+            self.noteBacklog()
         }
     }
 
@@ -64,8 +78,12 @@ package final class LiveRoute {
 
     /// - Returns: false if the queue is full.
     func enqueue(_ exchange: Exchange) -> Bool {
-        guard queue.count < balancer.route.queueLimit else { return false }
-        queue.append(exchange)
+        let isLast: Bool = queue.last.map { $0.arrival <= exchange.arrival } ?? true
+        guard queue.count < balancer.route.queueLimit || !isLast else { return false }
+        // One that comes back from a busy replica keeps its place.
+        let place: Int? = isLast ? nil : queue.firstIndex { $0.arrival > exchange.arrival }
+        queue.insert(exchange, at: place ?? queue.endIndex)
+        if balancer.route.replicas.isEmpty { noteBacklog() }
         // A line in front of busy replicas comes and goes all the time.
         if queue.count == 1, balancer.inFlight.isEmpty { reportSoon() }
         return true
@@ -86,6 +104,7 @@ package final class LiveRoute {
     func tick(at now: NIODeadline) {
         balancer.tick()
         observer?.tick(isTimed: true)
+        handler?.tick()
         dispatchAll()
         changeActive(by: 0, at: now)
         average = (average + area / Double(max(1, (now - lastTick).nanoseconds))) / 2
@@ -102,6 +121,7 @@ package final class LiveRoute {
         report.refused = refused
         report.lastActive = lastActive
         report.findings = observer?.findings
+        report.measures = handler?.measures
         return report
     }
 }

@@ -44,8 +44,6 @@ package struct MessageHead {
 
     var allFields: [HeaderField] { lines.map { $0.fields + fields } ?? fields }
 
-    package subscript(name: String) -> String? { allFields.first { $0.name == name }?.text }
-
     var hasHost: Bool { lines?.hasHost == true || fields.contains { $0.name == "host" } }
 
     var hasDate: Bool { lines?.hasDate == true || fields.contains { $0.name == "date" } }
@@ -59,10 +57,7 @@ package struct MessageHead {
 
     package var path: Substring { Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") }) }
 
-    package var isGRPC: Bool {
-        guard isHTTP2, let type = self["content-type"] else { return false }
-        return type.hasPrefix("application/grpc") && !type.hasPrefix("application/grpc-web")
-    }
+    package internal(set) var isGRPC: Bool = false
 }
 
 extension MessageHead {
@@ -117,7 +112,7 @@ extension MessageStream {
     }
 
     /// An error of the gateway's own, in the form that the request's client understands.
-    func refuse(_ request: MessageHead, status: Int, _ message: String) {
+    package func refuse(_ request: MessageHead, status: Int, _ message: String) {
         onEvent = nil
         guard !request.isOpaque else { return abort() }
         guard request.isGRPC else {
@@ -135,7 +130,7 @@ extension MessageStream {
 
 /// The gateway's own errors as gRPC's; UNAVAILABLE for those that may pass.
 func grpcStatus(_ status: Int, _ message: String) -> [HeaderField] {
-    let codes: [Int: String] = [400: "13", 403: "7", 404: "12", 504: "4"]
+    let codes: [Int: String] = [400: "13", 401: "16", 403: "7", 404: "12", 429: "8", 504: "4"]
     return [
         HeaderField("grpc-status", codes[status] ?? "14"), HeaderField("grpc-message", message),
     ]

@@ -11,9 +11,34 @@ struct HeaderLines {
     var hasDate: Bool = false
 
     var fields: [HeaderField] {
-        bytes.readableBytesView.split { $0 == 0x0D || $0 == 0x0A }
-            .compactMap { try? HTTP1Parser.field(ByteBuffer($0)) }
-            .filter { $0.name != "connection" }
+        // SAFETY: the pointer is used within the closure. Each line is a name of letters, digits and
+        // hyphens, a colon, a space, a value and CRLF.
+        unsafe bytes.withUnsafeReadableBytes { all in
+            var (fields, start): ([HeaderField], Int) = ([], 0)
+            fields.reserveCapacity(12)
+            while start < all.count {
+                var colon: Int = start
+                while unsafe all[colon] != 0x3A { colon += 1 }
+                var end: Int = colon
+                while unsafe all[end] != 0x0D { end += 1 }
+                var (first, last): (Int, Int) = (colon + 1, end)
+                while unsafe first < last && all[first] == 0x20 { first += 1 }
+                while unsafe first < last && all[last - 1] == 0x20 { last -= 1 }
+                let (line, count): (Int, Int) = (start, colon - start)
+                start = end + 2
+                guard !gap.contains(line),
+                    let value = bytes.getSlice(at: bytes.readerIndex + first, length: last - first)
+                else { continue }
+                let name: String = unsafe String(unsafeUninitializedCapacity: count) { text in
+                    for index in 0..<count { unsafe text[index] = all[line + index] | 0x20 }
+                    return count
+                }
+                let spelling: ByteBuffer? = bytes.getSlice(
+                    at: bytes.readerIndex + line, length: count)
+                fields.append(HeaderField(name: name, value: value, spelling: spelling))
+            }
+            return fields
+        }
     }
 
     // SAFETY: the pointer is used within the closure, and `gap` lies within the bytes.

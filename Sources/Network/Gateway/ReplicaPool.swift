@@ -88,14 +88,11 @@ package final class ReplicaPool {
             .connectTimeout(time)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.socketOption(.so_keepalive), value: 1)
-            // A request that waits for its response learns of a lost node within 11 s.
-            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 3)
-            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: 2)
-            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 4)
             .channelOption(.recvAllocator, value: Self.allocator)
             .connect(to: address).assumeIsolated().whenComplete { result in
                 do {
                     let channel: any Channel = try result.get()
+                    Self.probeOften(channel)
                     try channel.pipeline.syncOperations.addHandler(handler)
                     self.channels.append((place.address, channel))
                 } catch {
@@ -103,6 +100,18 @@ package final class ReplicaPool {
                 }
                 done(nil)
             }
+    }
+
+    /// A connection on which both sides wait learns of a lost node within 11 s.
+    /// - Parameter losesUnacknowledged: so does one with data under way. Only for a peer that
+    ///   always reads.
+    static func probeOften(_ channel: any Channel, losesUnacknowledged: Bool = false) {
+        var options: [(Int32, Int)] = [(TCP_KEEPIDLE, 3), (TCP_KEEPINTVL, 2), (TCP_KEEPCNT, 4)]
+        if losesUnacknowledged { options.append((TCP_USER_TIMEOUT, 11_000)) }
+        for (name, value) in options {
+            // It fails only on a closed connection.
+            try? channel.syncOptions?.setOption(.tcpOption(.init(rawValue: name)), value: value)
+        }
     }
 
     static var allocator: AdaptiveRecvByteBufferAllocator {

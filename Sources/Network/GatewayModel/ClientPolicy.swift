@@ -98,7 +98,7 @@ package struct ClientPolicy: Codable, Equatable, Sendable {
         index.map { ruleSets.indices.contains($0) ? ruleSets[$0] : [] }
     }
 
-    private static func number(_ address: String) -> UInt32? {
+    static func number(_ address: String) -> UInt32? {
         var (number, octet, dots): (UInt32, UInt32, Int) = (0, 0, 0)
         for byte in address.utf8 {
             if byte == UInt8(ascii: ".") {

@@ -9,6 +9,8 @@ package struct GatewayConfiguration: Codable, Equatable, Sendable {
     package var ingress: IngressTable?
     /// Nil while the cluster has no NetworkPolicy.
     package var clients: ClientPolicy?
+    /// Nil without a pod network.
+    package var peers: PeerNetwork?
 
     package init() {}
 }
@@ -51,8 +53,11 @@ package struct Route: Equatable, Sendable {
     package var shares: [String: Int] = [:]
     package var replicas: [Replica] = []
     package var timeoutSeconds: Int?
-    /// The most requests that this gateway has at one replica; others wait in the queue.
+    /// The most requests that all gateways have at one replica; others wait in their queues.
     package var concurrencyLimit: Int?
+    package var backlog: Backlog.Settings?
+    /// A pod of this node that the gateway's extension sends requests of its own to.
+    package var callee: Replica?
     /// Requests that may wait while no replica is ready; 0 refuses them at once.
     package var queueLimit: Int = 0
     package var queueSeconds: Int = 0
@@ -66,7 +71,7 @@ package struct Route: Equatable, Sendable {
 extension Route: Codable {
     private enum CodingKeys: String, CodingKey {
         case namespace, name, mainPort, http2Ports, shares, replicas, timeoutSeconds, queueLimit
-        case queueSeconds, concurrencyLimit
+        case queueSeconds, concurrencyLimit, backlog, callee
     }
 
     package init(from decoder: any Decoder) throws {
@@ -80,6 +85,8 @@ extension Route: Codable {
         replicas = try values.decode([Replica].self, forKey: .replicas)
         timeoutSeconds = try values.decodeIfPresent(Int.self, forKey: .timeoutSeconds)
         concurrencyLimit = try values.decodeIfPresent(Int.self, forKey: .concurrencyLimit)
+        backlog = try values.decodeIfPresent(Backlog.Settings.self, forKey: .backlog)
+        callee = try values.decodeIfPresent(Replica.self, forKey: .callee)
         queueLimit = try values.decode(Int.self, forKey: .queueLimit)
         queueSeconds = try values.decode(Int.self, forKey: .queueSeconds)
         policy = try CodableJSON(from: decoder).json
@@ -96,6 +103,8 @@ extension Route: Codable {
         try values.encode(replicas, forKey: .replicas)
         try values.encodeIfPresent(timeoutSeconds, forKey: .timeoutSeconds)
         try values.encodeIfPresent(concurrencyLimit, forKey: .concurrencyLimit)
+        try values.encodeIfPresent(backlog, forKey: .backlog)
+        try values.encodeIfPresent(callee, forKey: .callee)
         try values.encode(queueLimit, forKey: .queueLimit)
         try values.encode(queueSeconds, forKey: .queueSeconds)
         try CodableJSON(policy).encode(to: encoder)

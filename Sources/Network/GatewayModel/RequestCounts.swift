@@ -67,9 +67,11 @@ package struct RouteReport: Codable, Equatable, Sendable {
     package var lastActive: Int64 = 0
     /// What the route's observer has found.
     package var findings: CodableJSON?
+    /// What the route's handler has counted.
+    package var measures: CodableJSON?
 
     private enum CodingKeys: String, CodingKey {
-        case revisions, inFlight, queued, refused, lastActive
+        case revisions, inFlight, queued, refused, lastActive, measures
         case findings = "trial"
     }
 

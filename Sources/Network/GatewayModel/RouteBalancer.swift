@@ -7,6 +7,10 @@ package struct RouteBalancer: Sendable {
         package var address: String
         package var port: Int
         package var revision: String
+
+        package init(address: String, port: Int, revision: String) {
+            (self.address, self.port, self.revision) = (address, port, revision)
+        }
     }
 
     /// What a route's observer wants of the next choice.
@@ -17,6 +21,8 @@ package struct RouteBalancer: Sendable {
         package var fallback: String?
         /// Gets this request if it has a replica, whatever its share.
         package var preferred: String?
+        /// Within the revision, the first of these addresses that is not overloaded gets it.
+        package var ranking: [String] = []
 
         package init(heldBack: String? = nil, fallback: String? = nil) {
             (self.heldBack, self.fallback) = (heldBack, fallback)
@@ -28,6 +34,9 @@ package struct RouteBalancer: Sendable {
     /// By address; replicas that have left stay here until their requests end.
     package private(set) var inFlight: [String: Int] = [:]
     package private(set) var outliers: OutlierDetector = OutlierDetector()
+    /// Replicas that other gateways keep at their limit.
+    package var busy: Set<String> = []
+    package var backlog: Backlog = Backlog()
     private var groups: [(revision: String, weight: Int, replicas: [Replica])] = []
     /// For each port, as `groups`: interleaved clients of two ports must not skew each other.
     private var credits: [String: [Int]] = [:]
@@ -57,7 +66,7 @@ package struct RouteBalancer: Sendable {
         port: String, avoiding: [String] = [], _ steering: Steering = Steering()
     ) -> Choice? {
         if groups.count == 1, groups[0].weight > 0, steering.heldBack == nil {
-            return leastLoaded(in: 0, port: port, avoiding: avoiding)
+            return take(in: 0, port: port, avoiding: avoiding, ranking: steering.ranking)
         }
         func isUsable(_ index: Int) -> Bool {
             groups[index].replicas.contains {
@@ -67,7 +76,7 @@ package struct RouteBalancer: Sendable {
         if let name = steering.preferred, name != steering.heldBack,
             let index = groups.firstIndex(where: { $0.revision == name }), isUsable(index)
         {
-            return leastLoaded(in: index, port: port, avoiding: avoiding)
+            return take(in: index, port: port, avoiding: avoiding, ranking: steering.ranking)
         }
         let stable: Int? = groups.firstIndex { $0.revision == steering.fallback }
             .flatMap { isUsable($0) ? $0 : nil }
@@ -82,7 +91,7 @@ package struct RouteBalancer: Sendable {
         }
         if let best { credit[best] -= total }
         let choice: Choice? = (best ?? stable).flatMap {
-            leastLoaded(in: $0, port: port, avoiding: avoiding)
+            take(in: $0, port: port, avoiding: avoiding, ranking: steering.ranking)
         }
         // A revision whose replicas are all at their limit keeps its turn.
         if choice != nil { credits[port] = credit }
@@ -90,9 +99,11 @@ package struct RouteBalancer: Sendable {
     }
 
     /// The same within one revision.
-    package mutating func choose(port: String, of revision: String) -> Choice? {
+    package mutating func choose(port: String, of revision: String, avoiding: [String] = [])
+        -> Choice?
+    {
         groups.firstIndex { $0.revision == revision }
-            .flatMap { leastLoaded(in: $0, port: port, avoiding: []) }
+            .flatMap { take(in: $0, port: port, avoiding: avoiding, ranking: []) }
     }
 
     /// The requests in flight at a revision; nil if it has no replica.
@@ -113,9 +124,14 @@ package struct RouteBalancer: Sendable {
     package mutating func noteUnreachable(_ address: String) { outliers.lost(address) }
 
     /// Called every second.
-    package mutating func tick() { outliers.tick(keeping: route.replicas) }
+    package mutating func tick() {
+        outliers.tick(keeping: route.replicas)
+        backlog.tick()
+    }
 
-    private mutating func leastLoaded(in index: Int, port: String, avoiding: [String]) -> Choice? {
+    private mutating func take(in index: Int, port: String, avoiding: [String], ranking: [String])
+        -> Choice?
+    {
         let (revision, _, replicas): (String, Int, [Replica]) = groups[index]
         let turn: Int = turns[index]
         turns[index] = turn + 1
@@ -126,14 +142,31 @@ package struct RouteBalancer: Sendable {
             && replicas.contains {
                 !outliers.isEjected($0.address) && !avoiding.contains($0.address)
             }
-        for offset in replicas.indices {
-            let replica: Replica = replicas[(turn + offset) % replicas.count]
+        let limit: Int = min(route.concurrencyLimit ?? .max, backlog.limit(of: route) ?? .max)
+        func offer(_ replica: Replica, below bound: Int) -> (choice: Choice, load: Int)? {
             let load: Int = inFlight[replica.address, default: 0]
             guard let number = replica.ports[port], !avoiding.contains(replica.address),
-                load < best?.load ?? route.concurrencyLimit ?? .max,
+                load < bound, busy.isEmpty || !busy.contains(replica.address),
                 !(skipsEjected && outliers.isEjected(replica.address))
-            else { continue }
-            best = (Choice(address: replica.address, port: number, revision: revision), load)
+            else { return nil }
+            return (Choice(address: replica.address, port: number, revision: revision), load)
+        }
+        for offset in replicas.indices {
+            let replica: Replica = replicas[(turn + offset) % replicas.count]
+            if let better = offer(replica, below: best?.load ?? limit) { best = better }
+        }
+        if let least = best?.load, !ranking.isEmpty {
+            // Consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam): 1.25 times
+            // the mean. Few requests would always exceed that, so two more than the least are fine.
+            let total: Int = replicas.reduce(1) { $0 + inFlight[$1.address, default: 0] }
+            let bound: Int = min(limit, max(least + 2, (5 * total - 1) / (4 * replicas.count) + 1))
+            for address in ranking {
+                guard let replica = replicas.first(where: { $0.address == address }),
+                    let ranked = offer(replica, below: bound)
+                else { continue }
+                best = ranked
+                break
+            }
         }
         guard let best else { return nil }
         inFlight[best.choice.address] = best.load + 1

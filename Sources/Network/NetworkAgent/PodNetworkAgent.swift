@@ -36,7 +36,7 @@ actor PodNetworkAgent {
     private var isolation: PodIsolation?
     /// Rules written before that would lift the isolation that the last server left.
     private var knowsPolicies: Bool = false
-    private var peers: [IPv4Range: IPv4Address] = [:]
+    private(set) var peers: [IPv4Range: IPv4Address] = [:]
     private var reserved: [IPv4Address: ReservedPorts] = [:]
 
     /// What the machine has been given; nil where that is unknown.

@@ -60,6 +60,11 @@ package actor ServiceAgent {
         get async { await podNetwork?.bridgeAddress }
     }
 
+    /// The pod subnets of the other nodes.
+    var otherSubnets: [IPv4Range] {
+        get async { await podNetwork?.peers.map(\.key) ?? [] }
+    }
+
     var nodeNetwork: NodeNetwork? {
         get async { await podNetwork?.network }
     }

@@ -27,11 +27,11 @@ struct SeededRollout {
     private var clock = 0.0
 
     /// - Parameter worse: how much more often the candidate fails than the stable revision.
-    init(seed: UInt64, worse: Double, nodes count: Int? = nil) {
+    init(seed: UInt64, worse: Double, nodes count: Int? = nil, isFast: Bool = false) {
         var random = SplitMix64(seed: seed)
         func any<Value>(_ values: Value...) -> Value { values.randomElement(using: &random)! }
         (flaky, noise, isHostile) = (any(0, 0, 0.01, 0.05), any(0, 0, 0.05, 0.3), any(false, true))
-        requestsPerSecond = any(1.0 / 60, 1, 30, 100)
+        requestsPerSecond = isFast ? any(1_000, 1_000, 2_000, 5_000) : any(1.0 / 60, 1, 30, 100)
         shares = any([1], [0.5, 1], [0.2, 0.5, 1])
         let (history, count) = (any(0, 30, 200), count ?? any(1, 2, 5))
         (self.random, self.worse) = (random, worse)
@@ -59,7 +59,8 @@ struct SeededRollout {
     mutating func run() -> Ending {
         var (stage, start, hasStable) = (0, 0, true)
         var (stageBegan, lastReport) = (0.0, 0.0)
-        for _ in 0..<3_000 {
+        // Replays and reports take time, whatever the rate.
+        for _ in 0..<max(3_000, Int(30 * requestsPerSecond)) {
             let second = Int(clock)
             clock += 1 / requestsPerSecond
             for index in nodes.indices where Int(clock) > second {

@@ -38,6 +38,14 @@ struct ModelServingTests {
         try passes("run.sh", "containerd", "judging")
     }
 
+    @Test func `webhooks and checks gate rollouts, and refused writes show`() throws {
+        try passes("run.sh", "containerd", "gates")
+    }
+
+    @Test func `the LLM gateway checks keys, counts tokens and routes by prefix`() throws {
+        try passes("run.sh", "process", "llm")
+    }
+
     @Test func `a server on all addresses does not answer for its successor`() throws {
         try passes("run.sh", "process", "cases", "all_addresses")
     }
@@ -59,6 +67,13 @@ struct FullModelServingTests {
     }
 
     @Test func `no request is lost on three nodes`() throws { try passes("nodes.sh") }
+
+    @Test(.enabled(if: areInstalled("mlserver"), "needs `make model-servers`"))
+    func `nor by MLServer from an image, under restricted`() throws { try passes("mlserver.sh") }
+
+    @Test func `the LLM gateway works on the pod network too`() throws {
+        try passes("run.sh", "containerd", "llm")
+    }
 
     @Test func `rollouts are steered and watched with the CLI`() throws {
         try passes("run.sh", "containerd", "operations")

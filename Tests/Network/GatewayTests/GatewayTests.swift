@@ -7,7 +7,7 @@ import Testing
 @Suite(.serialized, .ownThreads) struct GatewayTests {
     @Test(arguments: [
         "Splitting", "Streaming", "Failures", "Framing", "OpenAI", "Lifecycle", "Ingress",
-        "Semantics", "Policies",
+        "Semantics", "Policies", "Limits",
     ])
     func `the gateway passes a group of cases`(_ group: String) throws {
         let process = Process()

@@ -36,7 +36,7 @@ struct CreateCommand: ParsableCommand {
             CreateServiceCommand.self, CreateRoleCommand.self, CreateRoleBindingCommand.self,
             CreateClusterRoleCommand.self, CreateClusterRoleBindingCommand.self,
             CreateTenantCommand.self, CreateKubeconfigCommand.self,
-            CreateModelDeploymentCommand.self,
+            CreateModelDeploymentCommand.self, CreateAPIKeyCommand.self,
         ],
         defaultSubcommand: CreateFilesCommand.self)
 

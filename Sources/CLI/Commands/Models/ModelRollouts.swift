@@ -22,7 +22,10 @@ enum ModelRollouts {
         case "UpToDate": return .done("\(name) successfully rolled out")
         case "InvalidSpec": return .failed("\(name) cannot be rolled out: \(failure ?? "")")
         case "BlockedByFailedLoad":
-            let what: String = rollout == nil ? "failed to load" : "was rolled back"
+            let what: String =
+                rollout == nil
+                ? "failed to load"
+                : status["latestReadyRevision"] == nil ? "is not served" : "was rolled back"
             return .failed("\(name) \(what): \(failure ?? "")")
         default: break
         }

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import GatewayModel
 internal import ModelPlanning
+internal import ModelRouting
 internal import Planning
 internal import Printing
 internal import ResourceModel
@@ -21,16 +22,17 @@ struct TopModelsCommand: ClusterCommand {
         Bool = false
     @Flag(name: [.customShort("A"), .long], help: "Show all namespaces.") var allNamespaces: Bool =
         false
+    @Flag(help: "Show requests and tokens by API key instead.") var byKey: Bool = false
     @OptionGroup var cluster: ClusterOptions
 
     /// Gateways report every two or three seconds, so a rate needs at least this long.
     private static let sampleSeconds: Int64 = 3
 
     func run(_ session: Session) throws {
-        var table: TrafficTable = TrafficTable(showsNamespace: allNamespaces)
+        var table: TrafficTable = TrafficTable(showsNamespace: allNamespaces, isByKey: byKey)
         guard try sample(into: &table, session) else { return }
         repeat {
-            if table.isActive || watch {
+            if (table.isActive && !byKey) || watch {
                 Standard.pause(.seconds(Self.sampleSeconds))
                 _ = try sample(into: &table, session)
             }
@@ -72,21 +74,27 @@ private struct TrafficTable {
     private static let readingsMax: Int = 21
 
     let showsNamespace: Bool
+    let isByKey: Bool
+    /// Whether any revision has counted tokens.
+    private var hasTokens: Bool = false
     private(set) var isActive: Bool = false
     private var rows: [[String]] = []
     /// By the UID of a revision's Deployment.
     private var readings: [String: [Reading]] = [:]
 
-    init(showsNamespace: Bool) {
-        self.showsNamespace = showsNamespace
+    init(showsNamespace: Bool, isByKey: Bool) {
+        (self.showsNamespace, self.isByKey) = (showsNamespace, isByKey)
     }
 
     var lines: [String] {
-        let names: [String] = [
+        let traffic: [String] = [
             "NAME", "REVISION", "VERSION", "READY", "SHARE", "REQUESTS", "REQ/S", "ERRORS", "P50",
-            "P95",
-            "P99", "TREND",
+            "P95", "P99",
         ]
+        let names: [String] =
+            isByKey
+            ? ["NAME", "KEY", "REQUESTS", "LIMITED", "PROMPT-TOKENS", "COMPLETION-TOKENS"]
+            : traffic + (hasTokens ? ["TOKENS", "TTFT", "TOKENS/S"] : []) + ["TREND"]
         return PrintedTable(names: (showsNamespace ? ["NAMESPACE"] : []) + names, rows: rows).lines
     }
 
@@ -95,9 +103,16 @@ private struct TrafficTable {
     ) {
         let earlier: [String: [Reading]] = readings
         (rows, readings) = ([], [:])
-        for deployment in deployments {
-            let own: [Resource] = leases.filter { $0.controller?.uid == deployment.uid }
-            let report: RouteReport = GatewayContract.total(of: own, trial: nil, at: now)
+        let reports: [RouteReport] = deployments.map { deployment in
+            GatewayContract.total(
+                of: leases.filter { $0.controller?.uid == deployment.uid }, trial: nil, at: now)
+        }
+        hasTokens = reports.contains { !$0.usage.revisions.isEmpty }
+        for (deployment, report) in zip(deployments, reports) {
+            guard !isByKey else {
+                rows += keyRows(deployment, report.usage)
+                continue
+            }
             let isRecent: Bool = now.seconds - report.lastActive < 10
             if isRecent { isActive = true }
             // Counters are as old as their report, unless nothing happens.
@@ -108,13 +123,26 @@ private struct TrafficTable {
                 if series.last?.counts.requests ?? 0 > counts.requests { series = [] }
                 if time > series.last?.time ?? 0 { series.append((time, counts)) }
                 readings[revision.uid] = series.suffix(Self.readingsMax)
-                rows.append(row(deployment, revision, counts, series))
+                rows.append(
+                    row(deployment, revision, counts, series, report.usage.revisions[revision.name])
+                )
             }
         }
     }
 
+    private func keyRows(_ deployment: Resource, _ usage: ModelUsage) -> [[String]] {
+        usage.keys.sorted { $0.key < $1.key }.map { name, counts in
+            let numbers: [Int] = [
+                counts.requests, counts.limited, counts.promptTokens, counts.completionTokens,
+            ]
+            return (showsNamespace ? [deployment.namespace] : [])
+                + [deployment.name, name.isEmpty ? "<none>" : name] + numbers.map { String($0) }
+        }
+    }
+
     private func row(
-        _ deployment: Resource, _ revision: Resource, _ total: RequestCounts, _ series: [Reading]
+        _ deployment: Resource, _ revision: Resource, _ total: RequestCounts, _ series: [Reading],
+        _ usage: ModelUsage.Revision?
     ) -> [String] {
         let rates: [Double] = zip(series, series.dropFirst()).map {
             Double($1.counts.requests - $0.counts.requests) / Double($1.time - $0.time)
@@ -137,6 +165,14 @@ private struct TrafficTable {
         ]
         cells += [0.5, 0.95, 0.99].map { (quantile: Double) -> String in
             recent.milliseconds(atQuantile: quantile).map { Self.decimal($0) + "ms" } ?? "-"
+        }
+        if hasTokens {
+            cells.append(
+                usage.map { "\($0.counts.promptTokens + $0.counts.completionTokens)" } ?? "-")
+            cells.append(
+                usage?.firstToken.milliseconds(atQuantile: 0.5).map { Self.decimal($0) + "ms" }
+                    ?? "-")
+            cells.append(usage?.tokensPerSecond.map(Self.decimal) ?? "-")
         }
         return cells + [Self.sparkline(rates)]
     }

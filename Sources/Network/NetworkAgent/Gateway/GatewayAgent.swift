@@ -25,10 +25,10 @@ package actor GatewayAgent {
     private let clockwork: Clockwork
     private let log: Logger
 
-    private var caches: [GroupVersionKind: ObjectCache] = [:]
+    private(set) var caches: [GroupVersionKind: ObjectCache] = [:]
     private var bridge: String?
     private var networkPolicies: NetworkPolicies = NetworkPolicies()
-    private var configuration: GatewayConfiguration
+    private(set) var configuration: GatewayConfiguration
     private var control: GatewayControl?
     private var status: GatewayStatus?
     private var children: [Int32] = []
@@ -168,6 +168,9 @@ package actor GatewayAgent {
         }
         let service: String = object.labels["kubernetes.io/service-name"].stringValue ?? ""
         return configuration.routes["\(object.namespace)/\(service)"] != nil
+            || configuration.routes.values.contains {
+                $0.namespace == object.namespace && policy.callee(of: $0)?.service == service
+            }
     }
 
     private func tick(_ services: ServiceAgent) async {
@@ -175,10 +178,16 @@ package actor GatewayAgent {
         reports.send()
         let address: String? = await services.bridgeAddress?.description
         let isRenewed: Bool = await renewCertificates()
-        if address != bridge || status?.problems.isEmpty == false || isRenewed {
+        let others: [String: ClosedRange<UInt32>] = await Self.gateways(of: services.otherSubnets)
+        let hasNewPeers: Bool = configuration.peers.map { $0.others != others } ?? false
+        if address != bridge || status?.problems.isEmpty == false || isRenewed || hasNewPeers {
             await refresh(services)
         }
         await tellProblems()
+    }
+
+    private static func gateways(of subnets: [IPv4Range]) -> [String: ClosedRange<UInt32>] {
+        subnets.reduce(into: [:]) { $0["\($1.address(at: 1))"] = $1.first.bits...$1.last.bits }
     }
 
     // MARK: Ingress
@@ -232,6 +241,7 @@ package actor GatewayAgent {
         for key in IngressCertificates.secrets(of: ingresses) where certificates[key] == nil {
             if let entry = await secrets.fetch(key) { certificates[key] = entry }
         }
+        let subnets: [IPv4Range] = await services.otherSubnets
         let network: NodeNetwork? = await services.nodeNetwork
         bridge = network?.gateway.description
         guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
@@ -259,7 +269,10 @@ package actor GatewayAgent {
             let old: [String: String] = configuration.ingress?.certificates ?? [:]
             routes.configuration.ingress?.certificates.merge(old) { new, _ in new }
         }
+        routes.addCallees(among: all, on: node)
         if let network, !served.isEmpty {
+            routes.configuration.peers = PeerNetwork(
+                address: "\(network.gateway)", others: Self.gateways(of: subnets))
             routes.configuration.clients = networkPolicies.clientPolicy(
                 for: Array(routes.configuration.routes.values), on: node, network: network)
         }

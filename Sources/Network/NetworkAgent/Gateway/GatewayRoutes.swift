@@ -75,12 +75,48 @@ struct GatewayRoutes {
         return target
     }
 
-    private func replicas(of service: Resource) -> [Replica] {
+    /// A callee is the first ready pod that its Service selects, and only that pod's node calls it.
+    /// So it is called once, and no address that a user has written is connected to.
+    mutating func addCallees(among services: ObjectCache, on node: String) {
+        for (key, route) in configuration.routes {
+            guard let (name, number) = policy.callee(of: route),
+                let service = services[ObjectKey(route.namespace, name)],
+                service.json["spec"]["selector"].objectValue?.members.isEmpty == false,
+                let port = Self.ports(of: service).first(where: {
+                    $0["port"].integerValue == Int64(number)
+                })
+            else { continue }
+            var pods: [(address: String, node: String?, port: Int)] = []
+            for slice in slices(of: service) where slice.controller?.uid == service.uid {
+                let target: JSON? = slice.json["ports"].arrayValue?.first {
+                    ($0["name"].stringValue ?? "") == (port["name"].stringValue ?? "")
+                }
+                for endpoint in slice.json["endpoints"].arrayValue ?? []
+                where endpoint["conditions"]["ready"] != false {
+                    guard let address = endpoint["addresses"][0].stringValue,
+                        let number = target["port"].integerValue
+                    else { continue }
+                    pods.append((address, endpoint["nodeName"].stringValue, Int(number)))
+                }
+            }
+            guard let first = pods.min(by: { $0.address < $1.address }), first.node == node else {
+                continue
+            }
+            configuration.routes[key]?.callee = Replica(
+                address: first.address, revision: "", ports: ["": first.port])
+        }
+    }
+
+    private func slices(of service: Resource) -> [Resource] {
         let selector: LabelSelector = LabelSelector([
             .init("kubernetes.io/service-name", .equals, [service.name])
         ])
+        return slices.matching(selector, in: service.namespace)
+    }
+
+    private func replicas(of service: Resource) -> [Replica] {
         var found: [String: Replica] = [:]
-        for slice in slices.matching(selector, in: service.namespace) {
+        for slice in slices(of: service) {
             let revision: String = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
             for endpoint in slice.json["endpoints"].arrayValue ?? []
             where endpoint["conditions"]["ready"] != false {

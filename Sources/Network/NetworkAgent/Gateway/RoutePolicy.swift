@@ -10,6 +10,10 @@ package protocol RoutePolicy: Sendable {
     func serves(_ service: Resource) -> Bool
     /// Whether a Service is the entry to all such routes of its namespace.
     func isNamespaceEntry(_ service: Resource) -> Bool
+    /// A Service of the route's namespace that its extension calls, and the number of its port.
+    func callee(of route: Route) -> (service: String, port: Int)?
+    /// The name of the Service whose requests a pod serves; nil if the gateway has no part in that.
+    func service(ofReplica pod: Resource) -> String?
     /// Whether a report must be published without the usual pause.
     func isUrgent(_ report: RouteReport, after previous: RouteReport) -> Bool
     /// The Lease in which a node publishes its report of a route.

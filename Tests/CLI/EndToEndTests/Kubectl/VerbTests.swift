@@ -21,6 +21,7 @@ import Testing
         "token delete": "needs a random token; ClusterScenarioTests run it",
         "node admit": "needs several machines; ClusterScenarioTests run it",
         "create kubeconfig": "prints a random key; UserTests run it",
+        "create apikey": "prints a random key; ModelServingTests run it",
         "create tenant": "UserTests run it",
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",

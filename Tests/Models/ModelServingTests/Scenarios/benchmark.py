@@ -1,38 +1,18 @@
 """The gateway beside nginx with one worker, in turns. Arguments select parts; `quick` shortens them."""
 
 import os
-import re
 import socket
-import statistics
 import subprocess
 import sys
 import time
 
-from serving import HERE, SCRATCH, Served, apply, k, runtime, same, thing, until
+from measuring import CORES, cpu_seconds, gateway_pid, h2load, nginx, nginx_runtime, row, shell, write, wrk
+from serving import HERE, SCRATCH, Served, apply, get, k, runtime, same, thing, until
 
 QUICK = "quick" in sys.argv
 ROUNDS, SECONDS, BYTES = (1, 2, 1 << 27) if QUICK else (3, 3, 1 << 30)
-CORES = sorted(os.sched_getaffinity(0))
 REQUEST = '{"inputs":[{"name":"x","shape":[1,4],"datatype":"FP64","data":[5.1,3.5,1.4,0.2]}]}'
 RESPONSE = '{"model_name":"iris","outputs":[{"name":"predict","shape":[1,1],"datatype":"INT64","data":[0]}]}'
-
-
-def write(name, text):
-    with open(f"{SCRATCH}/{name}", "w") as file:
-        file.write(text)
-    return file.name
-
-
-def nginx(name, http):
-    """The command of one nginx worker without a master, so that its process does all the work."""
-    paths = "".join(f"{kind}_temp_path {SCRATCH}/{name}-{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-    return ["nginx", "-e", "stderr", "-c", write(name + ".conf", f"""
-        daemon off; master_process off; user root; pid {SCRATCH}/{name}.pid; events {{ worker_connections 4096; }}
-        http {{ access_log off; keepalive_requests 100000000; client_max_body_size 0; {paths} {http} }}""")]
-
-
-def cpu_seconds(pid):
-    return sum(int(open(f"/proc/{pid}/task/{task}/schedstat").read().split()[0]) for task in os.listdir(f"/proc/{pid}/task")) / 1e9
 
 
 def peak_mib(pid):
@@ -45,36 +25,60 @@ def timed(work):
     return time.monotonic() - start
 
 
-def shell(command):
-    return subprocess.run(command, shell=True, check=True, text=True, stdout=subprocess.PIPE).stdout
-
-
-def row(name, ours, theirs, unit):
-    ours, theirs = statistics.median(ours), statistics.median(theirs)
-    print(f"{name:<44} {ours:>9.1f} {theirs:>9.1f} {unit:<5} {ours / theirs:.2f}x", flush=True)
+def compare(name, load):
+    """`load` takes a proxy's name, and gives the number of its requests and their p99."""
+    seen = {proxy: [] for proxy in PROXIES}
+    for _ in range(ROUNDS):
+        for proxy, (pid, _) in PROXIES.items():
+            before = cpu_seconds(pid)
+            count, p99 = load(proxy)
+            seen[proxy].append(((cpu_seconds(pid) - before) / count * 1e6, p99, count / SECONDS))
+    for index, (what, unit) in enumerate((("CPU per request", "us"), ("p99", "us"), ("requests", "/s"))):
+        row(f"{name}: {what}", *([one[index] for one in seen[proxy]] for proxy in PROXIES), unit)
 
 
 def requests():
-    script = write("post.lua", f"""
-        wrk.method, wrk.body, wrk.headers["Content-Type"] = "POST", '{REQUEST}', "application/json"
-        function done(summary, latency)
-            local e = summary.errors
-            print("result", summary.requests, latency:percentile(99), e.connect + e.read + e.write + e.status + e.timeout)
-        end""")
     for connections in (1, 64):
-        seen = {name: [] for name in PROXIES}
-        for _ in range(ROUNDS):
-            for name, (pid, address) in PROXIES.items():
-                before = cpu_seconds(pid)
-                text = shell(f"taskset -c {CORES[0]} wrk -t1 -c{connections} -d{SECONDS}s -s {script} http://{address}/v2/models/iris/infer")
-                count, p99, errors = map(float, re.search(r"result\s+(.*)", text)[1].split())
-                assert not errors, text
-                seen[name].append(((cpu_seconds(pid) - before) / count * 1e6, p99, count / SECONDS))
-        for index, (what, unit) in enumerate((("CPU per request", "us"), ("p99", "us"), ("requests", "/s"))):
-            row(f"{connections} connections: {what}", *([one[index] for one in seen[name]] for name in PROXIES), unit)
+        compare(f"HTTP/1.1, {connections} connections", lambda proxy: wrk(f"http://{PROXIES[proxy][1]}{PATH}", REQUEST, connections, SECONDS))
+
+
+def http2():
+    """The replica speaks HTTP/1.1."""
+    places = {"keelson": iris.address, "nginx": "127.0.0.2:8080"}
+    compare("HTTP/2, 4 x 16 streams", lambda proxy: h2load(f"http://{places[proxy]}{PATH}", REQUEST, SECONDS, "-c4 -m16"))
+
+
+def grpc():
+    message = "\0\0\0\0" + chr(len(REQUEST)) + REQUEST
+    flags = "-c4 -m16 -H content-type:application/grpc -H te:trailers"
+    # nginx 1.22 fails a call when its upstream sends a late frame of the one before.
+    compare("gRPC, 4 x 16 streams", lambda proxy: h2load(
+        f"http://{PROXIES[proxy][1]}:8081/inference/ModelInfer", message, SECONDS, flags, may_fail=0.01 * (proxy == "nginx")))
+
+
+def tls():
+    """Through an Ingress, over TLS 1.3."""
+    k("create", "secret", "tls", "iris", "--cert", CERTIFICATE, "--key", CERTIFICATE)
+    apply(thing("Ingress", "iris", {"tls": [{"hosts": ["iris.test"], "secretName": "iris"}], "rules": [{"host": "iris.test", "http": {"paths": [
+        {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "iris", "port": {"number": 80}}}}]}}]}, "networking.k8s.io/v1"))
+    places = {"keelson": until(lambda: get("-n", "kube-system", "service/ingress")["spec"]["clusterIP"]), "nginx": "127.0.0.2"}
+    until(lambda: "predict" in subprocess.getoutput(f"curl -sk --connect-to ::{places['keelson']}: https://iris.test/"))
+    for name, flags in {"TLS, HTTP/1.1, 64 connections": "--h1 -c64", "TLS, HTTP/2, 4 x 16 streams": "-c4 -m16"}.items():
+        compare(name, lambda proxy: h2load(f"https://iris.test{PATH}", REQUEST, SECONDS, f"{flags} --connect-to {places[proxy]}:443"))
+
+
+def make_large_file():
+    if os.path.exists(LARGE):
+        return
+    with open(LARGE, "wb") as large:
+        block = os.urandom(1 << 20)
+        for _ in range(BYTES >> 20):
+            large.write(block)
+        os.fsync(large.fileno())
 
 
 def bodies():
+    make_large_file()
     pid, address = PROXIES["keelson"]
     before = peak_mib(pid)
     same(shell(f"curl -sSf -o /dev/null -w '%{{size_download}}' http://{address}/files/large"), str(BYTES))
@@ -105,6 +109,7 @@ def waking():
 
 
 def download():
+    make_large_file()
     url, ours, theirs = f"http://{BACKEND}:8080/files/large", [], []
     for round in range(ROUNDS):
         theirs.append(timed(lambda: shell(f"curl -sSf -o {SCRATCH}/got {url} && sha256sum {SCRATCH}/got")) * 1e3)
@@ -116,29 +121,30 @@ def download():
     row(f"pod with {BYTES >> 20} MiB Ready; curl, sha256sum", ours, theirs, "ms")
 
 
-LARGE = SCRATCH + "/files/large"
+LARGE, CERTIFICATE, PATH = SCRATCH + "/files/large", SCRATCH + "/iris.pem", "/v2/models/iris/infer"
+print(f"{f'medians of {ROUNDS}, ' + ('pod network' if os.environ['RUNTIME'] == 'containerd' else 'loopback'):<56} {'keelson':>9} {'peer':>9}", flush=True)
 os.mkdir(SCRATCH + "/files")
-with open(LARGE, "wb") as large:
-    block = os.urandom(1 << 20)
-    for _ in range(BYTES >> 20):
-        large.write(block)
-    os.fsync(large.fileno())
-# The one replica is an nginx too. Its address is known only when the pod starts.
-server = nginx("replica", f"""server {{ listen ADDRESS:8080; location / {{ default_type application/json; return 200 '{RESPONSE}'; }}
-    location /files/ {{ root {SCRATCH}; sendfile on; dav_methods PUT; }} }}""")
-start = f"sed -i s/ADDRESS/$POD_IP/ {server[-1]}; exec taskset -c {CORES[0]} /usr/sbin/{' '.join(server)}"
-apply(runtime("stub"), runtime("nginx", command=["sh", "-c", start]))
+shell(f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=iris.test -keyout {CERTIFICATE} -out {CERTIFICATE} 2>&1")
+# The one replica is an nginx too. Proxies do not look into gRPC's messages, so it frames none.
+apply(runtime("stub"), nginx_runtime("nginx", f"""
+    server {{ listen ADDRESS:8080; location / {{ default_type application/json; return 200 '{RESPONSE}'; }}
+              location /files/ {{ root {SCRATCH}; sendfile on; dav_methods PUT; }} }}
+    server {{ listen ADDRESS:8081 http2; default_type application/grpc; add_trailer grpc-status 0; return 200 '{RESPONSE}'; }}""",
+    ports=[{"name": "http", "containerPort": 8080}, {"name": "grpc", "containerPort": 8081}]))
 iris = Served("iris", "one", format="nginx").ready()
 BACKEND = iris.pods()[0]["status"]["podIP"]
 peer = subprocess.Popen(nginx("proxy", f"""
     upstream replica {{ least_conn; server {BACKEND}:8080; keepalive 256; keepalive_requests 100000000; }}
-    server {{ listen 127.0.0.2:80; location / {{ proxy_pass http://replica; proxy_http_version 1.1; proxy_set_header Connection ""; }} }}"""))
+    upstream calls {{ least_conn; server {BACKEND}:8081; keepalive 256; keepalive_requests 100000000; }}
+    server {{ listen 127.0.0.2:80; listen 127.0.0.2:8080 http2; listen 127.0.0.2:443 ssl http2;
+              ssl_certificate {CERTIFICATE}; ssl_certificate_key {CERTIFICATE}; ssl_protocols TLSv1.3;
+              location / {{ proxy_pass http://replica; proxy_http_version 1.1; proxy_set_header Connection ""; }} }}
+    server {{ listen 127.0.0.2:8081 http2; error_log stderr crit; location / {{ grpc_pass grpc://calls; }} }}"""))
 until(lambda: socket.create_connection(("127.0.0.2", 80))).close()
-PROXIES = {"keelson": (int(open(os.environ["DATA"] + "/node/gateway/pid").read()), iris.address), "nginx": (peer.pid, "127.0.0.2")}
+PROXIES = {"keelson": (gateway_pid(), iris.address), "nginx": (peer.pid, "127.0.0.2")}
 for pid, _ in PROXIES.values():
     os.sched_setaffinity(pid, CORES[-1:])
-print(f"{f'medians of {ROUNDS}':<44} {'keelson':>9} {'peer':>9}", flush=True)
-parts = [requests, bodies, waking, download]
-for part in [part for part in parts if part.__name__ in sys.argv] or parts:
+parts = [requests, http2, grpc, tls] + ([bodies, waking, download] if os.environ["RUNTIME"] == "process" else [])
+for part in [part for part in parts if part.__name__ in sys.argv or sys.argv[1:] in ([], ["quick"])]:
     part()
 peer.kill()

@@ -1,11 +1,12 @@
 """The runtimes of manifests/runtimes, unchanged, on the programs that `make model-servers` installs."""
 
+import functools
 import json
 import os
 import subprocess
 import textwrap
 
-from serving import ROOT, SCRATCH, Served, get, k, same, until
+from serving import HERE, ROOT, SCRATCH, Served, apply, get, k, same, thing, until
 
 TOOLS = os.path.realpath(ROOT + "/.build/tools")
 
@@ -26,6 +27,20 @@ def python(tool, program):
                           cwd=SCRATCH, env={"HOME": SCRATCH, "MLFLOW_DISABLE_TELEMETRY": "true"})
     assert done.returncode == 0, done.stderr[-3000:]
     return done.stdout.strip()
+
+
+@functools.cache
+def smollm():
+    """The path of SmolLM2-135M as GGUF."""
+    # The repository has no GGUF file: a pod converts it.
+    command = [TOOLS + "/model-clients/bin/python3", HERE + "/smollm_gguf.py", "$(MODEL_PATH)", SCRATCH + "/smollm.gguf"]
+    source = {"uri": "hf://HuggingFaceTB/SmolLM2-135M-Instruct", "include": "config.json,tokenizer*.json,model.safetensors"}
+    apply(thing("Pod", "convert", {
+        "restartPolicy": "Never", "containers": [{"name": "main", "image": "host", "command": command}],
+        "volumes": [{"name": "model", "csi": {"driver": "models.keelson.dev", "volumeAttributes": source}}]}, "v1"))
+    until(lambda: get("pod", "convert")["status"]["phase"] in ("Succeeded", "Failed"), 2)
+    assert get("pod", "convert")["status"]["phase"] == "Succeeded", k("logs", "convert")
+    return SCRATCH + "/smollm.gguf"
 
 
 class Deployed(Served):

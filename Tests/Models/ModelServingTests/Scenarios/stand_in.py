@@ -3,6 +3,7 @@
 broken: POST gives 500.  slow: POST takes 30 s.  heavy: 1 s.  corrupt: it does not load.
 fragile: POST /break makes it broken, POST /exit ends it.  picky: POST gives 400.  stall: it never ends.
 POST /nonsense gives 500, /sleep/SECONDS takes so long, and /peak gives the most requests it had at once.
+POST /stream/SECONDS sends an event every tenth of a second.
 """
 
 import os
@@ -45,6 +46,13 @@ class Handler(BaseHTTPRequestHandler):
             text = "broken"
         if self.path == "/peak":
             return self.say(200, str(max(counts)))
+        if self.path.startswith("/stream/"):
+            self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n")
+            for _ in range(10 * int(self.path[8:])):
+                self.wfile.write(b"9\r\ndata: .\n\n\r\n")
+                self.wfile.flush()
+                time.sleep(0.1)
+            return self.wfile.write(b"0\r\n\r\n")
         if self.path.startswith("/sleep/"):
             sleeping.add(self)
             counts.append(len(sleeping))

@@ -137,7 +137,7 @@ class Case(harness.Case):
             self.replicas[name] = {"address": address, "revision": name, "ports": {"http": port}}
         return self.replicas[name]
 
-    def route(self, shares, ingress=None, listeners=(), clients=None, **settings):
+    def route(self, shares, ingress=None, listeners=(), clients=None, peers=None, **settings):
         route = {
             "namespace": "n", "name": "m", "model": "llm", "mainPort": "http", "http2Ports": [],
             "shares": shares, "replicas": [self.replica(name) for name in shares],
@@ -152,6 +152,7 @@ class Case(harness.Case):
             "listeners": [{"address": "127.0.0.1", "port": p, "target": t} for p, t in targets],
             **({"ingress": ingress} if ingress else {}),
             **({"clients": clients} if clients else {}),
+            **({"peers": peers} if peers else {}),
         }
         self.control.sendall(json.dumps({"apply": {"_0": self.configuration}}).encode() + b"\n")
         until("the routes", lambda: self.stored() == self.configuration)
@@ -394,11 +395,11 @@ class Semantics(Case):
 class Policies(Case):
     """Pods are 127.0.0.0/24, and the node is 127.0.0.1."""
 
-    def allow(self, known, **replicas):
+    def allow(self, known, settings={}, **replicas):
         def peers(hosts):
             return [{"peers": [[0x7F000000 + host] * 2 for host in hosts], "selectsIngress": False}]
         pods = {self.replica(name)["address"]: {"ingress": index} for index, name in enumerate(replicas)}
-        self.route({name: 50 for name in replicas}, queueLimit=5, clients={
+        self.route(**{"shares": {name: 50 for name in replicas}, **settings}, queueLimit=5, clients={
             "source": "127.0.0.1", "podRange": [0x7F000000, 0x7F0000FF], "subnet": [0x7F000000, 0x7F0000FF],
             "pods": {**pods, **{"127.0.0.%d" % host: {} for host in known}},
             "ruleSets": [peers(hosts) for hosts in replicas.values()], "namespaces": {"n": peers([10])},
@@ -415,6 +416,19 @@ class Policies(Case):
             self.assertEqual(self.answers(host, self.openai, body=b'{"model": "m"}'), expected)
         self.assertEqual(self.answers(12, path="/-/metrics", body=None, method="GET"), denied)
         self.assertEqual(self.answers(12, self.openai, path="/v1/models", body=None, method="GET"), denied)
+
+    def test_shadows_and_replays_go_only_where_their_client_may(self):
+        self.allow([10, 11], {"shares": {"a": 100, "b": 0}, "trial": trial("b", shadows=True)}, a=[10, 11], b=[10])
+        self.answers(11, path="/private")
+        self.answers(10, path="/public")
+        until("the shadows", lambda: len(self.servers["b"].seen) >= 4)
+        self.assertEqual(set(self.servers["b"].seen), {"/public"})
+        self.servers["a"].seen.clear()
+        self.allow([10, 11], {"shares": {"a": 0, "bad": 100}, "trial": {**trial("bad"), "id": "2"}}, a=[10], bad=[10, 11])
+        self.answers(11, path="/private")
+        self.answers(10, path="/public")
+        until("a replay", lambda: self.servers["a"].seen)
+        self.assertEqual(set(self.servers["a"].seen), {"/public"})
 
     def test_a_request_that_waited_is_judged_by_the_replica_that_came(self):
         self.allow([10, 12])
@@ -476,7 +490,7 @@ class Lifecycle(Case):
 
     def test_a_successor_takes_over_while_a_request_finishes(self):
         self.route({"a": 100})
-        client, old = self.client(), self.process
+        client, old, listeners = self.client(), self.process, self.listening_sockets()
         client.request("POST", "/held", b"")
         until("the request", lambda: self.servers["a"].seen)
         self.control.sendall(b'{"retire":{}}\n')
@@ -486,6 +500,97 @@ class Lifecycle(Case):
         self.assertEqual(client.getresponse().status, 200)
         self.assertEqual(old.wait(120), 0)
         self.assertEqual(self.ask(), (200, "a"))
+        # The same socket has the same accept queue.
+        self.assertEqual(self.listening_sockets(), listeners)
+
+    def listening_sockets(self):
+        with open("/proc/net/tcp") as table:
+            return {line.split()[9] for line in table if " 0100007F:%04X 00000000:0000 0A " % self.port in line}
+
+
+class Limits(Case):
+    """This gateway's node has the replicas; a second one is of another node."""
+
+    def hold(self, gateway, count):
+        clients = [gateway.client() for _ in range(count)]
+        for client in clients:
+            client.request("POST", "/held", b"")
+        return clients
+
+    def pair(self, shares):
+        other, port = Case("setUp"), free_port()
+        self.addCleanup(other.doCleanups)
+        other.setUp()
+        other.servers, other.replicas = self.servers, self.replicas
+        for gateway, own, far, subnet in ((self, "127.0.1.1", "127.0.2.1", 0x7F000200), (other, "127.0.2.1", "127.0.1.1", 0x7F000000)):
+            gateway.route(shares, concurrencyLimit=2, queueLimit=50, peers={"address": own, "port": port, "others": {far: [subnet, subnet + 255]}})
+        return other, port
+
+    def queued(self, gateway, count):
+        gateway.report(lambda status: status["routes"].get("n/m", {}).get("queued") == count)
+
+    def finish(self, clients):
+        for server in self.servers.values():
+            server.go.set()
+        self.assertEqual({client.getresponse().status for client in clients}, {200})
+
+    def test_the_limit_of_a_replica_holds_for_all_gateways_together(self):
+        other, port = self.pair({"a": 100})
+        clients = self.hold(other, 1)
+        until("the first request", lambda: self.servers["a"].seen)
+        clients += self.hold(self, 3)
+        self.queued(self, 2)
+        clients += self.hold(other, 3)
+        self.queued(other, 3)
+        until("the second request", lambda: len(self.servers["a"].seen) == 2)
+        self.finish(clients)
+        client = other.client()
+        self.assertEqual({self.ask(client=client) for _ in range(20)}, {(200, "a")})
+        with socket.create_connection(("127.0.1.1", port), source_address=("127.0.2.7", 0)) as stranger:
+            self.assertEqual(stranger.recv(100), b"")
+
+    def test_a_gateway_that_dies_gives_its_permits_back(self):
+        other, _ = self.pair({"a": 100})
+        self.hold(other, 2)
+        until("the requests", lambda: len(self.servers["a"].seen) == 2)
+        client = self.client()
+        client.request("POST", "/", b"")
+        self.queued(self, 1)
+        other.process.crash()
+        self.assertEqual(client.getresponse().status, 200)
+
+    def test_a_successor_learns_of_the_requests_that_are_under_way(self):
+        other, _ = self.pair({"a": 100})
+        clients = self.hold(other, 1) + self.hold(self, 1)
+        until("the requests", lambda: len(self.servers["a"].seen) == 2)
+        self.control.sendall(b'{"retire":{}}\n')
+        self.statuses.read()
+        self.start()
+
+        def must_wait():
+            probe = self.client()
+            probe.timeout = 2
+            try:
+                return not self.ask(client=probe)
+            except TimeoutError:
+                probe.close()
+                return True
+
+        until("the claims", must_wait)
+        self.finish(clients)
+        self.assertEqual(other.ask(), (200, "a"))
+
+    def test_requests_that_waited_for_a_first_replica_leave_some_to_the_next(self):
+        settings = {"queueLimit": 500, "backlog": {"replicas": 2, "requests": 1}}
+        self.route({}, **settings)
+        clients = self.hold(self, 100)
+        self.queued(self, 100)
+        first, second = ({**self.replica(name), "revision": ""} for name in "ab")
+        self.route({}, replicas=[first], **settings)
+        until("the first request", lambda: self.servers["a"].seen)
+        self.route({}, replicas=[first, second], **settings)
+        until("all requests", lambda: [len(self.servers[name].seen) for name in "ab"] == [50, 50])
+        self.finish(clients)
 
 
 class Ingress(Case):

@@ -170,6 +170,22 @@ try_gateway() {
     must team delete networkpolicy own
 }
 
+try_rollout_webhook() {
+    hook() { must team patch modeldeployment hooked --type=merge -p "{\"spec\": {\"rollout\": {\"webhook\": {\"service\": \"$1\"}}}}"; }
+    waits() { eventually says "$1" team get modeldeployment hooked -o 'jsonpath={.status.rollout.message}'; }
+    must team apply -f - <<< '{apiVersion: v1, kind: Service, metadata: {name: foreign},
+        spec: {type: ExternalName, externalName: on-a1.other.svc.cluster.local, selector: {app: on-a1}, ports: [{port: 80, targetPort: 8080}]}}'
+    fails_with 'must not|a lowercase' team apply -f - <<< '{apiVersion: models.keelson.dev/v1alpha1, kind: ModelDeployment, metadata: {name: hooked},
+        spec: {model: {format: {name: page}, uri: "data:,x"}, rollout: {webhook: {service: on-a1.other}}}}' || fail "a Service of another namespace was accepted"
+    must team apply -f - <<< '{apiVersion: models.keelson.dev/v1alpha1, kind: ModelDeployment, metadata: {name: hooked},
+        spec: {model: {format: {name: page}, uri: "data:,x"}, rollout: {webhook: {service: on-a1}}}}'
+    # Its own pod is asked, on the other node, and takes no POST.
+    waits 'the webhook holds it: status 501'
+    hook foreign
+    waits 'waits for the webhook.* Service foreign'
+    must team delete modeldeployment/hooked service/foreign
+}
+
 try_ingress() {
     ingress other old / on-a1 '' old.test
     ingress team shop / m

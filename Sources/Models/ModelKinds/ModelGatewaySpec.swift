@@ -1,0 +1,142 @@
+internal import Kinds
+internal import ResourceModel
+
+extension Findings {
+    /// The fields of a ModelDeployment that only its gateways read.
+    mutating func modelGateway(_ spec: JSON?) {
+        let openAI: JSON? = spec["openAI"]
+        var names: [(path: String, value: JSON?)] = []
+        for (index, name) in limited("spec.openAI.servedNames", openAI["servedNames"]) {
+            names.append(("spec.openAI.servedNames[\(index)]", name))
+        }
+        for (index, adapter) in limited("spec.openAI.adapters", openAI["adapters"]) {
+            names.append(("spec.openAI.adapters[\(index)].name", adapter["name"]))
+            range("spec.openAI.adapters[\(index)].index", adapter["index"], 0...1_000)
+        }
+        var seen: Set<[UInt8]> = []
+        for (path, name) in names {
+            servedName(path, name)
+            if !seen.insert(Array((name.stringValue ?? "").utf8)).inserted { duplicate(path, name) }
+        }
+        if let name = openAI["engineName"] {
+            servedName("spec.openAI.engineName", name)
+            if openAI["servedNames"][0] == nil {
+                forbidden("spec.openAI.engineName", "may be specified only with servedNames")
+            }
+        }
+        for (index, origin) in limited("spec.openAI.allowedOrigins", openAI["allowedOrigins"]) {
+            let text: String = origin.stringValue ?? ""
+            let host: Substring? = text.firstRange(of: "://").map { text[$0.upperBound...] }
+            guard
+                host?.isEmpty != false || host?.utf8.contains(where: "/* ".utf8.contains) == true
+                    || text.utf8.count > 253
+            else { continue }
+            invalid(
+                "spec.openAI.allowedOrigins[\(index)]", origin,
+                "must be SCHEME://HOST[:PORT], without a path or a wildcard")
+        }
+        for (index, metric) in limited("spec.scaleMetrics", spec["scaleMetrics"]) {
+            let text: String = metric.stringValue ?? ""
+            let isName: Bool = text.allSatisfy {
+                $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_" || $0 == ":")
+            }
+            if !isName || !(1...253).contains(text.utf8.count) {
+                invalid("spec.scaleMetrics[\(index)]", metric, "must be the name of a metric")
+            }
+        }
+        if spec["scaleMetrics"][0] != nil, spec["maxReplicas"] == nil {
+            forbidden("spec.scaleMetrics", "needs spec.maxReplicas")
+        }
+        for field in ["maxTimeToFirstTokenIncreasePercent", "maxTimePerTokenIncreasePercent"] {
+            let margin: JSON? = spec["rollout"]["analysis"][field]
+            notNegative("spec.rollout.analysis.\(field)", margin)
+            if margin != nil, openAI == nil || openAI["countTokens"] == false {
+                forbidden(
+                    "spec.rollout.analysis.\(field)", "needs spec.openAI, with tokens counted")
+            }
+        }
+        guard let webhook = spec["rollout"]["webhook"] else { return }
+        requiredForm("spec.rollout.webhook.service", webhook["service"], .dns1123Label)
+        range("spec.rollout.webhook.port", webhook["port"], 1...65_535)
+        if let path = webhook["path"].stringValue,
+            path.utf8.first != 0x2F || path.utf8.count > 2_048
+                || !path.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        {
+            invalid(
+                "spec.rollout.webhook.path", .string(path),
+                "must begin with / and be percent-encoded")
+        }
+    }
+
+    /// They travel in an annotation.
+    private mutating func limited(_ path: String, _ list: JSON?) -> [(offset: Int, element: JSON)] {
+        let items: [JSON] = list.arrayValue ?? []
+        if items.count > 100 { tooMany(path, items.count, most: 100) }
+        return Array(items.enumerated())
+    }
+
+    private mutating func servedName(_ path: String, _ name: JSON?) {
+        let bytes: String.UTF8View = (name.stringValue ?? "").utf8
+        guard !(1...253).contains(bytes.count) || bytes.contains(where: { $0 < 0x20 || $0 == 0x7F })
+        else { return }
+        invalid(path, name, "must have 1 to 253 bytes, and no control characters")
+    }
+}
+
+extension ObjectSchema {
+    static let modelGatewayFields: [Field] = [
+        Field(40, "openAI", .object(.modelOpenAI), "The model speaks the OpenAI protocol."),
+        Field(
+            41, "apiKeys", .oneOf("Disabled", "Required"),
+            "Whether requests need an API key. By default they do once a key has covered the model."
+        ),
+        Field(
+            42, "scaleMetrics", .list(.text),
+            "Scale by the sum of these metrics of the replicas, not by requests in flight."),
+    ]
+
+    static let modelOpenAI: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelOpenAI", "How the gateway serves the OpenAI protocol.",
+        [
+            Field(1, "servedNames", .list(.text), "Names for a request's `model`, as free text."),
+            Field(
+                2, "engineName", .text,
+                "What replaces a served name in requests. Defaults to the model's name."),
+            Field(3, "adapters", .list(.object(.modelAdapter)), "LoRA adapters of the server."),
+            Field(
+                4, "routing", .oneOf("LeastRequests", "Prefix"),
+                "Prefix (the default) sends prompts that begin alike to the same replica."),
+            Field(5, "countTokens", .boolean, "Read `usage` from responses. Defaults to true.")
+                .keepingZero,
+            Field(
+                6, "allowedOrigins", .list(.text),
+                "The web pages that may send requests (CORS). Defaults to all."),
+        ])
+
+    static let modelAdapter: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelAdapter", "A LoRA adapter that the server has loaded.",
+        [
+            Field(1, "name", .text, "Its name in a request's `model`.", isRequired: true),
+            Field(2, "index", .int32, "For llama.cpp: its place among the --lora flags, from 0.")
+                .keepingZero,
+        ])
+
+    static let modelWebhook: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelWebhook",
+        "A Service that is asked whether a step of a rollout holds, passes or fails.",
+        [
+            Field(
+                1, "service", .text, "A Service of this namespace that selects pods.",
+                isRequired: true),
+            Field(2, "port", .int32, "Its port, which speaks plain HTTP. Defaults to 80.")
+                .keepingZero,
+            Field(3, "path", .text, "With its query. Defaults to /."),
+        ])
+
+    static let modelAPIKeysStatus: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelAPIKeysStatus", "Present while requests need an API key.",
+        [
+            Field(1, "count", .int32, "The keys that may use the model.").keepingZero,
+            Field(2, "message", .text, "Why a key is not among them."),
+        ])
+}
