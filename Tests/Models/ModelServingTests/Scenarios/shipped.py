@@ -12,14 +12,14 @@ TOOLS = os.path.realpath(ROOT + "/.build/tools")
 
 
 def install(**tools):
-    """/opt is replaced in this scenario's mount namespace alone."""
-    assert os.getppid() == 1 and not TOOLS.startswith("/opt/")
-    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/opt"], check=True)
-    os.makedirs("/opt/keelson/runtimes")
+    """/opt gains them in this scenario's mount namespace alone. It keeps the rest, such as a debug build's Swift libraries."""
+    assert os.getppid() == 1
+    os.makedirs(SCRATCH + "/opt/keelson/runtimes")
     for name, tool in tools.items():
         name = name.replace("_", "-")
-        os.symlink(f"{TOOLS}/{tool}", "/opt/keelson/runtimes/" + name)
+        os.symlink(f"{TOOLS}/{tool}", f"{SCRATCH}/opt/keelson/runtimes/{name}")
         k("apply", "-f", f"{ROOT}/manifests/runtimes/{name}.yaml")
+    subprocess.run(["mount", "-t", "overlay", "-o", f"ro,lowerdir={SCRATCH}/opt:/opt", "overlay", "/opt"], check=True)
 
 
 def python(tool, program):
