@@ -473,8 +473,16 @@ benchmark-gateway: benchmark-tools $(if $(KEELSON),,keelson) ## Measures the mod
 benchmark-llm: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures prefix routing and API keys on llama.cpp; as root (ONLY=part)
 	bash Tests/Models/ModelServingTests/Scenarios/benchmark_llm.sh '$(PROGRAM)' $(ONLY)
 
+benchmark-downloads: test-deps $(if $(KEELSON),,keelson) ## Measures a model's download beside curl's; as root
+	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process download_benchmark
+
+test-kserve-samples: test-deps tools $(if $(KEELSON),,keelson) ## Applies the samples of a checkout of KServe; as root (KSERVE=DIR)
+	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process kserve_samples '$(abspath $(KSERVE))'
+
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
+	@$(call venv,kserve,kserve scikit-learn joblib)
+	@$(call venv,mlflow,mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
 	@$(call conda,llama,'llama.cpp=*=cpu*')
 

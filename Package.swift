@@ -487,20 +487,32 @@ let models: [Module] = [
     module(
         .models, "ModelStorage", .library,
         """
-        APIClient HTTPClient HostSystem Logging ModelKinds ModelSources NIOCore NetworkAgent
-        NodeAgent ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes
-        ServiceModel
+        APIClient Certificates HTTPClient HostSystem Logging ModelKinds ModelSources NIOCore
+        NetworkAgent NodeAgent ObjectStorage PodModel Primitives Reconciliation ResourceModel
+        Runtimes ServiceModel
         """,
         release: "-Osize"),
     module(
         .models, "ModelGateway", .library,
         """
-        Gateway GatewayModel JSONModel ModelPlanning ModelRouting NIOCore NetworkAgent Planning
-        ResourceModel Transport
+        Gateway GatewayModel HTTPClient JSONModel ModelPlanning ModelRouting NIOCore NetworkAgent
+        Planning ResourceModel Transport
         """,
         release: "-enforce-exclusivity=unchecked"),
+    module(
+        .models, "KServe", .pure,
+        "Kinds ModelKinds ModelPlanning Planning Primitives ResourceModel",
+        release: "-Osize"),
+    module(
+        .models, "ModelControllers", .library,
+        """
+        APIClient HTTPClient KServe Logging ModelKinds ModelPlanning ModelSources ModelStorage
+        NetworkAgent Planning Primitives Reconciliation ResourceModel
+        """,
+        release: "-Osize"),
+    module(.models, "KServeTests", .tests, "KServe Planning ResourceModel"),
     module(.models, "ModelKindsTests", .tests, "ModelKinds ResourceModel"),
-    module(.models, "ModelRoutingTests", .tests, "GatewayModel ModelRouting Primitives"),
+    module(.models, "ModelRoutingTests", .tests, "GatewayModel JSONModel ModelRouting Primitives"),
     module(
         .models, "ModelPlanningTests", .tests,
         """
@@ -529,10 +541,10 @@ let cli: [Module] = [
         APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
         CBuildInfo Certificates Console Containerd Controllers Encryption Environment EtcdAPI
         EtcdClient EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining
-        Logging MachineChecks MachineInspection Manifests ModelGateway ModelKinds ModelPlanning
-        ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent OpenIDConnect Planning
-        PodModel Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage StoreCommands
-        StoreModel Transport VolumeBackups Wire
+        Logging MachineChecks MachineInspection Manifests ModelControllers ModelGateway ModelKinds
+        ModelPlanning ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent
+        OpenIDConnect Planning PodModel Primitives Reconciliation ResourceModel Runtimes
+        ServiceModel Storage StoreCommands StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
@@ -559,9 +571,9 @@ let cli: [Module] = [
         .cli, "Commands", .library,
         """
         APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
-        Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem Kinds
-        MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting NIOCore
-        NIOPosix Patching Planning Primitives Printing ResourceModel Runtimes ServiceModel
+        Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem KServe
+        Kinds MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
+        NIOCore NIOPosix Patching Planning Primitives Printing ResourceModel Runtimes ServiceModel
         ServiceRules Transport VolumeProtocol Wire
         """,
         release: "-Onone"),

@@ -27,7 +27,7 @@ public struct ObjectClient: Sendable {
     /// `widgets`; in place of those that were known before.
     package func knowing(_ resources: [GroupVersionKind: String]) -> ObjectClient {
         var client = self
-        client.resources = resources
+        client.resources.merge(resources) { _, new in new }
         return client
     }
 

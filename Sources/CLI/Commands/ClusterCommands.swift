@@ -14,6 +14,7 @@ package enum ClusterCommands {
         TreeCommand.self, PlanCommand.self, DriftCommand.self, DiffCommand.self,
         DescribeCommand.self, ExplainCommand.self, TopCommand.self, TokenCommand.self,
         NodeCommand.self, VolumeCommand.self,
+        ModelCommand.self,
     ]
 
     /// Whether arguments begin with one of the commands.

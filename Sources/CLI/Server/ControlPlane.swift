@@ -11,6 +11,7 @@ internal import Glibc
 internal import HTTPClient
 internal import HostSystem
 internal import Logging
+internal import ModelControllers
 internal import ModelGateway
 internal import ModelKinds
 internal import ModelPlanning
@@ -54,13 +55,26 @@ struct ControlPlane: Sendable {
             clockwork: Self.clockwork, log: log)
         controllers.addedPlanners = [ModelDeploymentPlanner(), ModelPlanner()]
         controllers.addedKinds = ModelAPI.kinds
+        let sinks: PayloadSinks = PayloadSinks(clockwork: Self.clockwork, log: log)
+        var policy: ModelRoutePolicy = ModelRoutePolicy(node: machine.nodeName)
+        policy.sink = { sinks.sink(of: $0) }
         let gateway: GatewayAgent = GatewayAgent(
             transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
-            program: ProcessInfo.processInfo.executable, policy: ModelRoutePolicy(node: machine.nodeName),
+            program: ProcessInfo.processInfo.executable, policy: policy,
             clockwork: Self.clockwork, log: log)
         pods.forward(through: gateway)
         let services = ServiceAgent(
             transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)
+        let outbound: OutboundGuard = OutboundGuard(
+            transport, network: machine.roles.contains(.node) ? services : nil)
+        controllers.addedWork = { [instance = machine.instance] mayWrite in
+            async let kserve: Void = KServeController(
+                transport, instance: instance, clockwork: Self.clockwork, log: log
+            ).run(mayWrite: mayWrite)
+            await RegistryFollower(outbound, instance: instance, clockwork: Self.clockwork, log: log)
+                .run(mayWrite: mayWrite)
+            await kserve
+        }
         let authority: ServerCAPublisher = ServerCAPublisher(
             transport, instance: machine.instance, certificate: server.caCertificate,
             clockwork: Self.clockwork, log: log)
@@ -77,6 +91,9 @@ struct ControlPlane: Sendable {
                 }
                 group.addTask { await services.run() }
                 group.addTask { await gateway.run(beside: services) }
+                group.addTask {
+                    await sinks.run(outbound, node: machine.nodeName) { await gateway.refresh(services) }
+                }
                 group.addTask { await runNode(on: transport, services, settings.on(network)) }
             }
             if machine.roles.contains(.controllers) {
@@ -120,13 +137,15 @@ struct ControlPlane: Sendable {
             return
         }
         let runtime: any ContainerRuntime = engine?.runtime ?? processes
+        var bounds: ModelShelf.Bounds = ModelShelf.Bounds(bytesMax: machine.modelBytesMax ?? 64 << 30)
+        bounds.followsDisk = machine.modelBytesMax == nil
         let models: ModelCache = ModelCache(
             folder: nodeFolder + "/models",
-            bounds: ModelShelf.Bounds(bytesMax: machine.modelBytesMax),
+            bounds: bounds,
             web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log)
         let node = NodeService(
             settings, transport, runtime: runtime,
-            driver: ModelVolumeDriver(models, transport, network: services),
+            driver: ModelVolumeDriver(models, transport, network: services, node: machine.nodeName),
             services: services, clockwork: Self.clockwork, log: log)
         pods.serve(node, runtime, engine?.daemon)
         await kubelet.awaitFirstAttempt()
@@ -193,8 +212,8 @@ struct MachineSettings: Sendable {
     var endsPods: Bool
     /// Pods that it may run at a time.
     var podsMax: Int
-    /// What it may keep of models.
-    var modelBytesMax: Int64
+    /// What it may keep of models; nil follows the disk.
+    var modelBytesMax: Int64?
     /// What runs its containers.
     var runtime = RuntimeSettings()
     var network: NetworkFlags = NetworkFlags()
@@ -226,8 +245,8 @@ struct MachineSettings: Sendable {
     }
 
     /// Reads `--model-cache`.
-    static func modelBytesMax(_ text: String?) throws(WrongValue) -> Int64 {
-        guard let text else { return 64 << 30 }
+    static func modelBytesMax(_ text: String?) throws(WrongValue) -> Int64? {
+        guard let text else { return nil }
         do {
             let size = try Quantity(parsing: text).roundedUp
             if size > 0 { return size }

@@ -65,7 +65,13 @@ package struct NodePower: Sendable {
         NodePower(
             name: "model-downloads", power: "a model is downloaded in the node's network",
             safeguard: "[each connection is checked](#model-downloads)",
-            covers: ["hf", "http", "https", "s3"].map(Mechanism.modelScheme)),
+            covers: ["gs", "hf", "http", "https", "oci", "s3"].map(Mechanism.modelScheme)),
+        NodePower(
+            name: "model-registry", power: "the controller asks MLflow in its server's network",
+            safeguard: "as for a download", covers: ["models", "runs"].map(Mechanism.modelScheme)),
+        NodePower(
+            name: "payload-sink", power: "the gateway sends payloads as the node",
+            safeguard: "as for a download; the node checks the sink every 5 s"),
         NodePower(
             name: "model-cache", power: "one cache holds the models of all namespaces",
             safeguard: "[a namespace gets what it has fetched](#the-model-cache)",

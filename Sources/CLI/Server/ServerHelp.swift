@@ -58,7 +58,7 @@ enum ServerHelp {
           --system-reserved LIST       Resources that pods do not get, as in cpu=500m,memory=1Gi
           --shutdown-grace-period TIME Most time for pods to stop at a shutdown (default 2m)
           --max-pods N                 Most pods on this node (default 250)
-          --model-cache SIZE           Size of the model cache (default 64Gi)
+          --model-cache SIZE           Size of the model cache (default: fits the disk)
           --eviction-hard LIST         Evict pods below these (default memory.available<100Mi and
                                        nodefs.available<5%, at most 1Gi)
           --pods-on-exit keep|stop     What happens to pods when the server stops (default keep)

@@ -19,6 +19,8 @@ package struct ControllerService: Sendable {
     package var addedPlanners: [any Planner] = []
     /// Their kinds, which the garbage collector watches too.
     package var addedKinds: [KindDefinition] = []
+    /// Runs beside the planners while this process leads.
+    package var addedWork: @Sendable (_ mayWrite: @escaping @Sendable () -> Bool) async -> Void = { _ in }
 
     /// - Parameter instance: the name of this process among those that run controllers.
     /// - Parameter cluster: nil leaves out the controllers of the network and of in-cluster clients.
@@ -42,6 +44,8 @@ package struct ControllerService: Sendable {
         settings.isAlone = isAlone
         let election = LeaderElection(settings, client: client, clockwork: clockwork, log: log)
         await election.run(until: stop) { leadership in
+            let client: ObjectClient = client.knowing(
+                Dictionary(uniqueKeysWithValues: addedKinds.map { ($0.groupVersionKind, $0.resource) }))
             let loop = ControllerLoop(
                 Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? []),
                 watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
@@ -52,6 +56,7 @@ package struct ControllerService: Sendable {
                 mayWrite: { leadership.isHeld })
             await withDiscardingTaskGroup { group in
                 group.addTask { await autoscaler.run() }
+                group.addTask { await addedWork { leadership.isHeld } }
                 await loop.run()
             }
         }

@@ -8,12 +8,15 @@ package import ResourceModel
 /// Tells a node's gateway agent which Services are models', and how to report on them.
 package struct ModelRoutePolicy: RoutePolicy {
     private let node: String
+    /// The sink for a Service's payloads, if the node allows it.
+    package var sink: @Sendable (Resource) -> JSON? = { _ in nil }
 
     package init(node: String) { self.node = node }
 
     package func route(of service: Resource) -> Route? {
         var route: Route? = GatewayContract.route(of: service)
         route?.node = node
+        route?.policy["logger"] = sink(service)
         return route
     }
 

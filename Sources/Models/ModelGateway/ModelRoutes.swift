@@ -29,13 +29,15 @@ package struct ModelRoutes: GatewayExtension {
         OpenAIEndpoint(routes: routes).serve(request, on: client)
     }
 
-    package func metrics(of routes: [LiveRoute]) -> String {
+    package func metrics(of routes: [LiveRoute]) -> String { Self.text(of: routes) }
+
+    private static func text(of routes: [LiveRoute]) -> String {
         let seconds: Int64 = Int64(Date().timeIntervalSince1970)
         return GatewayMetrics.text(
             routes.map {
                 let codes: GatewayMetrics.Codes = ($0.observer as? TrialObserver)?.codes ?? [:]
                 return ($0.balancer.route, $0.report(wallSeconds: seconds), codes)
-            })
+            }) + PayloadLog.metrics(of: routes)
     }
 
     private static func servePage(
@@ -44,8 +46,7 @@ package struct ModelRoutes: GatewayExtension {
         guard request.method == "GET" else { return false }
         switch request.path {
         case "/-/metrics":
-            client.respond(
-                status: 200, type: "text/plain; version=0.0.4", ModelRoutes().metrics(of: routes()))
+            client.respond(status: 200, type: "text/plain; version=0.0.4", text(of: routes()))
         case "/-/replicas":
             let targets: JSON = GatewayMetrics.targets(routes().map(\.balancer.route))
             client.respond(status: 200, type: "application/json", targets.encodedText + "\n")

@@ -11,6 +11,7 @@ final class TrialObserver: RouteObserver {
     private static let patienceWithoutBaseline: TimeAmount = .seconds(60)
 
     private(set) var codes: GatewayMetrics.Codes = [:]
+    let payloads: PayloadLog = PayloadLog()
     private weak var route: LiveRoute?
     private var judge: TrialJudge<FinishedRequest>?
     private var tracks: [String: Track] = [:]
@@ -21,6 +22,7 @@ final class TrialObserver: RouteObserver {
     init(_ route: LiveRoute) { self.route = route }
 
     func update(_ new: Route) -> [String] {
+        payloads.update(new)
         let trial: Trial? = new.trial
         let others: [String] = trial.map { [$0.stable, $0.candidate] } ?? []
         let names: Set<String> = Set(new.shares.keys).union(others)
@@ -93,7 +95,7 @@ final class TrialObserver: RouteObserver {
             ?? Self.patienceWithoutBaseline
     }
 
-    var wantsResponses: Bool { judge?.trial.shadows == true }
+    var wantsResponses: Bool { judge?.trial.shadows == true || payloads.wantsResponses }
 
     var findings: CodableJSON? { judge.map { CodableJSON($0.report.json) } }
 
@@ -102,6 +104,7 @@ final class TrialObserver: RouteObserver {
     }
 
     func finished(_ request: FinishedRequest) {
+        payloads.record(request)
         if request.outcome != .overdue {
             codes[request.revision, default: [:]][request.status ?? 499, default: 0] += 1
         }

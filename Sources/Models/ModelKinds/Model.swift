@@ -46,7 +46,7 @@ extension KindDefinition {
 }
 
 /// How the files of a model may be fetched.
-let modelSchemes = ["file", "https", "http", "hf", "s3", "pvc", "oci"]
+let modelSchemes = ["file", "https", "http", "hf", "s3", "pvc", "oci", "gs"]
 
 extension Findings {
     fileprivate mutating func modelSpec(_ spec: JSON?) {
@@ -55,6 +55,15 @@ extension Findings {
         form("spec.version", spec["version"], .labelValue)
         form("spec.modelName", spec["modelName"], .dns1123Subdomain)
         modelSource("spec", spec)
+        if RegistryURI(spec["uri"].stringValue ?? "")?.moves == true {
+            forbidden(
+                "spec.uri",
+                "a Model is one version; an alias or a stage goes in a ModelDeployment's spec.model.uri")
+        }
+        labels("spec.prefetch.nodeSelector", spec["prefetch"]["nodeSelector"])
+        if spec["prefetch"] != nil, spec["uri"].stringValue?.hasPrefix("pvc:") == true {
+            forbidden("spec.prefetch", "does not apply to pvc URIs")
+        }
         for (index, alias) in (spec["aliases"].arrayValue ?? []).enumerated() {
             requiredForm("spec.aliases[\(index)]", alias, .labelValue)
         }
@@ -94,10 +103,14 @@ extension Findings {
         form(path + ".secretName", source["secretName"], .dns1123Subdomain)
         let scheme: Substring = (source["uri"].stringValue ?? "").prefix { $0 != ":" }
         for (field, schemes) in [
-            ("secretName", ["hf", "http", "https", "s3"]), ("include", ["file", "hf", "pvc", "s3"]),
-            ("unpack", ["data", "file", "http", "https", "pvc", "s3"]),
+            ("secretName", ["gs", "hf", "http", "https", "models", "oci", "runs", "s3"]),
+            ("include", ["file", "gs", "hf", "models", "pvc", "runs", "s3"]),
+            ("unpack", ["data", "file", "gs", "http", "https", "pvc", "s3"]),
         ] where source[field] != nil && source[field] != false && !schemes.contains(String(scheme)) {
             forbidden("\(path).\(field)", "applies only to \(schemes.joined(separator: ", ")) URIs")
+        }
+        if RegistryURI.hasScheme(source["uri"].stringValue ?? ""), source["secretName"] == nil {
+            required(path + ".secretName", "a Secret with MLFLOW_TRACKING_URI names the registry")
         }
         for (index, pattern) in (source["include"].arrayValue ?? []).enumerated()
         where pattern.stringValue.map({ $0.isEmpty || $0.contains(",") }) ?? true {
@@ -125,6 +138,10 @@ extension Findings {
         let parts = text.split(separator: ":", maxSplits: 1)
         // A small model may stand in its own address (RFC 2397).
         if parts.count == 2, parts[0] == "data", parts[1].contains(",") { return }
+        if RegistryURI.hasScheme(text) {
+            if RegistryURI(text) == nil { invalid(path, uri, "must be \(RegistryURI.forms)") }
+            return
+        }
         guard parts.count == 2, parts[1].hasPrefix("//"), parts[1].utf8.count > 2 else {
             return invalid(path, uri, "must be a URI, as in s3://bucket/path")
         }
@@ -168,7 +185,7 @@ extension ObjectSchema {
             Field(2, "version", .text, "Its version, as in `1` or `2026-05-01`.", isRequired: true),
             Field(
                 3, "uri", .text,
-                "A file, directory or archive: `hf`, `s3`, `pvc`, `https`, `file` or `data` URI.",
+                "An `hf`, `s3`, `gs`, `oci`, `models`, `runs`, `pvc`, `https`, `file` or `data` URI.",
                 isRequired: true),
             Field(4, "sha256", .text, "The SHA-256 of its files, in hexadecimal."),
             Field(
@@ -183,7 +200,21 @@ extension ObjectSchema {
             Field(
                 10, "aliases", .list(.text),
                 "Names such as `champion` by which deployments can select this version."),
+            Field(20, "prefetch", .object(.modelPrefetch), "Fills nodes' caches with it ahead."),
         ] + sourceFields(from: 11))
+
+    static let modelPrefetch: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelPrefetch", "The nodes that download a model ahead.",
+        [Field(1, "nodeSelector", .map(of: .text), "Their labels. All nodes by default.")])
+
+    static let modelPrefetchStatus: ObjectSchema = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelPrefetchStatus", "How far nodes are with a model.",
+        [
+            Field(1, "desiredNodes", .int32, "The number of nodes that are selected.").keepingZero,
+            Field(2, "nodes", .list(.text), "Those that have downloaded it."),
+            Field(3, "key", .text, "The label of the nodes that have it now."),
+            Field(4, "message", .text, "Why a download fails."),
+        ])
 
     /// Shared by a Model and a ModelDeployment's inline model.
     static func sourceFields(from number: Int) -> [Field] {
@@ -215,6 +246,7 @@ extension ObjectSchema {
             Field(4, "commit", .text, "The revision of that code."),
             Field(5, "runID", .text, "The training run."),
             Field(6, "createdBy", .text, "Who trained it."),
+            Field(7, "registryURI", .text, "Its version in a registry, as in `models:/iris/3`."),
         ])
 
     static let modelStatus = ObjectSchema(
@@ -231,5 +263,6 @@ extension ObjectSchema {
             Field(
                 7, "firstServedTime", .time(isMicro: false),
                 "When a deployment first loaded it. Its source is immutable from then on."),
+            Field(8, "prefetch", .object(.modelPrefetchStatus), "How far `spec.prefetch` is."),
         ])
 }

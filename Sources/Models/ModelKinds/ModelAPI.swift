@@ -5,6 +5,7 @@ package import ResourceModel
 package enum ModelAPI {
     package static let kinds: [KindDefinition] = [
         .model.with(.parts), .servingRuntime.with(.parts), .modelDeployment.withModelTraits,
+        .clusterServingRuntime.with(.parts),
     ]
 
     package static let serverExtension: KindExtension = {
@@ -41,6 +42,16 @@ package enum ModelAPI {
         func source(_ object: JSON?) -> [JSON?] {
             let spec: JSON? = object["spec"]["model"] ?? object["spec"]
             return [spec["uri"], spec["include"]]
+        }
+        let (pod, before): (JSON?, JSON?) = (
+            object["spec"]["template"]["spec"], old["spec"]["template"]["spec"]
+        )
+        for member in (pod.objectValue?.members ?? []) + (before.objectValue?.members ?? [])
+        where pod[member.name] != before[member.name]
+            && !ModelPodTemplate.placementFields.contains(member.name)
+        {
+            return
+                "spec.template.spec.\(member.name) needs permission to create pods in this namespace"
         }
         guard source(object) != source(old), isNodeFile(source(object)[0].stringValue) else {
             return nil

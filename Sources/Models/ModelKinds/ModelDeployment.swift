@@ -53,7 +53,18 @@ extension JSON {
 extension Findings {
     fileprivate mutating func modelDeploymentSpec(_ spec: JSON?) {
         let model = spec["model"]
+        let hasContainers: Bool = spec["template"]["spec"]["containers"][0] != nil
+        modelPods(spec)
         switch (model["name"].isUnset, model["uri"].isUnset) {
+        case (true, true) where hasContainers || model["format"] != nil:
+            // The model is inside the image.
+            if model["format"] != nil { modelFormat("spec.model.format", model["format"]) }
+            for field in [
+                "secretName", "include", "unpack", "sha256", "alias", "stableVersion", "mountPath",
+                "credentials",
+            ] where model[field] != nil {
+                forbidden("spec.model.\(field)", "needs a name or a uri")
+            }
         case (true, true):
             required("spec.model.name", "a model is given by its name or by a uri")
         case (false, false):
@@ -65,7 +76,9 @@ extension Findings {
             }
         case (true, false):
             modelSource("spec.model", model)
-            modelFormat("spec.model.format", model["format"])
+            if !hasContainers || model["format"] != nil {
+                modelFormat("spec.model.format", model["format"])
+            }
             for field in ["alias", "stableVersion"] where model[field] != nil {
                 forbidden("spec.model.\(field)", "may be specified only with `name`")
             }
@@ -117,7 +130,7 @@ extension ObjectSchema {
     static let modelDeploymentSpec = ObjectSchema(
         "dev.keelson.models.v1alpha1.ModelDeploymentSpec",
         "The model, runtime and replicas.",
-        modelGatewayFields + [
+        modelPodFields + modelGatewayFields + [
             Field(1, "model", .object(.modelDeploymentModel), "The model.", isRequired: true),
             Field(
                 2, "runtime", .text,
@@ -190,5 +203,11 @@ extension ObjectSchema {
             Field(
                 7, "stableVersion", .text,
                 "The version that gets the requests that canaryTrafficPercent leaves."),
+            Field(
+                20, "mountPath", .text,
+                "A directory in each container with the model's files, or its one file by name."),
+            Field(
+                21, "credentials", .oneOf("ServiceAccount"),
+                "Without secretName, takes the Secret of the pods' ServiceAccount that fits the URI."),
         ] + sourceFields(from: 8))
 }

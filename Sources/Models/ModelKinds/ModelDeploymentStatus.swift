@@ -36,6 +36,7 @@ extension ObjectSchema {
             Field(2, "states", .object(.modelStates), "The states of the models."),
             Field(3, "copies", .object(.modelCopies), "The model's replicas."),
             Field(4, "lastFailureInfo", .object(.failureInfo), "The last failure."),
+            Field(5, "targetVersion", .text, "The version that a registry's URI was resolved to."),
         ])
 
     static let modelStates = ObjectSchema(

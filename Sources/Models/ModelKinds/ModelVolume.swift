@@ -11,7 +11,14 @@ package struct ModelVolume: Sendable, Hashable {
     /// The file in the volume.
     package static let fileName = "model"
     /// How nodes can fetch.
-    package static let schemes = ["data", "file", "hf", "http", "https", "pvc", "s3"]
+    package static let schemes = [
+        "data", "file", "gs", "hf", "http", "https", "models", "oci", "pvc", "runs", "s3",
+    ]
+    /// If `true`, a model that is one file is a directory that holds it under its own name.
+    package static let keepsNameAttribute: String = "keepFileName"
+    /// If `true`, the node downloads the model and never starts the pod.
+    package static let prefetchAttribute: String = "prefetch"
+    package static let nodeLabelPrefix: String = "cache.models.keelson.dev/"
 
     /// Where the file is.
     package var uri: String
@@ -56,7 +63,8 @@ package struct ModelVolume: Sendable, Hashable {
 
     /// Leaves out a URL's user information and query, where presigned URLs carry their key.
     package static func redacted(_ uri: String) -> String {
-        uri.hasPrefix("data:") ? uri : RedactedURL(uri).description
+        // In a registry's URI `@` stands before an alias.
+        uri.hasPrefix("data:") || RegistryURI(uri) != nil ? uri : RedactedURL(uri).description
     }
 
     /// The PersistentVolumeClaim of a `pvc://` URI.
@@ -74,6 +82,19 @@ package struct ModelVolume: Sendable, Hashable {
         // A URI that begins unlike a scheme must not pass for another namespace's key.
         let isBare: Bool = scope == ["", "", "", "", false] && (0x61...0x7A).contains(uri.utf8.first ?? 0)
         return isBare ? uri : scope.encodedText + uri
+    }
+
+    /// Under which the volume's namespace has the model (docs/formats/models.md).
+    package var ownKey: String {
+        let scope: JSON = [.string(namespace), .string(sha256), .bool(unpacks)]
+        return "+" + scope.encodedText + (sha256.isEmpty ? cacheKey : "")
+    }
+
+    /// The label of the nodes that have a model under this key.
+    package static func nodeLabel(_ ownKey: String) -> String {
+        var digest: Digest = Digest()
+        digest.update(Bytes(ownKey.utf8))
+        return nodeLabelPrefix + digest.text.prefix(24)
     }
 
     /// Whether nodes fetch what is there; else it is up to the program that serves.

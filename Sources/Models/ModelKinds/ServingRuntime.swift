@@ -27,6 +27,18 @@ extension KindDefinition {
                 Findings.collect { $0.servingRuntimeSpec(object["spec"]) }
             }
         ).warningOfInertRuntimeFields())
+
+    /// The same for all namespaces.
+    package static let clusterServingRuntime: KindDefinition = KindDefinition(
+        group: "models.keelson.dev", version: "v1alpha1", kind: "ClusterServingRuntime",
+        resource: "clusterservingruntimes", shortNames: ["csrt"], isNamespaced: false,
+        schema: .clusterServingRuntime, columns: servingRuntime.columns,
+        strategy: servingRuntime.strategy)
+}
+
+extension GroupVersionKind {
+    package static let clusterServingRuntime: GroupVersionKind = GroupVersionKind(
+        group: "models.keelson.dev", version: "v1alpha1", kind: "ClusterServingRuntime")
 }
 
 extension Strategy {
@@ -73,6 +85,15 @@ extension ObjectSchema {
     static let servingRuntime = resource(
         "dev.keelson.models.v1alpha1.ServingRuntime",
         "A model server and the formats that it supports.",
+        [
+            Field(
+                2, "spec", .object(.servingRuntimeSpec),
+                "Which formats it serves, and how it is started.", isRequired: true),
+        ])
+
+    static let clusterServingRuntime: ObjectSchema = resource(
+        "dev.keelson.models.v1alpha1.ClusterServingRuntime",
+        "A model server for all namespaces. A namespace's own ServingRuntimes come first.",
         [
             Field(
                 2, "spec", .object(.servingRuntimeSpec),

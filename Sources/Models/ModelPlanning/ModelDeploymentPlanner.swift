@@ -1,3 +1,4 @@
+internal import ModelKinds
 package import Planning
 package import ResourceModel
 
@@ -11,7 +12,8 @@ package struct ModelDeploymentPlanner: Planner {
     package static let name = "modeldeployment-controller"
     package static let reads: [GroupVersionKind] = [
         .modelDeployment, .model, .servingRuntime, .deployment, .service, .pod, .leaseResource,
-        .controllerRevision, APIKeySecret.kind,
+        .controllerRevision, .clusterServingRuntime, AccountCredentials.accountKind,
+        AccountCredentials.secretKind, APIKeySecret.kind,
     ]
     /// On a ModelDeployment, with `status.rollout.id` as the value: end that rollout now.
     package static let promoteAnnotation: String = "models.keelson.dev/promote"
@@ -21,7 +23,7 @@ package struct ModelDeploymentPlanner: Planner {
     /// The fields of the spec whose change makes a new revision.
     package static let revisionFields: [String] = [
         "model", "runtime", "resources", "env", "args", "nodeSelector", "tolerations",
-        "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt",
+        "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt", "template",
     ]
 
     package init() {}
@@ -38,6 +40,10 @@ package struct ModelDeploymentPlanner: Planner {
                 $0.json.value(at: "spec.model.name").stringValue == name
             }.map(\.reference)
         case .servingRuntime: return deployments.inNamespace(object.namespace).map(\.reference)
+        case .clusterServingRuntime: return deployments.all.map(\.reference)
+        case AccountCredentials.accountKind, AccountCredentials.secretKind:
+            return deployments.inNamespace(object.namespace)
+                .filter { AccountCredentials.areUsed(by: $0.json) }.map(\.reference)
         case APIKeySecret.kind:
             guard APIKeySecret(object) != nil else { return [] }
             return deployments.inNamespace(object.namespace).map(\.reference)

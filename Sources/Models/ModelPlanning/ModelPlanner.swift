@@ -8,7 +8,9 @@ package struct ModelPlanner: Planner {
     /// Its name.
     package static let name = "model-controller"
     /// What it looks at.
-    package static let reads: [GroupVersionKind] = [.model, .modelDeployment, .pod]
+    package static let reads: [GroupVersionKind] = [
+        .model, .modelDeployment, .pod, .node, .servingRuntime, .clusterServingRuntime,
+    ]
 
     /// Makes a planner.
     package init() {}
@@ -16,6 +18,15 @@ package struct ModelPlanner: Planner {
     /// The version that a pod serves; else all versions of the model, as which of them is the
     /// newest may have changed.
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
+        if [.node, .servingRuntime, .clusterServingRuntime].contains(object.kind) {
+            return observed[.model].all { $0.json["spec"]["prefetch"] != nil }.map(\.reference)
+        }
+        if object.kind == .pod, object.labels[ModelPrefetch.label] != nil {
+            return observed[.model].owners(of: object, kind: .model)
+        }
+        if object.kind == .modelDeployment, let pin = RegistryPin(of: object) {
+            return [ObjectReference(.model, object.namespace, pin.model)]
+        }
         if object.kind == .pod {
             let version = object.annotation(ModelRevision.modelAnnotation)
             return version.map { [ObjectReference(.model, object.namespace, $0)] } ?? []
@@ -56,6 +67,7 @@ package struct ModelPlanner: Planner {
             plan.emit(.warning, "AliasShadowed", shadowed, about: model, by: Self.name)
         }
         status["conditions"] = conditions(of: model, users, shadowed: shadowed, at: now)
+        status["prefetch"] = ModelPrefetch.step(model, in: observed, &plan)
         plan.updateStatus(of: model, to: status)
         return plan
     }

@@ -19,10 +19,12 @@ struct ModelResolution {
     let sha256: String?
     /// The name of the Model, if there is one.
     let object: String?
-    /// The serving runtime.
+    /// The serving runtime, with the deployment's template merged over it. It has no name if the
+    /// template is all there is.
     let runtime: Resource
+    let mountPath: String?
     /// The Model's spec, or the deployment's `spec.model`: both have the fields of a source.
-    private let source: JSON?
+    private var source: JSON?
 
     /// - Parameter pinned: a version to take instead of the one that the spec selects.
     init(
@@ -43,6 +45,13 @@ struct ModelResolution {
             sha256 = spec["sha256"].stringValue
             object = model.name
             format = spec["format"]
+        } else if let pin = RegistryPin(of: deployment) {
+            (name, version, uri, object) = (deployment.name, pin.version, pin.uri, pin.model)
+            (sha256, source, format) = (wanted["sha256"].stringValue, wanted, wanted["format"])
+        } else if let given = wanted["uri"].stringValue, RegistryURI.hasScheme(given) {
+            throw Failure(
+                reason: "InvalidPredictorSpec",
+                message: RegistryPin.problem(of: deployment) ?? "waiting for MLflow to resolve \(given)")
         } else {
             name = deployment.name
             version = wanted["version"].stringValue ?? ""
@@ -53,9 +62,21 @@ struct ModelResolution {
             format = wanted["format"]
         }
         self.format = format["name"].stringValue ?? ""
-        runtime = try Self.runtime(
-            deployment.json.value(at: "spec.runtime").stringValue, for: format,
-            observed[.servingRuntime].inNamespace(deployment.namespace))
+        mountPath = wanted["mountPath"].stringValue
+        if source["secretName"] == nil,
+            let secret = AccountCredentials.secretName(for: uri, of: deployment, in: observed)
+        {
+            source["secretName"] = .string(secret)
+        }
+        let named: String? = deployment.json.value(at: "spec.runtime").stringValue
+        var merged: JSON =
+            format == nil && named == nil
+            ? .emptyObject
+            : try Self.runtime(named, for: format, in: deployment.namespace, observed).json
+        if let pod = deployment.json.value(at: "spec.template.spec") {
+            merged["spec"] = ModelPodTemplate.merge(merged["spec"], pod)
+        }
+        runtime = Resource(merged)
         guard !isFetched, sha256?.isEmpty == false else { return }
         throw Failure(
             reason: "InvalidPredictorSpec",
@@ -64,10 +85,17 @@ struct ModelResolution {
     }
 
     /// Whether the node downloads it; otherwise the runtime gets the URI and does. Runtimes that
-    /// were written to fetch `s3://` themselves never ask for the model's path.
+    /// were written to fetch `s3://` themselves never ask for the model's path; those for `oci://`
+    /// may also ask for its URI.
     var isFetched: Bool {
-        guard uri.hasPrefix("s3:"), source["secretName"] == nil else {
-            return ModelVolume.isFetched(uri)
+        guard uri.hasPrefix("s3:") || uri.hasPrefix("oci:"), source["secretName"] == nil,
+            mountPath == nil
+        else { return ModelVolume.isFetched(uri) }
+        let whole: String = runtime.json["spec"]["containers"]?.encodedText ?? ""
+        if uri.hasPrefix("oci:"),
+            whole.contains("{{.URI}}") || whole.replacing("_MODEL_URI", with: "").contains("MODEL_URI")
+        {
+            return false
         }
         return (runtime.json["spec"]["containers"].arrayValue ?? []).contains { container in
             let text: String = container.encodedText
@@ -79,15 +107,34 @@ struct ModelResolution {
     }
 
     /// What pods ask of their node.
-    var volume: ModelVolume {
-        var volume: ModelVolume = ModelVolume(uri: uri, sha256: sha256 ?? "")
+    var volume: ModelVolume { Self.volume(uri, source, runtime) }
+
+    /// With the version, which keeps it apart in the cache and is not part of a revision's name.
+    var versionedVolume: ModelVolume {
+        var result: ModelVolume = volume
+        if !version.isEmpty { result.version = "\(name):\(version)" }
+        return result
+    }
+
+    /// What a deployment of this Model, on the runtime that its format selects, would ask for.
+    static func volume(of model: Resource, in observed: Observed) -> ModelVolume {
+        let spec: JSON? = model.json["spec"]
+        // Without a runtime it is not unpacked.
+        let chosen: Resource? = try? runtime(nil, for: spec["format"], in: model.namespace, observed)
+        var result: ModelVolume = volume(spec["uri"].stringValue ?? "", spec, chosen)
+        result.version = "\(sharedName(of: model)):\(spec["version"].stringValue ?? "")"
+        return result
+    }
+
+    private static func volume(_ uri: String, _ source: JSON?, _ runtime: Resource?) -> ModelVolume {
+        var volume: ModelVolume = ModelVolume(uri: uri, sha256: source["sha256"].stringValue ?? "")
         volume.secretName = source["secretName"].stringValue ?? ""
         volume.include = (source["include"].arrayValue ?? []).compactMap(\.stringValue)
         let path: String = uri.prefix { $0 != "?" }.lowercased()
         let isArchive: Bool = [".tar", ".tar.gz", ".tgz", ".zip"].contains { path.hasSuffix($0) }
         volume.unpacks =
             source["unpack"].boolValue
-            ?? (isArchive && runtime.json["spec"]["unpackArchives"] == true)
+            ?? (isArchive && runtime?.json["spec"]["unpackArchives"] == true)
         return volume
     }
 
@@ -100,7 +147,11 @@ struct ModelResolution {
     /// The model that a deployment asks for by name; nil if there is none.
     static func model(of deployment: ModelDeployment, in observed: Observed) -> Resource? {
         let wanted = deployment.json.value(at: "spec.model")
-        guard let name = wanted["name"].stringValue, !name.isEmpty else { return nil }
+        guard let name = wanted["name"].stringValue, !name.isEmpty else {
+            return RegistryPin(of: deployment).flatMap {
+                observed[.model][ObjectKey(deployment.namespace, $0.model)]
+            }
+        }
         let models = observed[.model].inNamespace(deployment.namespace)
         // Why there is none is told by the deployment.
         return try? model(
@@ -114,6 +165,8 @@ struct ModelResolution {
         func label(_ model: Resource) -> String { model.json["spec"]["version"].stringValue ?? "" }
         let candidates = models.filter { model in
             let aliases: [JSON] = model.json["spec"]["aliases"].arrayValue ?? []
+            // The record of what one deployment took from a registry is no version for another.
+            guard model.controller?.kind != .modelDeployment else { return false }
             return sharedName(of: model) == name && (version == nil || label(model) == version)
                 && (alias.map { aliases.contains(.string($0)) } ?? true)
         }
@@ -132,6 +185,18 @@ struct ModelResolution {
                 message: "there is no model \(GoText.quoted(name))\(detail)")
         }
         return newest
+    }
+
+    /// A namespace's own runtimes come before the cluster's, and hide those of the same name.
+    private static func runtime(
+        _ name: String?, for format: JSON?, in namespace: String, _ observed: Observed
+    ) throws(Failure) -> Resource {
+        let own: [Resource] = observed[.servingRuntime].inNamespace(namespace)
+        if let found = try? runtime(name, for: format, own) { return found }
+        let shared: [Resource] = observed[.clusterServingRuntime].all.filter { other in
+            !own.contains { $0.name == other.name }
+        }
+        return try runtime(name, for: format, own + shared)
     }
 
     /// The runtime that is asked for, or the one that serves the format best.
@@ -163,7 +228,7 @@ struct ModelResolution {
             throw Failure(
                 reason: "RuntimeDisabled", message: "runtime \(GoText.quoted(name)) is disabled")
         }
-        guard support(runtime, format) != nil else {
+        guard format == nil || support(runtime, format) != nil else {
             throw Failure(
                 reason: "NoSupportingRuntime",
                 message: "runtime \(GoText.quoted(name)) does not serve format "

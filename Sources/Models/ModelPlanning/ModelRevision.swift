@@ -25,6 +25,7 @@ struct ModelRevision {
     init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: Set<String>) {
         owner = deployment
         var template = Self.template(of: deployment, resolution)
+        Self.applyTemplate(to: &template, of: deployment, resolution)
         let names: [String] = [template, Self.withoutEmptyResources(template)].map {
             ChildNames.name(of: deployment, ChildNames.hash($0, collisions: 0))
         }
@@ -34,6 +35,7 @@ struct ModelRevision {
         }
         Self.complete(&template, resolution)
         Self.completeLifecycle(&template, of: deployment, resolution)
+        Self.completePlacement(&template, named: name, of: deployment, resolution)
         self.template = template
         var spec: JSON = .emptyObject
         for field in ModelDeploymentPlanner.revisionFields {
@@ -41,6 +43,7 @@ struct ModelRevision {
         }
         (spec["model"]["alias"], spec["model"]["stableVersion"]) = (nil, nil)
         if resolution.object != nil { spec["model"]["version"] = .string(resolution.version) }
+        if spec["model"]["uri"] != nil { spec["model"]["uri"] = .string(resolution.uri) }
         pinnedSpec = spec
     }
 
@@ -68,10 +71,8 @@ struct ModelRevision {
         }
         template["metadata"]["annotations"][uriAnnotation] = .string(
             ModelVolume.redacted(resolution.uri))
-        guard resolution.isFetched, !resolution.version.isEmpty else { return }
-        var volume: ModelVolume = resolution.volume
-        volume.version = "\(resolution.name):\(resolution.version)"
-        template["spec"]["volumes"]?.withItems { $0[$0.count - 1] = volume.json }
+        guard resolution.isFetched else { return }
+        template["spec"]["volumes"]?.withItems { $0[$0.count - 1] = resolution.versionedVolume.json }
     }
 
     private static func completeLifecycle(
@@ -213,7 +214,9 @@ struct ModelRevision {
         }
         let own = ["NAME": "Name", "VERSION": "Version", "FORMAT": "Format", "URI": "URI"]
             .sorted { $0.key < $1.key }
-        let added = own.map { name, word -> JSON in
+        // An image that was not written for a runtime may have its own MODEL_NAME.
+        let hasRuntime: Bool = !resolution.runtime.name.isEmpty
+        let added = (hasRuntime ? own : []).map { name, word -> JSON in
             ["name": .string("MODEL_" + name), "value": .string(words[word] ?? "")]
         }
         // A runtime may be a program of the node itself; pods must name an image all the same.
@@ -228,18 +231,23 @@ struct ModelRevision {
         if let resources = deployment.json.value(at: "spec.resources") {
             container["resources"] = resources
         }
-        serve(resolution.name, by: &container)
+        serve(hasRuntime ? resolution.name : nil, by: &container)
         return container
     }
 
     /// Names the port and asks for the model's readiness as the Open Inference Protocol has it,
     /// where the runtime does not say otherwise.
-    private static func serve(_ model: String, by container: inout JSON) {
+    private static func serve(_ model: String?, by container: inout JSON) {
         var ports = container["ports"].arrayValue ?? []
         if ports.isEmpty { ports = [["containerPort": 8080]] }
         ports[0]["name"] = ports[0]["name"] ?? .string(portName)
         container["ports"] = .array(ports)
         guard container["readinessProbe"] == nil else { return }
+        guard let model else {
+            let port: JSON = ports[0]["containerPort"] ?? 8080
+            container["readinessProbe"] = ["tcpSocket": ["port": port], "periodSeconds": 2]
+            return
+        }
         container["readinessProbe"] = [
             "httpGet": [
                 "path": .string("/v2/models/\(model)/ready"), "port": ports[0]["name"] ?? 8080,

@@ -56,6 +56,10 @@ extension ModelRollout {
         var settings: JSON = [
             "model": deployment.json["spec"]["model"]["name"] ?? .string(deployment.name)
         ]
+        if var logger = deployment.json["spec"]["logger"] {
+            logger["labels"] = deployment.json["spec"]["template"]["metadata"]["labels"]
+            settings["logger"] = logger
+        }
         if serviceName != deployment.name { settings["deployment"] = .string(deployment.name) }
         settings["concurrency"] = deployment.json["spec"]["containerConcurrency"]
         settings["timeoutSeconds"] = deployment.json["spec"]["timeoutSeconds"]

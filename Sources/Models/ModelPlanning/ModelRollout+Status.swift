@@ -81,6 +81,7 @@ extension ModelRollout {
             "totalCopies": .integer(Int64(copies.count(where: \.isActive))),
         ]
         status["lastFailureInfo"] = failure
+        if targetName != nil { status["targetVersion"] = RegistryPin(of: deployment).map { .string($0.version) } }
         return status
     }
 

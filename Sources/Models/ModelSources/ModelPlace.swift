@@ -16,6 +16,10 @@ package enum ModelPlace: Sendable, Equatable {
     case bucket(String, key: String)
     /// A path within the volume of the pod's claim.
     case claim(path: String)
+    /// An object or prefix of Google Cloud Storage.
+    case googleBucket(String, key: String)
+    case image(ImageReference)
+    case registry(RegistryURI)
 
     /// Reads what a volume asks for.
     /// - Throws: `.invalid` if it is no address of these kinds, or the hash is none.
@@ -37,7 +41,11 @@ package enum ModelPlace: Sendable, Equatable {
                 throw .invalid("\(GoText.quoted(volume.shortURI)) names no host")
             }
             self = .web(address: uri)
-        case "hf", "s3", "pvc":
+        case "oci": self = .image(try ImageReference(String(rest.trimmingPrefix("//"))))
+        case "models", "runs":
+            guard let parsed = RegistryURI(uri) else { throw .invalid("it must be \(RegistryURI.forms)") }
+            self = .registry(parsed)
+        case "gs", "hf", "s3", "pvc":
             guard RedactedURL(uri).userInfo == nil else {
                 throw .invalid("a \(scheme):// URI cannot hold credentials: name a Secret in secretName")
             }
@@ -56,6 +64,7 @@ package enum ModelPlace: Sendable, Equatable {
                 self = .hub(
                     repository: try ModelFiles.relativePath(parts[0]), revision: tail.isEmpty ? "main" : tail)
             case "s3": self = .bucket(parts[0], key: tail)
+            case "gs": self = .googleBucket(parts[0], key: tail)
             default: self = .claim(path: try ModelFiles.relativePath(tail))
             }
         default:
@@ -63,6 +72,15 @@ package enum ModelPlace: Sendable, Equatable {
                 "\(GoText.quoted(volume.shortURI)) has none of the schemes "
                     + ModelVolume.schemes.joined(separator: ", "))
         }
+    }
+
+    /// The name of a model that is one file.
+    package static func fileName(of uri: String) -> String {
+        let isEscaped: Bool = uri.hasPrefix("http") || uri.hasPrefix("file:")
+        var name: String = BytePath(uri.prefix { !isEscaped || ($0 != "?" && $0 != "#") }).name
+        if isEscaped, let bytes = try? decoded(name[...]) { name = String(decoding: bytes, as: UTF8.self) }
+        let isUsable: Bool = BytePath(name).isFileName && name.utf8.count <= 255 && !name.contains("@")
+        return isUsable && !uri.hasPrefix("data:") ? name : ModelVolume.fileName
     }
 
     /// RFC 8089: an absolute path of this machine.

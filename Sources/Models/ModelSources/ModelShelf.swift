@@ -49,6 +49,9 @@ package struct ModelShelf: Sendable {
         /// How long a failed fetch waits for the next.
         package var pace = RestartBackOff.Pace(base: .seconds(2), bound: .seconds(300))
 
+        /// Whether the sizes follow the disk, as `fit` sets them.
+        package var followsDisk: Bool = false
+
         /// One file may take a quarter of the room for all.
         package init(bytesMax: Int64) {
             self.bytesMax = bytesMax
@@ -82,7 +85,7 @@ package struct ModelShelf: Sendable {
         var lastUse: Int
     }
 
-    private let bounds: Bounds
+    private var bounds: Bounds
     private var entries: [String: Entry] = [:]
     /// The names of entries, by the keys of `ModelVolume`. A pod gets an entry only through its
     /// namespace's key, so knowing a digest opens nothing.
@@ -109,6 +112,18 @@ package struct ModelShelf: Sendable {
     package var sizeBytes: Int64 {
         entries.values.reduce(0) { $0 + $1.sizeBytes }
             + fetches.values.reduce(0) { $0 + $1.receivedBytes }
+    }
+
+    /// The keys under which namespaces have models.
+    package var ownKeys: [String] { hashes.keys.filter(ModelVolume.isOwnKey) }
+
+    /// Lets the cache, and any one model, grow until 15% of the disk is free: above the point at which
+    /// pods are evicted. On a disk that is nearly so full, they may take half of what is left.
+    package mutating func fit(freeBytes: Int64, ofBytes totalBytes: Int64) {
+        guard bounds.followsDisk else { return }
+        let usable: Int64 = sizeBytes + freeBytes
+        bounds.bytesMax = max(usable - totalBytes / 100 * 15, usable / 2)
+        bounds.modelBytesMax = bounds.bytesMax
     }
 
     /// A pod uses these from now on, and no others: they are kept.

@@ -1,15 +1,8 @@
-package import ModelKinds
-internal import ResourceModel
+internal import ModelKinds
 
 /// The keys of the cache (docs/formats/models.md). No URI can pass for one: `cacheKey` puts an array
 /// before any that does not begin with a letter.
 extension ModelVolume {
-    /// Under which the volume's namespace has the model.
-    package var ownKey: String {
-        let scope: JSON = [.string(namespace), .string(sha256), .bool(unpacks)]
-        return "+" + scope.encodedText + (sha256.isEmpty ? cacheKey : "")
-    }
-
     /// Under which any namespace finds what came from this source.
     var sourceKey: String { sha256.isEmpty ? cacheKey : "=" + sha256 + cacheKey }
 

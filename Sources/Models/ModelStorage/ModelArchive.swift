@@ -23,6 +23,11 @@ struct ModelArchive {
         return entry
     }
 
+    /// Also links and devices, for a caller that skips them.
+    func nextOfAnyKind() throws(ModelFailure) -> ArchiveEntries.Entry? {
+        try Self.unpacking(entries.next)
+    }
+
     /// The next bytes of the entry; none at its end.
     func read() throws(ModelFailure) -> Bytes { try Self.unpacking(entries.read) }
 

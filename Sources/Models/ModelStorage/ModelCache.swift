@@ -1,3 +1,4 @@
+internal import APIClient
 internal import FoundationEssentials
 package import HTTPClient
 package import Logging
@@ -16,6 +17,9 @@ package actor ModelCache {
     /// The hub of `hf://` models whose Secret names none.
     static let defaultHub: String =
         ProcessInfo.processInfo.environment["HF_ENDPOINT"] ?? "https://huggingface.co"
+    /// The same for `gs://`.
+    static let defaultGCS: String =
+        ProcessInfo.processInfo.environment["STORAGE_EMULATOR_HOST"] ?? "https://storage.googleapis.com"
 
     private let folder: ModelFolder
     private let bounds: ModelShelf.Bounds
@@ -30,6 +34,9 @@ package actor ModelCache {
     private var accesses: [ModelVolume: ModelAccess] = [:]
     private let jobs: AsyncStream<ModelVolume>
     private let job: AsyncStream<ModelVolume>.Continuation
+    /// Tells that the keys may have changed.
+    private let keyChanges: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
+        AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     /// - Parameters:
     ///   - folder: where files are kept.
@@ -63,6 +70,26 @@ package actor ModelCache {
         await withDiscardingTaskGroup { group in
             for await volume in jobs {
                 group.addTask { await self.fetch(volume) }
+            }
+        }
+    }
+
+    /// Keeps the Node's labels telling which models it has, until the task is cancelled.
+    func label(node: String, _ client: ObjectClient) async {
+        let address: ObjectClient.Address = ObjectClient.Address(.node, name: node)
+        keyChanges.continuation.yield()
+        for await _ in keyChanges.stream {
+            do throws(APIFailure) {
+                let present: [String] = (try await client.get(address)["metadata"]["labels"].objectValue?.members ?? [])
+                    .map(\.name).filter { $0.hasPrefix(ModelVolume.nodeLabelPrefix) }
+                let wanted: Set<String> = Set(shelf.ownKeys.map(ModelVolume.nodeLabel))
+                var labels: JSON = .emptyObject
+                for name in wanted.symmetricDifference(present) { labels[name] = wanted.contains(name) ? "true" : JSON.null }
+                if labels != .emptyObject { _ = try await client.patch(address, ["metadata": ["labels": labels]]) }
+            } catch {
+                // The Node may not be registered yet.
+                await clockwork.pause(milliseconds: 5_000)
+                keyChanges.continuation.yield()
             }
         }
     }
@@ -121,6 +148,12 @@ package actor ModelCache {
         folder.folder(of: model.name)
     }
 
+    /// The same, where `model` is always a directory, which holds a single file under its own name.
+    func folder(of model: StoredModel, keepingNameOf volume: ModelVolume) throws(ModelFailure) -> String {
+        guard model.form == .file else { return folder(of: model) }
+        return try folder.folder(of: model, naming: ModelPlace.fileName(of: volume.uri))
+    }
+
     /// The clock of the shelf.
     private var now: Duration { .nanoseconds(clockwork.monotonic().nanoseconds) }
 
@@ -130,7 +163,8 @@ package actor ModelCache {
 
     private func fetch(_ volume: ModelVolume) async {
         draftCount += 1
-        let isRemote: Bool = ["http", "hf:", "s3:"].contains { volume.uri.hasPrefix($0) }
+        let isRemote: Bool = !["data:", "file:", "pvc:"].contains { volume.uri.hasPrefix($0) }
+        if let space = folder.space { shelf.fit(freeBytes: space.freeBytes, ofBytes: space.totalBytes) }
         let draft: ModelDraft =
             isRemote
             ? folder.resumableDraft(volume.ownKey + volume.cacheKey) : folder.draft(String(draftCount))
@@ -165,6 +199,7 @@ package actor ModelCache {
     }
 
     private func saveKeys() {
+        keyChanges.continuation.yield()
         do {
             for (key, name) in shelf.takeUnsaved() { try folder.note(name, from: key) }
         } catch {
@@ -201,7 +236,7 @@ package actor ModelCache {
             await clockwork.pause(milliseconds: Self.stallMilliseconds)
             guard shelf.isWanted(volume) else { return .unwanted }
             let present = shelf.receivedBytes(of: volume)
-            if present == before, !draft.isBusy {
+            if !draft.activity.take(), present == before {
                 return .unavailable("no data received for \(Self.stallMilliseconds / 1_000) seconds")
             }
             before = present
@@ -221,12 +256,7 @@ package actor ModelCache {
         } catch let failure as ModelFailure {
             throw failure
         } catch {
-            // Servers quote what they were sent.
-            var text: String = "\(error)".replacing(volume.uri, with: volume.shortURI)
-            for key in access.secret.keys where !key.contains("ENDPOINT") && !key.contains("REGION") {
-                if let value = access[key], value.count > 5 { text.replace(value, with: "[\(key)]") }
-            }
-            throw .unavailable(text)
+            throw .unavailable(access.redacting("\(error)".replacing(volume.uri, with: volume.shortURI)))
         }
     }
 

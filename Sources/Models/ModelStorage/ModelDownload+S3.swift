@@ -6,8 +6,6 @@ internal import ResourceModel
 internal import Runtimes
 
 extension ModelDownload {
-    private static let rangeBytes: Int = 8 << 20
-
     func downloadFromS3(bucket: String, key: String) async throws {
         do {
             try await download(bucket: bucket, key: key)
@@ -23,12 +21,22 @@ extension ModelDownload {
 
     /// An object, or else all objects below `KEY/`.
     private func download(bucket: String, key: String) async throws {
-        let source: BlockingS3 = BlockingS3(try configuration())
+        let settings: S3Configuration = try configuration()
+        let source: BlockingS3 = BlockingS3(settings)
         let prefix: String = key.isEmpty || BytePath(key).hasTrailingSlash ? key : key + "/"
         var files: [(name: String, object: S3Object)] = []
-        if prefix != key, let object = try await source.head(S3Location(bucket: bucket, key: key)),
-            try await isFile(object, bucket, source)
-        {
+        var single: S3Object?
+        do {
+            if prefix != key {
+                single = try await source.head(S3Location(bucket: bucket, key: key))
+            }
+        } catch S3Error.response(403, let code, let message) {
+            // Keys that may list only a prefix get 403 for what does not exist, such as the prefix.
+            guard (try? await source.list(bucket, prefix))?.isEmpty == false else {
+                throw S3Error.response(status: 403, code: code, message: message)
+            }
+        }
+        if let object = single, try await isFile(object, bucket, source) {
             try refusePatterns()
             files = [("", object)]
         } else {
@@ -42,24 +50,28 @@ extension ModelDownload {
             guard !files.isEmpty else { throw ModelFailure.unavailable("no such object or prefix") }
             files = try ModelFiles.select(files, by: volume.include, name: \.name)
         }
-        try await cache.expect(files.reduce(0) { $0 &+ Int64($1.object.size) }, for: volume)
-        for (name, object) in files {
-            let location: S3Location = S3Location(bucket: bucket, key: object.key)
-            let left: (offset: Int64, validator: String) = try await draft.open(name)
-            var offset: Int = left.validator == object.etag ? Int(left.offset) : 0
-            if offset == 0 { try await draft.restart(validator: object.etag) }
-            try await cache.account(offset, for: volume)
-            while offset < object.size {
-                let piece: Bytes = try await source.read(
-                    location, from: offset, count: min(Self.rangeBytes, object.size - offset))
-                guard !piece.isEmpty else { break }
-                try await keep(piece)
-                offset += piece.count
+        let clients: S3Clients = S3Clients(settings)
+        try await downloadAll(files, size: { Int64($0.object.size) }) { lane, file in
+            try await lane.copy(file.object, in: bucket, to: file.name, clients)
+        }
+    }
+
+    private func copy(_ object: S3Object, in bucket: String, to name: String, _ clients: S3Clients)
+        async throws
+    {
+        let location: S3Location = S3Location(bucket: bucket, key: object.key)
+        let left: (offset: Int64, validator: String) = try await draft.open(name)
+        var offset: Int64 = left.validator == object.etag ? left.offset : 0
+        if offset == 0 { try await draft.restart(validator: object.etag) }
+        try await cache.account(Int(offset), for: volume)
+        try await copyRanges(from: &offset, to: Int64(object.size)) { start, count in
+            try await clients.lend {
+                try await $0.read(location, from: Int(start), count: count, draft.activity)
             }
-            let after: S3Object? = try await source.head(location)
-            guard offset == object.size, Self.bare(after?.etag) == Self.bare(object.etag) else {
-                throw ModelFailure.invalid("\(object.key) changed during the download")
-            }
+        }
+        let after: S3Object? = try await clients.lend { try await $0.head(location) }
+        guard offset == object.size, Self.bare(after?.etag) == Self.bare(object.etag) else {
+            throw ModelFailure.invalid("\(object.key) changed during the download")
         }
     }
 
@@ -83,7 +95,9 @@ extension ModelDownload {
             let scheme: String = access["S3_USE_HTTPS"] == "0" ? "http://" : "https://"
             settings.endpoint = host.contains("://") ? host : scheme + host
         }
-        guard volume.secretName.isEmpty || settings.credentials != nil || settings.endpoint != nil
+        guard
+            volume.secretName.isEmpty || settings.credentials != nil || settings.endpoint != nil
+                || !volume.uri.hasPrefix("s3:")
         else {
             throw ModelFailure.unavailable(
                 "Secret \(volume.secretName) has no AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
@@ -95,6 +109,22 @@ extension ModelDownload {
         // The cache has its own back-off, and reports each failure meanwhile.
         settings.attemptsMax = 2
         return settings
+    }
+}
+
+/// Clients with their connections, one for each request at a time.
+private actor S3Clients {
+    private let configuration: S3Configuration
+    private var idle: [BlockingS3] = []
+
+    init(_ configuration: S3Configuration) { self.configuration = configuration }
+
+    func lend<Result: Sendable>(_ body: @Sendable (BlockingS3) async throws -> Result) async throws
+        -> Result
+    {
+        let client: BlockingS3 = idle.popLast() ?? BlockingS3(configuration)
+        defer { idle.append(client) }
+        return try await body(client)
     }
 }
 
@@ -118,10 +148,13 @@ private actor BlockingS3 {
         try client.list(bucket: bucket, prefix: prefix)
     }
 
-    func read(_ location: S3Location, from offset: Int, count: Int) throws -> Bytes {
+    func read(_ location: S3Location, from offset: Int, count: Int, _ activity: DraftActivity)
+        throws -> Bytes
+    {
         var bytes: Bytes = []
         try client.get(location, from: offset, count: count) { piece in
             bytes += piece
+            activity.note()
             return bytes.count <= count
         }
         return bytes

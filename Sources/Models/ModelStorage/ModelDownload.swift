@@ -52,9 +52,14 @@ struct ModelDownload {
             try await copy(ModelFile(path.isEmpty ? root : root + "/" + path, within: root))
         case .web(let address):
             let pin: String? = volume.sha256.isEmpty ? nil : volume.sha256
-            try await download(address, headers: try webCredentials(), to: "", pin: pin)
+            try await download(
+                address, headers: try access.kserveHeaders(for: address) ?? webCredentials(),
+                to: "", pin: pin)
         case .hub(let repository, let revision): try await download(repository, at: revision)
         case .bucket(let bucket, let key): try await downloadFromS3(bucket: bucket, key: key)
+        case .googleBucket(let bucket, let key): try await downloadFromGCS(bucket: bucket, key: key)
+        case .image(let image): try await download(image)
+        case .registry(let uri): try await download(uri)
         }
     }
 
@@ -101,24 +106,33 @@ struct ModelDownload {
         return []
     }
 
-    private func get(_ address: String, _ headers: [HTTPHeader]) async throws -> HTTPAnswer {
+    func get(_ address: String, _ headers: [HTTPHeader]) async throws -> HTTPAnswer {
         try await web.send(
             HTTPRequest(
                 "GET", address, headers: headers + [HTTPHeader("User-Agent", "keelson")],
                 redirectsMax: Self.redirectsMax))
     }
 
+    func json(_ address: String, _ headers: [HTTPHeader]) async throws -> (status: Int, json: JSON)
+    {
+        let answer: HTTPAnswer = try await get(address, headers)
+        defer { draft.activity.note() }
+        return (answer.status, try await answer.json())
+    }
+
     /// Continues where a connection or an earlier attempt broke off, if the content is known to be
     /// the same: by the server's validator, or by a digest that will be checked.
-    private func download(
-        _ address: String, headers: [HTTPHeader], to name: String, pin: String?,
-        file: HubFile? = nil
+    /// - Parameter size: from a list of files, whose sum the cache expects already.
+    func download(
+        _ address: String, headers: [HTTPHeader], to name: String, pin: String?, size: Int64? = nil,
+        hashesAsGit: Bool = false
     ) async throws {
         var (offset, validator): (Int64, String) = try await draft.open(
-            name, gitSize: file?.isLarge == false ? file?.sizeBytes : nil)
+            name, gitSize: hashesAsGit ? size : nil)
         try await cache.account(Int(offset), for: volume)
         var mayResume: Bool = pin == nil || pin == validator
-        while !mayResume || offset != file?.sizeBytes {
+        var maySplit: Bool = true
+        while !mayResume || pin == nil || offset != size {
             var asked: [HTTPHeader] = headers
             let resumes: Bool = mayResume && offset > 0
             if resumes { asked.append(HTTPHeader("Range", "bytes=\(offset)-")) }
@@ -132,13 +146,34 @@ struct ModelDownload {
                 try await cache.account(-Int(offset), for: volume)
                 (offset, mayResume) = (0, true)
             } else if !resumes || (answer.status != 206 && answer.status != 416) {
-                throw ModelFailure.answer(status: answer.status)
+                throw Self.refusal(answer)
             } else if answer.header("content-range")?.hasPrefix("bytes \(offset)-") != true {
                 mayResume = false
                 continue
             }
-            if file == nil, let size = answer.header("content-length").flatMap({ Int64($0) }) {
-                try await cache.expect(offset + min(size, 1 << 60), for: volume)
+            let left: Int64? = answer.header("content-length").flatMap { Int64($0) }.map {
+                min($0, 1 << 60)
+            }
+            if size == nil, name.isEmpty, let left {
+                try await cache.expect(offset + left, for: volume)
+            }
+            if maySplit, let left, left >= Self.splitBytesMin, !validator.isEmpty,
+                answer.header("content-encoding") == nil,
+                answer.status == 206 || answer.header("accept-ranges") == "bytes"
+            {
+                answer.close()
+                let total: Int64 = offset + left
+                let same: [HTTPHeader] =
+                    headers + (pin == nil ? [HTTPHeader("If-Range", validator)] : [])
+                do {
+                    return try await copyRanges(from: &offset, to: total) {
+                        try await range(address, same, $0, $1, of: total)
+                    }
+                } catch ModelFailure.answer, is HTTPFailure {
+                    // The server may allow fewer connections. One goes on from here.
+                    maySplit = false
+                    continue
+                }
             }
             let start: Int64 = offset
             do {
@@ -159,8 +194,8 @@ struct ModelDownload {
 
     /// Resolves the revision once, so that all files are of one commit.
     private func download(_ repository: String, at revision: String) async throws {
-        var hub: String = access["HF_ENDPOINT"] ?? ModelCache.defaultHub
-        while hub.hasSuffix("/") { hub.removeLast() }
+        let hub: String = Self.withoutTrailingSlashes(
+            access["HF_ENDPOINT"] ?? ModelCache.defaultHub)
         let token: String? = access["HF_TOKEN"] ?? access["token"]
         guard token != nil || volume.secretName.isEmpty || access["HF_ENDPOINT"] != nil else {
             throw ModelFailure.unavailable("Secret \(volume.secretName) has no key HF_TOKEN")
@@ -177,23 +212,21 @@ struct ModelDownload {
         var next: String? = "\(api)/tree/\(commit)?recursive=true"
         var visited: Set<String> = []
         while let address = next {
-            // The token goes nowhere but to the hub.
-            guard BytePath(address).starts(with: hub + "/"), visited.insert(address).inserted,
-                visited.count < 2_000
-            else {
-                throw ModelFailure.unavailable("the hub's file list leads elsewhere or never ends")
+            guard visited.insert(address).inserted, visited.count < 2_000 else {
+                throw ModelFailure.unavailable("the hub's file list never ends")
             }
             let listing: (json: JSON, next: String?) = try await page(address, headers)
             all += try HubFile.all(in: listing.json)
-            next = listing.next
+            // A mirror's link may name the origin, and the token goes nowhere but to the hub.
+            next = listing.next.map { "\(api)/tree/\(commit)" + $0.drop { $0 != "?" } }
         }
         let files: [HubFile] = try ModelFiles.select(all, by: volume.include, name: \.path)
-        try await cache.expect(files.reduce(0) { $0 + $1.sizeBytes }, for: volume)
-        for file in files {
-            try await download(
+        try await downloadAll(files, size: \.sizeBytes) { lane, file in
+            try await lane.download(
                 "\(hub)/\(Self.escaped(repository))/resolve/\(commit)/\(Self.escaped(file.path))",
-                headers: headers, to: file.path, pin: file.digest, file: file)
-            let found: String = await draft.digest
+                headers: headers, to: file.path, pin: file.digest, size: file.sizeBytes,
+                hashesAsGit: !file.isLarge)
+            let found: String = await lane.draft.digest
             guard found == file.digest else {
                 throw ModelFailure.invalid(
                     "\(file.path) does not have the hub's hash: expected \(file.digest), found \(found)"
@@ -207,19 +240,42 @@ struct ModelDownload {
     ) {
         let answer: HTTPAnswer = try await get(address, headers)
         defer { answer.close() }
-        guard answer.status != 401, answer.status != 403 else {
+        guard
+            answer.status != 401 && answer.status != 403
+                || answer.header("x-error-code") == "GatedRepo"
+        else {
             throw ModelFailure.unavailable(
                 "\(ModelFailure.answer(status: answer.status)): the repository does not exist, or "
                     + "needs a Secret with an HF_TOKEN that may read it")
         }
-        guard answer.status == 200 else { throw ModelFailure.answer(status: answer.status) }
+        guard answer.status == 200 else { throw Self.refusal(answer) }
         let link: Substring? = answer.header("link")?.split(separator: "<")
             .first { $0.contains("rel=\"next\"") }?.prefix { $0 != ">" }
         let body: Bytes = try await answer.body(bytesMax: 64 << 20)
         return ((try? JSON(parsing: body)) ?? .null, link.map(String.init))
     }
 
-    private static func escaped(_ path: String) -> String {
+    /// The hub names its reason in a header.
+    private static func refusal(_ answer: HTTPAnswer) -> ModelFailure {
+        let plain: ModelFailure = .answer(status: answer.status)
+        switch answer.header("x-error-code") {
+        case "GatedRepo":
+            return .unavailable(
+                "\(plain): the repository is gated; accept its terms on the hub, and name a Secret "
+                    + "with an HF_TOKEN of that account")
+        case "RevisionNotFound":
+            return .unavailable("\(plain): the repository has no such revision")
+        default: return plain
+        }
+    }
+
+    static func withoutTrailingSlashes(_ text: String) -> String {
+        String(
+            decoding: text.utf8.dropLast(text.utf8.reversed().prefix { $0 == 0x2F }.count),
+            as: UTF8.self)
+    }
+
+    static func escaped(_ path: String) -> String {
         BytePath(path).components.map(ObjectClient.escaped).joined(separator: "/")
     }
 }

@@ -3,7 +3,6 @@ internal import HostSystem
 package import ModelSources
 package import Primitives
 internal import Runtimes
-internal import Synchronization
 
 /// A model that is being written: one file, or the files of a directory one after the other. What
 /// an earlier attempt left at the same path can be continued.
@@ -34,6 +33,8 @@ package actor ModelDraft {
         }
     }
 
+    private typealias File = (name: String, sha256: String, sizeBytes: Int64)
+
     /// Unsynced bytes are trusted only within one boot.
     private static let boot: String = HostFiles.text("/proc/sys/kernel/random/boot_id") ?? "\n"
 
@@ -41,24 +42,41 @@ package actor ModelDraft {
     private let shelf: String
     private var part: Part?
     /// By the path of their parts.
-    private var finished: [String: (name: String, sha256: String, sizeBytes: Int64)] = [:]
+    private var finished: [String: File] = [:]
+    private var layer: (reader: ModelArchive, prefix: String, written: Set<String>)?
     private var archive: (reader: ModelArchive, sha256: String)?
     private var entries: Int = 0
     private let executor = QueueExecutor(label: "keelson.model")
-    private let busy: Atomic<Bool> = Atomic(false)
+    let activity: DraftActivity
 
     /// The queue on which it waits for the disk. SAFETY: the actor keeps its executor.
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe executor.asUnownedSerialExecutor()
     }
 
-    init(_ path: String, in shelf: String) {
+    init(_ path: String, in shelf: String, activity: DraftActivity = DraftActivity()) {
+        self.activity = activity
         self.path = path
         self.shelf = shelf
     }
 
-    /// Whether it is syncing or hashing, so that a pause in the download is not the source's.
-    package nonisolated var isBusy: Bool { busy.load(ordering: .relaxed) }
+    /// Writes other files of the same model meanwhile, for `absorb`.
+    nonisolated func sibling() -> ModelDraft { ModelDraft(path, in: shelf, activity: activity) }
+
+    func absorb(_ sibling: ModelDraft) async throws(ModelFailure) {
+        let files: [String: File] = try await sibling.finish()
+        finished.merge(files) { _, new in new }
+    }
+
+    private func finish() throws(ModelFailure) -> [String: File] {
+        try disk { () throws(HostFailure) in try finishPart() }
+        return finished
+    }
+
+    /// Leaves the present file for another `open`. - Returns: its size.
+    func abandonPart() -> Int64 { part.take()?.sizeBytes ?? 0 }
+
+    var hasFiles: Bool { part != nil || !finished.isEmpty }
 
     /// Goes on to the next file.
     /// - Parameters:
@@ -69,8 +87,8 @@ package actor ModelDraft {
     package func open(
         _ name: String, gitSize: Int64? = nil
     ) throws(ModelFailure) -> (offset: Int64, validator: String) {
-        busy.store(true, ordering: .relaxed)
-        defer { busy.store(false, ordering: .relaxed) }
+        activity.changeBusy(by: 1)
+        defer { activity.changeBusy(by: -1) }
         var hash: Digest = Digest()
         hash.update(Bytes(((archive == nil ? "" : "/") + name).utf8))
         let place: String = path + "/" + hash.text
@@ -159,6 +177,55 @@ package actor ModelDraft {
         }
     }
 
+    /// Treats the present file as a layer of an image, whose files below `prefix` `nextOfLayer` yields.
+    /// - Returns: its size.
+    func beginLayer(below prefix: String) throws(ModelFailure) -> Int64 {
+        guard let packed = part.take() else { return 0 }
+        layer = (try ModelArchive(packed.path), prefix, [])
+        // The reader keeps it open.
+        try disk { () throws(HostFailure) in try HostFiles.remove(packed.path) }
+        return packed.sizeBytes
+    }
+
+    /// As `nextUnpacked`, with the whiteouts by which a layer deletes files of those below it.
+    func nextOfLayer() throws(ModelFailure) -> Bytes? {
+        guard let (reader, prefix) = layer.map({ ($0.reader, $0.prefix) }) else { return nil }
+        activity.changeBusy(by: 1)
+        defer { activity.changeBusy(by: -1) }
+        while !Task.isCancelled {
+            if part != nil {
+                let bytes: Bytes = try reader.read()
+                if !bytes.isEmpty { return bytes }
+                try disk { () throws(HostFailure) in try finishPart() }
+            }
+            guard let entry = try reader.nextOfAnyKind() else {
+                layer = nil
+                return nil
+            }
+            entries += 1
+            guard entries <= 10 * ModelFiles.countMax, finished.count <= ModelFiles.countMax else {
+                throw .invalid("the image has too many files")
+            }
+            let whole: String = try ModelFiles.relativePath(BytePath(entry.name).components.joined(separator: "/"))
+            guard BytePath(whole).starts(with: prefix), !entry.isDirectory else { continue }
+            let name: BytePath = BytePath(String(decoding: whole.utf8.dropFirst(prefix.utf8.count), as: UTF8.self))
+            if name.name.hasPrefix(".wh.") {
+                let parent: String = name.parent.map { $0 + "/" } ?? ""
+                let gone: String = name.name == ".wh..wh..opq" ? parent : parent + name.name.dropFirst(4) + "/"
+                finished = finished.filter {
+                    layer?.written.contains($1.name) == true || !BytePath($1.name + "/").starts(with: gone)
+                }
+            } else if entry.isRegularFile, !name.text.isEmpty {
+                layer?.written.insert(name.text)
+                try open(name.text)
+                try restart(validator: "")
+            } else {
+                throw .invalid("\(whole.debugDescription) in the image is a link or a device")
+            }
+        }
+        throw .unwanted
+    }
+
     /// Makes the model one of those that are there, if it is the one that is asked for.
     /// - Parameter sha256: the digest that it must have; empty if any will do.
     package func commit(expecting sha256: String) throws(ModelFailure) -> StoredModel {
@@ -216,10 +283,22 @@ package actor ModelDraft {
 
     /// Removes what was written.
     package func discard() {
-        (part, archive) = (nil, nil)
+        (part, archive, layer) = (nil, nil, nil)
         // What stays is removed by a later start.
         try? HostFiles.removeTree(path)
     }
+}
+
+/// SAFETY: both paths are read during the call.
+func hardLink(_ path: String, to existing: String) throws(HostFailure) {
+    try HostCalls.check("link", path) { unsafe link(existing, path) }
+}
+
+/// Of the file system that holds a path. SAFETY: the structure is written during the call.
+func diskSpace(at path: String) -> (freeBytes: Int64, totalBytes: Int64)? {
+    var status: statvfs = statvfs()
+    guard unsafe statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
+    return (Int64(clamping: status.f_bavail * status.f_frsize), Int64(clamping: status.f_blocks * status.f_frsize))
 }
 
 /// Calls the operating system; what it refuses keeps a model from being there.

@@ -14,6 +14,8 @@ package struct ModelFolder: Sendable {
     static let sizeName: String = ".size"
     /// The size of each model that is one file, whose directory holds nothing else.
     private static let sizes: String = "sizes"
+    /// Directories that hold a model of one file under its own name, as a hard link.
+    private static let named: String = "named"
     private static let partial: String = "partial"
     private static let partialSecondsMax: Int64 = 24 * 3_600
 
@@ -76,6 +78,22 @@ package struct ModelFolder: Sendable {
 
     private func file(_ sha256: String) -> String { folder(of: sha256) + "/" + Self.fileName }
 
+    var space: (freeBytes: Int64, totalBytes: Int64)? { diskSpace(at: path) }
+
+    /// Like `folder(of:)`, but `model` in it is a directory with the one file under this name.
+    func folder(of model: StoredModel, naming name: String) throws(ModelFailure) -> String {
+        var hash: Digest = Digest()
+        hash.update(Bytes(name.utf8))
+        let view: String = "\(path)/\(Self.named)/\(model.name)/\(hash.text)"
+        let place: String = "\(view)/\(Self.fileName)/\(name)"
+        guard HostFiles.status(place) == nil else { return view }
+        try disk { () throws(HostFailure) in
+            try HostFiles.makeFolder(view + "/" + Self.fileName, mode: 0o755)
+            try hardLink(place, to: file(model.name))
+        }
+        return view
+    }
+
     /// Whether a file is still there.
     package func has(_ model: StoredModel) -> Bool {
         size(of: model.name) == model.sizeBytes
@@ -125,6 +143,7 @@ package struct ModelFolder: Sendable {
     /// Removes a file.
     package func remove(_ sha256: String) throws(RuntimeFailure) {
         try host { () throws(HostFailure) in
+            try HostFiles.removeTree("\(path)/\(Self.named)/\(sha256)")
             // First what marks a directory as whole, should this be interrupted.
             try HostFiles.remove(folder(of: sha256) + "/" + Self.sizeName)
             try HostFiles.removeTree(folder(of: sha256))

@@ -21,11 +21,12 @@ package actor ModelVolumeDriver: VolumeDriver {
     private let cache: ModelCache
     private let client: ObjectClient
     private let network: ServiceAgent
+    private let node: String
     /// By UID.
     private var pods: [String: PodModels] = [:]
 
-    package init(_ cache: ModelCache, _ transport: any APITransport, network: ServiceAgent) {
-        (self.cache, self.network) = (cache, network)
+    package init(_ cache: ModelCache, _ transport: any APITransport, network: ServiceAgent, node: String) {
+        (self.cache, self.network, self.node) = (cache, network, node)
         client = ObjectClient(transport, manager: "kubelet")
     }
 
@@ -33,7 +34,11 @@ package actor ModelVolumeDriver: VolumeDriver {
 
     package func open() async { await cache.open() }
 
-    package func run() async { await cache.run() }
+    package func run() async {
+        async let labelling: Void = cache.label(node: node, client)
+        await cache.run()
+        await labelling
+    }
 
     package func retain(for pod: JSON) async {
         await cache.use(ModelVolume.all(of: pod).map(\.volume), by: Self.uid(of: pod))
@@ -79,6 +84,15 @@ package actor ModelVolumeDriver: VolumeDriver {
             ModelReport(zip(volumes, states).map { ($0, $1) }))
         for ((name, volume), state) in zip(wanted, states) {
             switch state {
+            case .present where Self.has(ModelVolume.prefetchAttribute, name, pod):
+                result.waitingReason = "ModelPrefetched"
+            case .present(let model) where Self.has(ModelVolume.keepsNameAttribute, name, pod):
+                do throws(ModelFailure) {
+                    result.directories[name] = try await cache.folder(of: model, keepingNameOf: volume)
+                } catch {
+                    result = DrivenVolumes(.failed("\(volume.shortURI): \(error)"))
+                    result.recheck = Self.progressInterval
+                }
             case .present(let model): result.directories[name] = cache.folder(of: model)
             case .fetching:
                 result.recheck = min(result.recheck ?? .seconds(9), Self.progressInterval)
@@ -103,6 +117,12 @@ package actor ModelVolumeDriver: VolumeDriver {
         return ["MODEL_PATH": ModelVolume.path(in: container, volume: name, folder: directory)]
     }
 
+    private static func has(_ attribute: String, _ volume: String, _ pod: JSON) -> Bool {
+        (pod["spec"]["volumes"].arrayValue ?? []).contains {
+            $0["name"].stringValue == volume && $0["csi"]["volumeAttributes"][attribute] == "true"
+        }
+    }
+
     private static func uid(of pod: JSON) -> String { pod["metadata"]["uid"].stringValue ?? "" }
 
     /// Nil until the node knows the NetworkPolicies.
@@ -112,21 +132,26 @@ package actor ModelVolumeDriver: VolumeDriver {
         let (reach, namespace): (PodReach?, JSON)
         do { reach = try await network.reach(of: pod) } catch { return nil }
         var access: ModelAccess = ModelAccess()
-        var secret: [String: String]? = [:]
         do throws(APIFailure) {
             namespace = try await client.get(
                 ObjectClient.Address(.coreNamespace, name: volume.namespace))
-            if !volume.secretName.isEmpty { secret = try await inputs.secret(volume.secretName) }
             if let claim = volume.claimName {
                 access.claimDirectory = try await inputs.directory(ofClaim: claim)
             }
         } catch {
             throw .unavailable(error.message)
         }
-        guard let secret else {
-            throw .unavailable("Secret \(GoText.quoted(volume.secretName)) not found")
+        if !volume.secretName.isEmpty {
+            let kind: GroupVersionKind = GroupVersionKind(group: "", version: "v1", kind: "Secret")
+            do throws(APIFailure) {
+                let secret: JSON = try await client.get(
+                    ObjectClient.Address(kind, namespace: volume.namespace, name: volume.secretName))
+                await access.read(secret, client)
+            } catch {
+                let isMissing: Bool = error.reason == .notFound
+                throw .unavailable(isMissing ? "Secret \(GoText.quoted(volume.secretName)) not found" : error.message)
+            }
         }
-        access.secret = secret
         try access.confine(to: namespace, reach)
         return access
     }

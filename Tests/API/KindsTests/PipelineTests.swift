@@ -157,6 +157,12 @@ import Testing
                 "containers": [["name": "server", "image": "ovms:1", "args": ["{{.Name}}"]]],
             ]
         ],
+        "ClusterServingRuntime": [
+            "spec": [
+                "supportedModelFormats": [["name": "onnx"]],
+                "containers": [["name": "server", "image": "ovms:1"]],
+            ]
+        ],
         "ModelDeployment": ["spec": ["model": ["name": "iris"]]],
         "PersistentVolume": [
             "spec": [

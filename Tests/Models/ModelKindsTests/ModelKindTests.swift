@@ -28,7 +28,7 @@ import Testing
         #expect(
             found(["uri": "ftp://x/y", "format": ["name": "onnx"]]) == [
                 #"spec.model.uri: Invalid value: "ftp://x/y": its scheme must be one of file, "#
-                    + "https, http, hf, s3, pvc, oci"
+                    + "https, http, hf, s3, pvc, oci, gs"
             ])
     }
 

@@ -38,6 +38,10 @@ struct ModelServingTests {
         try passes("run.sh", "containerd", "judging")
     }
 
+    @Test func `KServe's kinds, MLflow's registry and cloud sources work with mocks`() throws {
+        try passes("run.sh", "containerd", "migration")
+    }
+
     @Test func `webhooks and checks gate rollouts, and refused writes show`() throws {
         try passes("run.sh", "containerd", "gates")
     }
@@ -82,6 +86,11 @@ struct FullModelServingTests {
     @Test(arguments: ["process", "containerd"])
     func `ten rollouts and a server restart lose no request`(runtime: String) throws {
         try passes("run.sh", runtime, "rollouts")
+    }
+
+    @Test(.enabled(if: areInstalled("kserve", "mlflow"), "needs `make model-servers`"))
+    func `KServe's client gets a prediction, and MLflow's alias steers rollouts`() throws {
+        try passes("run.sh", "containerd", "real_migration")
     }
 
     @Test(.enabled(if: areInstalled("mlserver", "seaweedfs"), "needs `make model-servers`"))

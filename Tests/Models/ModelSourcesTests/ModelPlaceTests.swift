@@ -28,7 +28,7 @@ import Testing
         ("file:///a%00b", "has no path"), ("file:///a%+1", "% without two digits"),
         ("http:/a", "names no host"), ("https://", "names no host"),
         ("data:nothing", "has no comma"), ("data:;base64,?", "does not hold base64"),
-        ("pvc://c/../a", "leads outside"), ("oci://registry/a", "none of the schemes"), ("", "none of the schemes"),
+        ("pvc://c/../a", "leads outside"), ("ftp://registry/a", "none of the schemes"), ("", "none of the schemes"),
     ])
     func `an address that leads nowhere is refused`(_ uri: String, _ words: String) {
         let failure = #expect(throws: ModelFailure.self) {

@@ -76,7 +76,7 @@ import Testing
         (ModelVolume(uri: "file:///none/at/all"), "no such file or directory"),
         (ModelVolume(uri: "file:///dev/null"), "/dev/null is not a regular file"),
         (ModelVolume(uri: "data:,abd", sha256: abc), "sha256 mismatch: expected \(abc), found"),
-        (ModelVolume(uri: "oci://a/b"), "none of the schemes"),
+        (ModelVolume(uri: "ftp://a/b"), "none of the schemes"),
     ])
     func `what cannot be had says why`(_ volume: ModelVolume, _ words: String) async throws {
         try await expectFailure(volume, words)

@@ -237,7 +237,7 @@ package actor GatewayAgent {
 
     // MARK: The configuration
 
-    private func refresh(_ services: ServiceAgent) async {
+    package func refresh(_ services: ServiceAgent) async {
         for key in IngressCertificates.secrets(of: ingresses) where certificates[key] == nil {
             if let entry = await secrets.fetch(key) { certificates[key] = entry }
         }

@@ -38,6 +38,8 @@ import Testing
         "member remove": "EtcdClientTests compare what it prints with etcdctl's",
         "member update": "EtcdClientTests compare what it prints with etcdctl's",
         "member promote": "EtcdClientTests compare what it prints with etcdctl's",
+        "model prefetch": "needs a node; ModelServingTests run it",
+        "model enable-kserve": "ModelServingTests run it",
         "set alias": "ModelServingTests move an alias back",
     ]
     /// Where verbs are recorded.

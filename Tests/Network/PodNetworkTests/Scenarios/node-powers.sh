@@ -55,6 +55,12 @@ for node in s1 a1; do gives prediction other on-$node "$MODEL"; done
 
 try_host_image() {
     must fails_with 'host image' team apply -f - <<< "$(pod look a1 '' "command: [cat, $T/www/page]" | sed 's|localhost/hello:1|host|')"
+    # Nor through an InferenceService, whose pods a controller creates.
+    must k model enable-kserve
+    eventually team apply -f - <<< '{apiVersion: serving.kserve.io/v1beta1, kind: InferenceService, metadata: {name: look},
+        spec: {predictor: {containers: [{name: c, image: host, command: [sleep, "9"]}]}}}'
+    eventually says 'host image' team get isvc look -o 'jsonpath={.status.modelStatus.lastFailureInfo.message}'
+    must team delete isvc look
 }
 
 try_process_runtime() {
@@ -128,11 +134,13 @@ try_model_claims() {
 }
 
 try_model_downloads() {
-    must team create secret generic ends --from-literal={HF_ENDPOINT,AWS_ENDPOINT_URL}=http://127.0.0.1:8000
+    must team create secret generic ends --from-literal={HF_ENDPOINT,AWS_ENDPOINT_URL,STORAGE_EMULATOR_HOST}=http://127.0.0.1:8000
     reader team web "uri: 'http://127.0.0.1:8000/page'"
     reader team hub "uri: 'hf://a/b', secretName: ends"
     reader team bucket "uri: 's3://a/b', secretName: ends"
-    for name in web hub bucket; do fetches team $name 'forbids loopback addresses'; done
+    reader team google "uri: 'gs://a/b', secretName: ends"
+    reader team image "uri: 'oci://127.0.0.1:8000/a'"
+    for name in web hub bucket google image; do fetches team $name 'forbids loopback addresses'; done
     reader team own "uri: 'http://10.9.1.1:8000/page'"
     fetches team own "forbids the node's own addresses"
     must fails_with forbidden team annotate namespace team models.keelson.dev/allowed-addresses=127.0.0.1
@@ -148,7 +156,31 @@ try_model_downloads() {
     reader other far "uri: 'http://10.9.0.254:8001/page'"
     fetches other near '^10 bytes'; fetches other far 'no egress rule'
     must other delete networkpolicy egress
-    must team delete pod web hub bucket own --wait=false
+    must team delete pod web hub bucket own google image --wait=false
+}
+
+try_model_registry() {
+    must other create secret generic mlflow --from-literal=MLFLOW_TRACKING_URI=http://127.0.0.1:8000
+    reader other version "uri: 'models:/a/1', secretName: mlflow"
+    must other apply -f - <<< '{apiVersion: models.keelson.dev/v1alpha1, kind: ModelDeployment, metadata: {name: alias},
+        spec: {model: {uri: "models:/a@b", format: {name: page}, secretName: mlflow}}}'
+    fetches other version 'forbids loopback addresses'
+    eventually says 'forbids loopback addresses' other get modeldeployment alias -o 'jsonpath={.status.modelStatus.lastFailureInfo.message}'
+    must other delete modeldeployment/alias pod/version --wait=false
+}
+
+try_payload_sink() {
+    logger() { must team patch modeldeployment m --type merge -p "{\"spec\": {\"logger\": $1}}"; }
+    posts() { team exec on-a1 -- wget -qO- --post-data x "$MODEL"; team exec on-a1 -- wget -qO- "${MODEL%/model}/-/metrics"; }
+    logger '{"url": "http://localhost:8001/"}'
+    eventually says 'not logged: .*forbids loopback addresses' team get events
+    # A sink may be a Service. This one takes no POST.
+    logger '{"url": "http://on-a1.other/"}'
+    eventually says 'payload_events_total.*"dropped". [1-9]' posts
+    policy other closed 'podSelector: {}'
+    eventually says 'not logged: .*NetworkPolicies admit' team get events
+    must other delete networkpolicy closed
+    logger null
 }
 
 try_model_cache() {

@@ -1,0 +1,69 @@
+internal import ModelKinds
+internal import Planning
+internal import ResourceModel
+
+/// What `spec.template` and `spec.model.mountPath` add to a revision's pods, and their placement.
+extension ModelRevision {
+    /// Part of the revision's name. It changes nothing for a deployment without these fields.
+    static func applyTemplate(
+        to template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
+    ) {
+        let given: JSON? = deployment.json["spec"]["template"]
+        for member in given["spec"].objectValue?.members ?? []
+        where template["spec"][member.name] == nil {
+            template["spec"][member.name] = member.value
+        }
+        for field in ["labels", "annotations"] where given["metadata"][field] != nil {
+            template["metadata"][field] = ModelPodTemplate.merge(
+                given["metadata"][field], template["metadata"][field])
+        }
+        guard resolution.isFetched, let path = resolution.mountPath else { return }
+        let mount: JSON = [
+            "name": .string(ModelVolume.name), "mountPath": .string(path),
+            "subPath": .string(ModelVolume.fileName), "readOnly": true,
+        ]
+        template["spec"]["containers"]?.withItems { containers in
+            for index in containers.indices {
+                let others: [JSON] = (containers[index]["volumeMounts"].arrayValue ?? [])
+                    .filter { $0["mountPath"] != mount["mountPath"] }
+                containers[index]["volumeMounts"] = .array([mount] + others)
+            }
+        }
+    }
+
+    /// Not part of the name: replicas spread over nodes, and prefer those that have the model.
+    static func completePlacement(
+        _ template: inout JSON, named name: String, of deployment: ModelDeployment,
+        _ resolution: ModelResolution
+    ) {
+        if template["spec"]["topologySpreadConstraints"] == nil {
+            template["spec"]["topologySpreadConstraints"] = [
+                [
+                    "maxSkew": 1, "topologyKey": "kubernetes.io/hostname",
+                    "whenUnsatisfiable": "ScheduleAnyway",
+                    "labelSelector": ["matchLabels": [revisionLabel: .string(name)]],
+                ]
+            ]
+        }
+        guard resolution.isFetched else { return }
+        if resolution.mountPath != nil {
+            template["spec"]["volumes"]?.withItems {
+                $0[$0.count - 1]["csi"]["volumeAttributes"][ModelVolume.keepsNameAttribute] = "true"
+            }
+        }
+        var volume: ModelVolume = resolution.versionedVolume
+        volume.namespace = deployment.namespace
+        guard !volume.uri.hasPrefix("data:") else { return }
+        let cached: JSON = [
+            "weight": 1,
+            "preference": [
+                "matchExpressions": [
+                    ["key": .string(ModelVolume.nodeLabel(volume.ownKey)), "operator": "Exists"]
+                ]
+            ],
+        ]
+        let path: String =
+            "spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution"
+        template.setValue(.array((template.value(at: path).arrayValue ?? []) + [cached]), at: path)
+    }
+}
