@@ -7,7 +7,7 @@ import glob
 import json
 import sys
 
-from serving import ROOT, apply, at, attempt, get, k, node, until
+from serving import ROOT, apply, at, attempt, get, k, node, same, until
 
 sys.path.append(ROOT + "/.build/tools/python")
 import yaml
@@ -38,12 +38,11 @@ def check(service, role, pod):
         assert uri.split("://")[1].split("/")[0] in json.dumps(pod["volumes"]), "the source"
 
 
-def outcome(namespace, service):
+def outcome(service, status, pods):
     """None until there is one."""
-    status = get("isvc", service["metadata"]["name"], "-n", namespace).get("status")
     if at(status, "modelStatus.transitionStatus") == "InvalidSpec":
         return "invalid: " + status["modelStatus"]["lastFailureInfo"]["message"]
-    pods = {pod["metadata"]["labels"]["component"]: pod["spec"] for pod in get("pods", "-n", namespace)["items"]}
+    pods = {pod["metadata"]["labels"]["component"]: pod["spec"] for pod in pods if pod["metadata"]["namespace"] == service["metadata"]["namespace"]}
     if set(pods) != set(service["spec"]):
         return None
     try:
@@ -59,25 +58,37 @@ checkout = sys.argv[1]
 # Nothing is pulled or downloaded.
 k("patch", "node", node()["metadata"]["name"], "-p", '{"spec": {"unschedulable": true}}')
 k("model", "enable-kserve")
-for path in sorted(glob.glob(checkout + "/config/runtimes/kserve-*.yaml")):
-    code, text = attempt("apply", "-f", path)
-    print(text.strip())
-    assert code == 0 or "multi-node" in text
-results = []
+print(attempt("apply", *(f"--filename={path}" for path in glob.glob(checkout + "/config/runtimes/kserve-*.yaml")))[1])
+single = [path for path in glob.glob(checkout + "/config/runtimes/kserve-*.yaml") if "workerSpec" not in open(path).read()]
+same(len(get("clusterservingruntimes.serving.kserve.io")["items"]), len(single))
+samples, needed = {}, []
 for path in sorted(glob.glob(checkout + "/docs/samples/**/*.y*ml", recursive=True)):
     for service in services(path):
-        namespace = service["metadata"]["namespace"] = f"n{len(results)}"
-        accounts = [part.get("serviceAccountName") or part.get("serviceAccount") for part in service["spec"].values() if isinstance(part, dict)]
-        apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}},
-              *({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": name, "namespace": namespace}} for name in accounts if name))
-        code, text = attempt("apply", "-f", "-", given=json.dumps(service))
-        results.append((path, namespace, service, "refused: " + " ".join(text.split()) if code else None))
-good = 0
-for path, namespace, service, result in results:
-    result = result or until(lambda: outcome(namespace, service))
-    good += result == "ok"
+        # Many have the same name.
+        namespace = service["metadata"]["namespace"] = f"n{len(samples)}"
+        samples[namespace] = path.removeprefix(checkout), service
+        accounts = [at(part, "serviceAccountName") or at(part, "serviceAccount") for part in service["spec"].values()]
+        needed += [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}]
+        needed += [{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": name, "namespace": namespace}} for name in accounts if name]
+apply(*needed)
+# An unknown version stops a whole file.
+for version in sorted({service["apiVersion"] for _, service in samples.values()}):
+    given = "\n---\n".join(json.dumps(service) for _, service in samples.values() if service["apiVersion"] == version)
+    print(*(line for line in attempt("create", "-f", "-", given=given)[1].splitlines() if not line.endswith(" created")), sep="\n", flush=True)
+
+
+def outcomes():
+    stored = {item["metadata"]["namespace"]: item.get("status") for item in get("isvc", "-A")["items"]}
+    pods = get("pods", "-A")["items"]
+    found = {name: outcome(service, stored[name], pods) if name in stored else "refused" for name, (_, service) in samples.items()}
+    assert all(found.values()), [samples[name][0] for name in found if not found[name]]
+    return found
+
+
+results = until(outcomes, 10)
+for name, result in results.items():
     if result != "ok":
-        print(path.removeprefix(checkout), result[:300], flush=True)
-    assert not result.startswith("WRONG")
+        print(samples[name][0], result)
+good = list(results.values()).count("ok")
 print(f"{good} of {len(results)} InferenceServices give the right pods")
-sys.exit(0 if good >= 75 else 1)
+sys.exit(0 if good >= 75 and not any(result.startswith("WRONG") for result in results.values()) else 1)

@@ -93,7 +93,7 @@ def a_service_follows_kserves_canary():
     service.apply(predictor=sklearn("two"))
     same(service.ready().status(".components.predictor.previousRolledoutRevision"), first)
     k("delete", "isvc", "iris")
-    until(lambda: "iris" not in k("get", "modeldeployments,services"))
+    until(lambda: "iris" not in k("get", "modeldeployments,services", "-o", "name"))
 
 
 def a_transformer_comes_first_and_payloads_are_logged():
