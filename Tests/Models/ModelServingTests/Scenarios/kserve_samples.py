@@ -24,6 +24,8 @@ def check(service, role, pod):
     given, server = service["spec"][role], pod["containers"][0]
     model = next((part for name, part in given.items() if isinstance(part, dict) and name in FORMATS), None)
     own = model if model is not None else given["containers"][0]
+    # A transformer in the predictor's pod is put first.
+    server = next((container for container in pod["containers"] if container["name"] == own.get("name")), server)
     assert "{{" not in json.dumps(pod) or "{{" in json.dumps(given), "a template is left"
     assert server["image"] == own.get("image", server["image"]), "image"
     assert server["image"].endswith(own.get("runtimeVersion", "")), "runtimeVersion"
