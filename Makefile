@@ -70,6 +70,10 @@ TEST_PACKAGES += ufw
 # Volume backups.
 PACKAGES += restic
 
+# The dashboard is driven in a browser.
+TEST_PACKAGES += chromium fonts-dejavu-core
+PLAYWRIGHT := 'playwright~=1.66.0' 'axe-playwright-python~=0.1.8'
+
 # `make faults` slows a disk down with strace.
 TEST_PACKAGES += strace
 # Where `make install` puts things.
@@ -158,6 +162,7 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	@$(call conda,prometheus,prometheus)
 	@[ -d $(TOOLS)/promtool ] || (cd $(TOOLS) && apt-get download prometheus \
 	    && dpkg-deb -x prometheus_*.deb promtool && rm prometheus_*.deb)
+	@[ -d $(TOOLS)/playwright ] || $(PIP) --target $(TOOLS)/playwright $(PLAYWRIGHT)
 	@[ -s $(TOOLS)/cri.proto ] || $(MACHINE)/debian.py trixie golang-github-kubernetes-cri-api \
 	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'
 	@[ -s $(TOOLS)/deviceplugin.proto ] || $(MACHINE)/debian.py bookworm kubernetes \
@@ -233,6 +238,7 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	    && echo "       curl http://$$iris/v2/models/iris/infer -d @manifests/iris-request.json" \
 	    && echo "       keelson scale deployment web --replicas=5; keelson get pods" \
 	    && echo "       keelson tree deployment/web; keelson --help      (kubectl works as well)" \
+	    && echo "       keelson dashboard                                (prints a URL to open)" \
 	    && echo "stop:  make stop   (its data stays in $(DATA))"
 
 stop: ## Stops what `make run` started
@@ -252,7 +258,7 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 test-build: test-deps ## Builds the tests of `make test`
 	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier websites' $(BUILD) $(WHOLE) --build-tests
 
-check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|models|backup|cli)
+check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|models|backup|dashboard|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA))
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
@@ -346,13 +352,19 @@ tidy: ## Checks imports, purity, unsafe code and docs; builds nothing of the pro
 	@$(call build_only,TidyTests)
 	@$(TEST) --filter '^TidyTests\.'
 
-lint: ## Lints Python, shell, and the Swift files added since the first release
+lint: lint-page ## Lints Python, shell, JavaScript, and the Swift files added since the first release
 	@files=$$(.ci/new-files) && $(SWIFT) format lint --strict --parallel $$files
 	@$(call install,python3-pip shellcheck)
 	@[ -d $(TOOLS)/ruff ] || $(PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
 	@$(TOOLS)/ruff/bin/ruff check --quiet --no-cache $$(git ls-files '*.py')
 	@shellcheck --severity warning --shell bash $$(git ls-files '*.sh')
 	@shellcheck --severity warning $$(git grep -lE '^#!/bin/(ba)?sh' -- ':!*.sh' ':!*.swift' ':!*.py' ':!*.md' ':!*.txt')
+
+# Debian's eslint finds its modules by NODE_PATH if Node.js is not Debian's.
+lint-page: ## Checks the dashboard's JavaScript with tsc and eslint
+	@$(call install,eslint node-typescript)
+	@cd Sources/Dashboard/CDashboardPage && /usr/bin/tsc --project . \
+	    && NODE_PATH=/usr/share/nodejs /usr/bin/eslint --format unix --max-warnings 0 Page
 
 format: ## Formats those files
 	@files=$$(.ci/new-files) && $(SWIFT) format --in-place --parallel $$files
@@ -478,6 +490,14 @@ benchmark-downloads: test-deps $(if $(KEELSON),,keelson) ## Measures a model's d
 
 test-kserve-samples: test-deps tools $(if $(KEELSON),,keelson) ## Applies the samples of a checkout of KServe; as root (KSERVE=DIR)
 	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process kserve_samples '$(abspath $(KSERVE))'
+
+DASHBOARD := bash Tests/Dashboard/DashboardTests/Scenarios/run.sh '$(PROGRAM)'
+benchmark-dashboard: tools $(if $(KEELSON),,keelson) ## Measures the dashboard's table of pods, and its memory; as root (FLAGS=--pods=10000)
+	$(DASHBOARD) benchmark $(FLAGS)
+
+SCREENSHOT ?= docs/dashboard.png
+screenshot: tools $(if $(KEELSON),,keelson) ## Retakes the README's picture; as root (SCREENSHOT=DIRECTORY/ takes all pages)
+	$(DASHBOARD) screenshots '$(SCREENSHOT)'
 
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)

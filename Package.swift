@@ -11,6 +11,7 @@ enum Subject: String {
     case network = "Network"
     case backup = "Backup"
     case models = "Models"
+    case dashboard = "Dashboard"
     case cli = "CLI"
     case tools = "Tools"
 
@@ -25,7 +26,8 @@ enum Subject: String {
         case .node: [.base, .api, .controllers, .network]
         case .backup: [.base, .store, .api]
         case .models: [.base, .api, .controllers, .node, .network]
-        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup, .models]
+        case .dashboard: [.base, .api]
+        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .dashboard]
         case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .cli]
         }
     }
@@ -182,7 +184,12 @@ let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
     module(.api, "ServiceModel", .vocabulary),
     module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
+    module(
+        .api, "ObjectHistory", .vocabulary,
+        "Primitives ResourceModel StoreModel",
+        release: "-Osize"),
     module(.api, "CEL", .pure, "Primitives RegularExpressions ResourceModel", release: "-Osize"),
+    module(.api, "ObjectHistoryTests", .tests, "ObjectHistory Primitives ResourceModel"),
     module(.api, "CELTests", .tests, "CEL Primitives"),
     module(
         .api, "CustomResources", .pure, "Admission CEL RegularExpressions ResourceModel",
@@ -218,8 +225,8 @@ let api: [Module] = [
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
         Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
-        NIOPosix ObjectCoding OpenIDConnect Patching Primitives ResourceModel ServiceModel
-        StoreModel TimeZones Transport VolumeProtocol Wire ZoneDatabase
+        NIOPosix ObjectCoding ObjectHistory OpenIDConnect Patching Primitives ResourceModel
+        ServiceModel StoreModel TimeZones Transport VolumeProtocol Wire ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
@@ -442,8 +449,8 @@ let backup: [Module] = [
     module(
         .backup, "BackupService", .library,
         """
-        BackupArchive BackupPolicies Backups Environment EtcdServer Logging ObjectStorage Primitives
-        ResourceModel StoreModel
+        BackupArchive BackupPolicies Backups Environment EtcdServer Logging ObjectHistory
+        ObjectStorage Primitives ResourceModel StoreModel
         """),
     module(
         .backup, "VolumeBackups", .library,
@@ -533,6 +540,18 @@ let models: [Module] = [
     module(.models, "ModelsEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
+let dashboard: [Module] = [
+    module(.dashboard, "CDashboardPage", .c, exclude: ["Page", "tsconfig.json"]),
+    module(
+        .dashboard, "DashboardServer", .library,
+        """
+        APIClient CDashboardPage ClusterConnection HTTPClient HostSystem NIOCore NIOHTTP1 NIOPosix
+        Primitives ResourceModel
+        """,
+        release: "-Onone"),
+    module(.dashboard, "DashboardTests", .liveTests, exclude: ["Scenarios"], needs: "keelson"),
+]
+
 let cli: [Module] = [
     module(.cli, "CBuildInfo", .c),
     module(
@@ -570,11 +589,11 @@ let cli: [Module] = [
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser BackupPolicies Certificates ClusterAccess Console Containerd
-        Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork HostSystem KServe
-        Kinds MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
-        NIOCore NIOPosix Patching Planning Primitives Printing ResourceModel Runtimes ServiceModel
-        ServiceRules Transport VolumeProtocol Wire
+        APIClient ArgumentParser BackupPolicies Backups Certificates ClusterAccess Console
+        Containerd DashboardServer Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient
+        HostNetwork HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds
+        ModelPlanning ModelRouting NIOCore NIOPosix ObjectHistory Patching Planning Primitives
+        Printing ResourceModel Runtimes ServiceModel ServiceRules Transport VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -747,7 +766,7 @@ func selected(from modules: [Module]) -> [Module] {
 }
 
 let modules: [Module] = selected(
-    from: [base, store, api, controllers, node, network, backup, models, cli, tools]
+    from: [base, store, api, controllers, node, network, backup, models, dashboard, cli, tools]
         .flatMap { $0 })
 
 /// For controllers of one's own: docs/PLANNERS.md.

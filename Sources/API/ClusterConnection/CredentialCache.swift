@@ -59,7 +59,7 @@ package final class CredentialCache: Sendable {
 
     /// The same for tasks.
     /// - Throws: `.stopped` if the task is cancelled.
-    func awaitCurrent() async throws(HTTPFailure) -> Credential {
+    package func awaitCurrent() async throws(HTTPFailure) -> Credential {
         if let valid { return valid }
         let results: AsyncStream<Result<Credential, HTTPFailure>> = AsyncStream { continuation in
             refreshes.async { continuation.yield(self.refresh()) }

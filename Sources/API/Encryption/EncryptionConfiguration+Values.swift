@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// The stored form is Kubernetes': `k8s:enc:aesgcm:v1:NAME:` and the sealed value, with the store's
 /// key as associated data, so that values cannot be swapped.
@@ -25,7 +25,7 @@ extension EncryptionConfiguration {
     }
 
     /// Values in clear are always read, so that encryption can be turned on in one step.
-    func plain(_ value: Bytes, at key: Bytes) throws(EncryptionError) -> Bytes {
+    package func plain(_ value: Bytes, at key: Bytes) throws(EncryptionError) -> Bytes {
         guard value.starts(with: Self.mark) else { return value }
         let name: String = String(
             decoding: value.dropFirst(Self.mark.count).prefix(253).prefix { $0 != 0x3A },

@@ -77,6 +77,16 @@ package actor BackupSupervisor {
         await stopService()
     }
 
+    /// Nil without a continuous backup.
+    func archiveAccess() async -> ArchiveAccess? {
+        guard let running, running.service.settings.isContinuous,
+            let cluster = try? await state().identity
+        else { return nil }
+        return ArchiveAccess(
+            location: running.service.settings.location, cluster: cluster,
+            resolved: running.resolved)
+    }
+
     private func follow() async {
         do {
             // A file that is being replaced is read again in the next round.

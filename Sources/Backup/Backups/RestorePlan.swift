@@ -237,6 +237,10 @@ package struct RestorePlan {
     /// Whether an object is not put back; what was asked for by name always is.
     private func isSkipped(_ saved: KeyValue, _ name: ObjectName) -> Bool {
         guard selection.objects.isEmpty, !selection.includesOwned else { return false }
+        return Self.isSkipped(value: saved.value, name)
+    }
+
+    static func isSkipped(value: Bytes, _ name: ObjectName) -> Bool {
         // Leases and events tell of a moment, and hang on leases of the store that are gone.
         if ["events", "events.events.k8s.io", "leases.coordination.k8s.io"].contains(name.kind) {
             return true
@@ -247,7 +251,7 @@ package struct RestorePlan {
         // Their owners would make empty ones.
         if [.claims, .volumes].contains(RestoreRank(name)) { return false }
         // What is no object is not the API server's and has no owner.
-        guard let object = try? JSON(parsing: saved.value) else { return false }
+        guard let object = try? JSON(parsing: value) else { return false }
         if object["metadata"]["labels"][RestoreSelection.statusLabel] != nil { return true }
         // They name no owner, but their Service's controller makes them again.
         if object["metadata"]["labels"]["endpoints.kubernetes.io/managed-by"] != nil { return true }

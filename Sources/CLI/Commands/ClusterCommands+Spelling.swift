@@ -13,7 +13,7 @@ extension ClusterCommands {
         "--now", "--output-watch-events", "--overwrite", "--prefix", "--previous", "--prune",
         "--quiet", "--recursive", "--save-config", "--server-side", "--show-events", "--show-kind",
         "--show-labels", "--show-managed-fields", "--stdin", "--timestamps", "--tty", "--wait",
-        "--watch", "--watch-only",
+        "--watch", "--watch-only", "--read-only",
     ]
 
     /// Options that may stand without a value, and their values; the first is meant then.

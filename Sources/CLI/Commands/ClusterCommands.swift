@@ -15,6 +15,7 @@ package enum ClusterCommands {
         DescribeCommand.self, ExplainCommand.self, TopCommand.self, TokenCommand.self,
         NodeCommand.self, VolumeCommand.self,
         ModelCommand.self,
+        HistoryCommand.self, DashboardCommand.self,
     ]
 
     /// Whether arguments begin with one of the commands.

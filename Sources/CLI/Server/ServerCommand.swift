@@ -99,6 +99,9 @@ struct ServerCommand: ParsableCommand {
         hooks.administration = administration
         hooks.storeMetrics = { await node.metricsPage() }
         hooks.memberName = options.store.name
+        hooks.archive = BackupHistory(backups, log: log) {
+            try options.security.encryption.plain($0, at: $1)
+        }
         let isPrivate: Bool =
             options.store.listenPeerURLs.isEmpty && options.store.listenClientURLs.isEmpty
         let (ready, isReady) = AsyncStream<Void>.makeStream()

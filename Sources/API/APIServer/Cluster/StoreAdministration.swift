@@ -1,3 +1,4 @@
+package import ObjectHistory
 package import ResourceModel
 package import VolumeProtocol
 
@@ -63,6 +64,8 @@ package struct ClusterHooks: Sendable {
     package var storeMetrics: (@Sendable () async -> String)?
     /// The name of this server's store member.
     package var memberName: String?
+    /// The continuous backup; nil with an external store.
+    package var archive: (any HistoryArchive)?
     package var audit: (any AuditSink)?
     /// The background jobs of this process that keep failing, each with its last error.
     package var failingJobs: @Sendable () -> [String] = { [] }

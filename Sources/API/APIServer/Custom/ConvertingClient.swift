@@ -48,7 +48,7 @@ struct ConvertingClient: KeyValueClient {
         return results
     }
 
-    fileprivate func served(_ keyValues: [KeyValue]) async throws(KeyValueFailure) -> [KeyValue] {
+    func served(_ keyValues: [KeyValue]) async throws(KeyValueFailure) -> [KeyValue] {
         var results: [KeyValue] = keyValues
         let values: [Bytes] = try await converted(
             keyValues.map { ($0.key, $0.value) }, to: conversion.apiVersion)

@@ -33,6 +33,7 @@ final class APIService: Sendable {
     let reviews: Reviews
     let aggregation: AggregatedAPIs
     let cluster: ClusterService
+    let history: HistoryService
     let pages: Pages
     let connections: PodConnections
     let bootstrap: Bootstrap
@@ -106,6 +107,9 @@ final class APIService: Sendable {
         cluster = ClusterService(
             facts: facts, store: store, authorizer: authorizer, decoder: decoder,
             settledNetwork: settledNetwork, surroundings: surroundings, log: log)
+        history = HistoryService(
+            store: store, archive: facts.cluster?.hooks.archive, reader: reader,
+            authorizer: authorizer, webhooks: webhooks)
         pages = Pages(
             limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,
             store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster,
@@ -179,6 +183,9 @@ final class APIService: Sendable {
         ) { exchange.flowHeaders = $0 }
 
         guard let address else {
+            if let answer = try await history.answer(to: request, from: user) {
+                return .answer(answer)
+            }
             if let answer = try await cluster.clusterAnswer(to: request, from: user) {
                 return .answer(answer)
             }

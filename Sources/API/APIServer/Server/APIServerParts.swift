@@ -101,6 +101,7 @@ struct APIServerParts: Sendable {
             let compaction = HistoryCompaction(
                 client: service.store.client, clock: service.surroundings.clock, log: service.log)
             group.addTask { await compaction.run() }
+            group.addTask { await service.history.past.run() }
             for keys in service.bootstrap.watchedByHousekeeper {
                 let watch = DefinitionWatch(
                     keys: keys, client: service.store.client,

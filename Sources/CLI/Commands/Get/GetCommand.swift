@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
 
@@ -66,17 +67,21 @@ struct GetCommand: ClusterCommand {
     @Flag(help: "Succeed if the object does not exist.") var ignoreNotFound = false
     @Option(help: "Get this subresource, such as status.") var subresource: String?
     @Option(help: "Print the response to a GET of this path.") var raw: String?
+    @Option(help: "Show objects as they were: an RFC 3339 time, an age (10m) or a revision (r4711).")
+    var at: String?
     @OptionGroup var files: FileOptions
     @OptionGroup var selectors: SelectorOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
+        let moment: Moment? = try moment(session)
         if let raw {
             Standard.write(try session.client.bytes(ClusterClient.Request("GET", raw)))
             return
         }
         let format = try ObjectOutput(output)
-        let query = try GetQuery(self, session)
+        var query = try GetQuery(self, session)
+        for index in query.parts.indices { query.parts[index].moment = moment }
         if case .table(let isWide) = format {
             try TablePrinting(command: self, isWide: isWide, session: session).run(query)
         } else {
@@ -102,6 +107,8 @@ struct GetQuery {
         /// In the namespace that counts; nothing for all of them.
         var names: [String]
         var namespace: String
+        /// Nil for the present.
+        var moment: Moment?
     }
 
     var parts: [Part]
@@ -159,14 +166,16 @@ struct GetQuery {
         _ part: Part, _ command: GetCommand, _ session: Session, accept: String,
         query: [(String, String)] = [], onAnswer: (JSON) throws -> Void
     ) throws {
-        var request = ClusterClient.Request("GET", part.kind.path(namespace: part.namespace))
+        let root: String = part.moment == nil ? "" : HistoryRequests.root
+        let query: [(String, String)] = query + [("at", part.moment?.description ?? "")]
+        var request = ClusterClient.Request("GET", root + part.kind.path(namespace: part.namespace))
         request.accept = accept
         guard part.names.isEmpty else {
             // Beside names there are none, but beside files: they choose by what is there, as
             // kubectl does it, not by what the files say.
             let wanted = try LabelSelector(parsing: command.selectors.labels)
             for name in part.names {
-                request.path = try ObjectPlace(part.kind, namespace: part.namespace, name: name)
+                request.path = try root + ObjectPlace(part.kind, namespace: part.namespace, name: name)
                     .path(command.subresource ?? "")
                 request.query = query
                 session.attempt {

@@ -8,6 +8,8 @@ struct ServerReports {
     private(set) var count: Int = 0
     private(set) var store: StoreOverview = StoreOverview()
     private(set) var problems: [String] = []
+    /// By member name.
+    private(set) var appliedIndexes: [String: Int64] = [:]
     private(set) var warnings: Set<String> = []
 
     init(_ given: ClusterOptions) {
@@ -45,6 +47,7 @@ struct ServerReports {
                 }
             }
             guard let member = report["member"] else { continue }
+            appliedIndexes[title] = member["appliedIndex"].integerValue
             store.rows.append([
                 title, member["isLeader"] == true ? "leader" : "follower", url,
                 StoreOverview.size(member["sizeBytes"].integerValue ?? 0),

@@ -16,9 +16,14 @@ struct StatusCommand: ClusterCommand {
         discussion: "Exits with 1 if there is a problem.\n\nkeelson status")
     @Option(help: "Comma-separated store endpoints.")
     var endpoints: String?
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
+        guard output == nil || output == "json" else {
+            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
+        }
         let servers = ServerReports(cluster)
         let named = endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
         let place =
@@ -49,6 +54,16 @@ struct StatusCommand: ClusterCommand {
             // What the store has said may be the reason.
             problems.append("API: " + session.text(error).trimmingPrefix("error: "))
         }
+        problems += backups.problems + overview.problems
+        // Only the server's own user can open its socket.
+        if named == nil, place.hasPrefix("unix") {
+            problems += overview.unservedPorts(below: PrivilegedPorts.lowestAllowed).map {
+                "\($0) is not served. \(PrivilegedPorts.remedy)"
+            }
+        }
+        guard output == nil else {
+            return try StatusDocument.print(version, problems, servers, store, backups)
+        }
         Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
         show("Backups", BackupOverview.columns, backups.rows)
@@ -63,13 +78,6 @@ struct StatusCommand: ClusterCommand {
         show(
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
             overview.serviceRows)
-        problems += backups.problems + overview.problems
-        // Only the server's own user can open its socket.
-        if named == nil, place.hasPrefix("unix") {
-            problems += overview.unservedPorts(below: PrivilegedPorts.lowestAllowed).map {
-                "\($0) is not served. \(PrivilegedPorts.remedy)"
-            }
-        }
         Standard.say("")
         guard !problems.isEmpty else { return Standard.say(Colour.green("All is well.")) }
         Standard.say(Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"))

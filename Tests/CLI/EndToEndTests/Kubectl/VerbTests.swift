@@ -26,6 +26,8 @@ import Testing
         "node remove": "needs several machines; ClusterScenarioTests run it",
         "up": "starts a server; PodNetworkTests and NewcomerTests run it",
         "down": "stops that server; PodNetworkTests and NewcomerTests run it",
+        "dashboard": "serves until it is ended; DashboardTests run it",
+        "history": "prints times; DashboardTests run it",
         "doctor": "examines the machine; PodNetworkTests run it",
         "image import": "needs containerd; ContainerTests run it",
         "image list": "needs containerd; ContainerTests run it",

@@ -69,6 +69,8 @@ let unsafeFiles: [String] = [
     "Sources/CLI/Server/ServerLock.swift",
     "Sources/CLI/Server/TerminationSignals.swift",
     "Sources/CLI/Server/UpCommand.swift",
+    "Sources/Dashboard/DashboardServer/PageCommand.swift",
+    "Sources/Dashboard/DashboardServer/PageFile.swift",
     "Sources/Models/ModelStorage/ModelDownload+S3.swift",
     "Sources/Models/ModelStorage/ModelDraft.swift",
     "Sources/Models/ModelStorage/ModelFile.swift",

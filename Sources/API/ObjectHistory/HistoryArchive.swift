@@ -1,0 +1,61 @@
+package import Primitives
+package import ResourceModel
+package import StoreModel
+
+/// The continuous backup, as the history API reads it. Its failures go to tenants, so they do not
+/// name the location.
+package protocol HistoryArchive: Sendable {
+    /// The start of the archive; nil if the cluster has no continuous backup yet.
+    func oldest() async throws(APIFailure) -> DatedRevision?
+    func revision(at milliseconds: Int64) async throws(APIFailure) -> Revision
+    /// The keys of a selection as they were, in order.
+    func keyValues(_ selection: KeySelection, at revision: Revision) async throws(APIFailure)
+        -> [KeyValue]
+    /// The newest changes within `revisions`. A page ends early if reading takes long.
+    func changes(_ selection: KeySelection, in revisions: ClosedRange<Revision>, limit: Int)
+        async throws(APIFailure) -> ChangePage
+}
+
+/// The keys that a request may read.
+package struct KeySelection: Sendable {
+    /// The values that one request may hold.
+    package static let bytesMax: Int = 128 << 20
+
+    /// They do not overlap.
+    package var ranges: [KeyRange]
+    /// Narrows the ranges, for a key as of a revision.
+    package var includes: @Sendable (Bytes, Revision) -> Bool
+
+    package init(ranges: [KeyRange], includes: @escaping @Sendable (Bytes, Revision) -> Bool) {
+        (self.ranges, self.includes) = (ranges, includes)
+    }
+
+    package static var tooLarge: APIFailure {
+        .tooLarge(
+            "the objects take more than \(bytesMax >> 20) MiB: name a namespace or a resource")
+    }
+}
+
+package struct DatedEvent: Sendable {
+    package var event: Event
+    /// Since 1970.
+    package var milliseconds: Int64
+
+    package init(_ event: Event, milliseconds: Int64) {
+        (self.event, self.milliseconds) = (event, milliseconds)
+    }
+
+    package var revision: Revision { event.keyValue.modRevision }
+    package var byteCount: Int { event.keyValue.value.count + (event.previous?.value.count ?? 0) }
+}
+
+/// Changes of whole revisions, the newest first.
+package struct ChangePage: Sendable {
+    package var events: [DatedEvent] = []
+    /// The newest revision that was not looked at; nil if none is left.
+    package var next: Revision?
+    /// Revisions whose changes are lost.
+    package var gaps: [ClosedRange<Revision>] = []
+
+    package init() {}
+}

@@ -1,0 +1,125 @@
+internal import Primitives
+package import ResourceModel
+
+/// Plans how an earlier state of an object is written through the API, where `RestorePlan` writes
+/// to the store. RBAC and admission apply then, and a deleted object gets a new UID.
+package enum APIRestore {
+    /// What the server sets, and keeps on an update.
+    private static let assigned: [String] = [
+        "uid", "resourceVersion", "creationTimestamp", "generation", "managedFields",
+        "deletionTimestamp", "deletionGracePeriodSeconds",
+    ]
+    private static let bindingAnnotations: [String] = [
+        "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller",
+        "volume.kubernetes.io/selected-node",
+    ]
+
+    /// - Parameter resource: with its group, as in `deployments.apps`.
+    package static func name(of object: JSON, resource: String) -> ObjectName? {
+        let group: Substring = resource.drop { $0 != "." }.dropFirst()
+        let parts: [String?] = [
+            group.isEmpty ? "core" : String(group), String(resource.prefix { $0 != "." }),
+            object["metadata"]["namespace"].stringValue, object["metadata"]["name"].stringValue,
+        ]
+        return ObjectName(
+            key: Bytes((ObjectName.root + parts.compactMap(\.self).joined(separator: "/")).utf8))
+    }
+
+    /// Dependencies first, and owners before what they own.
+    package static func ordered(
+        _ objects: [(name: ObjectName, object: JSON)], addedKinds: [KindDefinition]
+    ) -> [(name: ObjectName, object: JSON)] {
+        let added: [String: RestoreRank] = RestoreSelection.ranks(of: addedKinds)
+        func place(_ entry: (name: ObjectName, object: JSON)) -> (Int, RestoreRank) {
+            let rank: RestoreRank = added[entry.name.kind] ?? RestoreRank(entry.name)
+            let isOwned: Bool = entry.object["metadata"]["ownerReferences"] != nil
+            return (isOwned && !rank.precedesOwners ? 1 : 0, rank)
+        }
+        return objects.sorted { place($0) < place($1) }
+    }
+
+    /// Whether `snapshot apply` skips it too, unless it is named.
+    package static func isSkipped(_ saved: JSON, _ name: ObjectName) -> Bool {
+        RestorePlan.isSkipped(value: saved.encoded, name)
+    }
+
+    /// - Parameter ownerUID: the present UID of the owner in a reference; nil if it is gone.
+    /// - Returns: a step whose value is the body of a POST or a PUT.
+    package static func step(
+        _ saved: JSON, _ name: ObjectName, over present: JSON?, ownerUID: (JSON) throws -> JSON?
+    ) rethrows -> RestoreStep {
+        var object: JSON = saved
+        var note: String?
+        for field in assigned { object["metadata"][field] = present["metadata"][field] }
+        object["status"] = present["status"]
+        let references: [JSON] = saved["metadata"]["ownerReferences"].arrayValue ?? []
+        let owners: [JSON] = try references.compactMap { reference in
+            var owner: JSON = reference
+            owner["uid"] = try ownerUID(reference)
+            return owner["uid"] == nil ? nil : owner
+        }
+        object["metadata"]["ownerReferences"] = owners.isEmpty ? nil : .array(owners)
+        if owners.count < references.count { note = "without its owner, which is gone" }
+        func keep(_ path: String...) { take(path[...], from: present, into: &object) }
+        switch name.kind {
+        case "deployments.apps":
+            keep("metadata", "annotations", "deployment.kubernetes.io/revision")
+        case "pods": keep("spec", "nodeName")
+        case "services" where present != nil:
+            keep("spec", "clusterIP")
+            keep("spec", "clusterIPs")
+        case "jobs.batch" where saved["spec"]["manualSelector"] != true:
+            keep("spec", "selector")
+            for label in ["controller-uid", "batch.kubernetes.io/controller-uid"] {
+                keep("metadata", "labels", label)
+                keep("spec", "template", "metadata", "labels", label)
+            }
+        case "persistentvolumeclaims":
+            keep("spec", "volumeName")
+            for annotation in bindingAnnotations { keep("metadata", "annotations", annotation) }
+            if saved["spec"]["volumeName"] != nil,
+                saved["spec"]["volumeName"] != present["spec"]["volumeName"]
+            {
+                note = "without its data: see keelson volume restore"
+            }
+        default: break
+        }
+        let action: RestoreStep.Action =
+            present.map { RestorePlan.action(from: $0.encoded, to: object.encoded, name) }
+            ?? .create
+        return RestoreStep(
+            name: name, action: action, modRevision: .zero, value: object.encoded, note: note)
+    }
+
+    /// A Service without the address and node ports that another may have taken since.
+    package static func withoutAllocations(_ service: JSON) -> JSON {
+        var result: JSON = service
+        if service["spec"]["clusterIP"] != "None" {
+            result["spec"]["clusterIP"] = nil
+            result["spec"]["clusterIPs"] = nil
+        }
+        result["spec"]["healthCheckNodePort"] = nil
+        result["spec"]["ports"] = service["spec"]["ports"].arrayValue.map { ports in
+            .array(
+                ports.map { given in
+                    var port: JSON = given
+                    port["nodePort"] = nil
+                    return port
+                })
+        }
+        return result
+    }
+
+    private static func take(
+        _ path: ArraySlice<String>, from source: JSON?, into object: inout JSON
+    ) {
+        guard let first = path.first else { return }
+        guard path.count > 1 else {
+            object[first] = source[first]
+            return
+        }
+        var inner: JSON = object[first] ?? .emptyObject
+        take(path.dropFirst(), from: source[first], into: &inner)
+        object[first] = inner == .emptyObject ? nil : inner
+    }
+}

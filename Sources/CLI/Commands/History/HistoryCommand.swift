@@ -1,0 +1,120 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import Printing
+internal import ResourceModel
+
+/// `keelson history`.
+struct HistoryCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "history", abstract: "List past changes of objects, or restore objects.",
+        discussion: """
+            A moment is an RFC 3339 time, an age such as 10m, or a revision such as r4711. Without \
+            a type, all objects of the namespace that you may read are meant, except Events and \
+            Leases.
+
+            keelson history configmap/settings
+            keelson get configmap/settings --at r4710 -o yaml
+            keelson history configmap/settings --restore r4710
+            keelson history -n shop --restore 10m --dry-run
+            """)
+    @Argument(help: "TYPE, TYPE NAME or TYPE/NAME.", completion: Completion.resources(behind: 1))
+    var resources: [String] = []
+    @Flag(name: [.customShort("A"), .long], help: "Use all namespaces.")
+    var allNamespaces: Bool = false
+    @Option(help: "List only changes after this moment.") var since: String?
+    @Option(help: "List only changes up to this moment.") var until: String?
+    @Option(help: "List at most so many changes, the newest (default 100).") var limit: Int?
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
+    @Option(help: "Restore the objects as they were at this moment. Nothing is deleted.")
+    var restore: String?
+    @Option(help: "Unless none, only print what --restore would change.")
+    var dryRun: DryRun = .none
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard output == nil || output == "json" else {
+            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
+        }
+        guard limit ?? 1 > 0 else { throw CommandFailure("--limit must be 1 or more") }
+        guard let restore else {
+            guard dryRun == .none else { throw CommandFailure("--dry-run needs --restore") }
+            return try list(session)
+        }
+        guard since == nil, until == nil, limit == nil, output == nil, !allNamespaces else {
+            throw CommandFailure(
+                "--restore cannot be combined with --since, --until, --limit, --output or -A")
+        }
+        try HistoryRestore(session: session, isDryRun: dryRun != .none).run(
+            try selection(session), at: try HistoryRequests.moment(restore, flag: "restore"))
+    }
+
+    /// The parameters that name the objects.
+    private func selection(_ session: Session) throws -> [(name: String, value: String)] {
+        try HistoryRequests.requireAPI(session)
+        let namespace: String = allNamespaces ? "" : session.namespace
+        guard !resources.isEmpty else { return [("namespace", namespace)] }
+        let parts: [(kind: ResourceKind, names: [String])] =
+            try ResourceArguments.parse(resources, session.directory).parts
+        guard parts.count == 1, parts[0].names.count <= 1 else {
+            throw CommandFailure("name one type or one object")
+        }
+        return [
+            ("namespace", parts[0].kind.isNamespaced ? namespace : ""),
+            ("resource", parts[0].kind.printedResource), ("name", parts[0].names.first ?? ""),
+        ]
+    }
+
+    private func list(_ session: Session) throws {
+        let after: String? = try since.map { "\(try HistoryRequests.moment($0, flag: "since"))" }
+        var next: String? = try until.map { "\(try HistoryRequests.moment($0, flag: "until"))" }
+        let (selection, wanted): ([(name: String, value: String)], Int) =
+            (try selection(session), limit ?? 100)
+        var (changes, gaps, page): ([JSON], [JSON], JSON) = ([], [], .null)
+        repeat {
+            var request: ClusterClient.Request = ClusterClient.Request(
+                "GET", HistoryRequests.root + "/changes")
+            request.query =
+                selection + [
+                    ("after", after ?? ""), ("until", next ?? ""),
+                    ("limit", "\(min(1_000, wanted - changes.count))"),
+                ]
+            page = try session.client.json(request)
+            changes += page["items"].arrayValue ?? []
+            gaps += page["gaps"].arrayValue ?? []
+            next = page["next"].stringValue
+        } while next != nil && changes.count < wanted
+        if let warning = page["warning"].stringValue { Standard.complain("Warning: " + warning) }
+        for gap in gaps {
+            Standard.complain(
+                "Warning: the backup lacks r\(gap["first"].integerValue ?? 0) to "
+                    + "r\(gap["last"].integerValue ?? 0)")
+        }
+        changes.reverse()
+        if output != nil {
+            let result: JSON = ["oldest": page["oldest"] ?? .null, "items": .array(changes)]
+            return Standard.write(try ObjectOutput("json").checkedText(of: result, nil))
+        }
+        let names: [String] = ["TIME", "REVISION", "CHANGE", "OBJECT", "MANAGER", "FIELDS"]
+        if !changes.isEmpty {
+            Standard.say(PrintedTable(names: names, rows: changes.map(row)).lines)
+        }
+        Standard.complain(
+            (changes.isEmpty ? "No changes found. " : "")
+                + (next == nil ? "" : "There may be earlier changes: raise --limit. ")
+                + "History reaches back to \(page["oldest"]["time"].stringValue ?? "").")
+    }
+
+    private func row(_ change: JSON) -> [String] {
+        func text(_ name: String) -> String { change[name].stringValue ?? "" }
+        let fields: [String] = (change["fields"].arrayValue ?? []).compactMap(\.stringValue)
+        let place: String =
+            allNamespaces && change["namespace"] != nil ? " in " + text("namespace") : ""
+        return [
+            text("time"), "r\(change["revision"].integerValue ?? 0)", text("type").lowercased(),
+            text("kind").lowercased() + "/" + text("name") + place,
+            change["manager"].stringValue ?? "<unknown>",
+            fields.prefix(3).joined(separator: ",") + (fields.count > 3 ? ",..." : ""),
+        ].map(PlainText.line)
+    }
+}

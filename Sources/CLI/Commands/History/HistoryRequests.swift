@@ -1,0 +1,47 @@
+internal import ClusterAccess
+internal import HostSystem
+internal import ObjectHistory
+internal import ResourceModel
+
+/// Requests to the history API (docs/HISTORY.md).
+enum HistoryRequests {
+    static let root: String = "/keelson/v1/history"
+
+    /// Reads a time, an age or a revision. An age is fixed here, so that all requests mean one moment.
+    static func moment(_ text: String, flag: String) throws -> Moment {
+        if let moment = Moment(text) { return moment }
+        let days: Duration? =
+            text.hasSuffix("d") ? UInt16(text.dropLast()).map { .seconds(Int($0) * 86_400) } : nil
+        // A bare number could be seconds or a revision.
+        guard text.last?.isLetter == true,
+            let age = days ?? (try? ShortDuration.parse(text, flag: flag)), age > .zero
+        else {
+            throw CommandFailure(
+                "invalid --\(flag) \(GoText.quoted(text)): expected an RFC 3339 time, an age such "
+                    + "as 10m, or a revision such as r4711")
+        }
+        return .time(milliseconds: HostClock.now() / 1_000_000 - Int64(age / .milliseconds(1)))
+    }
+
+    /// Tells a server without the API from an object that did not exist.
+    static func requireAPI(_ session: Session) throws {
+        do {
+            try session.client.json(ClusterClient.Request("GET", root))
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            throw CommandFailure("this server has no history API: it needs a newer Keelson")
+        }
+    }
+}
+
+extension GetCommand {
+    /// What `--at` says; nil for the present.
+    func moment(_ session: Session) throws -> Moment? {
+        guard let at else { return nil }
+        guard !watch, !watchOnly, subresource == nil, raw == nil else {
+            throw CommandFailure("--at cannot be combined with --watch, --subresource or --raw")
+        }
+        let moment: Moment = try HistoryRequests.moment(at, flag: "at")
+        try HistoryRequests.requireAPI(session)
+        return moment
+    }
+}

@@ -1,0 +1,37 @@
+internal import ResourceModel
+
+/// `keelson status -o json`: what only this command knows. `keelson get` has the objects.
+enum StatusDocument {
+    /// - Throws: after printing, if there is a problem.
+    static func print(
+        _ version: String?, _ problems: [String], _ servers: ServerReports, _ store: StoreOverview,
+        _ backups: BackupOverview
+    ) throws {
+        func object(_ names: [String], _ row: [String]) -> JSON {
+            zip(names, row).reduce(into: .emptyObject) { $0[$1.0] = .string($1.1) }
+        }
+        let leader: Int64? = store.rows.first { $0[1] == "leader" }
+            .flatMap { servers.appliedIndexes[$0[0]] }
+        let members: [JSON] = store.rows.map { row in
+            var member: JSON = object(["name", "role", "address", "size", "term"], row)
+            if let applied = row[1] == "leader" ? leader ?? 0 : servers.appliedIndexes[row[0]] {
+                // Members are asked one after the other, so a follower can seem to be ahead.
+                member["lagEntries"] = .integer(max(0, (leader ?? 0) - applied))
+            }
+            return member
+        }
+        var document: JSON = [
+            "problems": .array(problems.map(JSON.string)),
+            "warnings": .array(servers.warnings.sorted().map(JSON.string)),
+            "members": .array(members),
+            "backups": .array(
+                backups.rows.map {
+                    object(["member", "mode", "location", "lastSnapshot", "revision"], $0)
+                }),
+        ]
+        document["version"] = version.map(JSON.string)
+        document["drill"] = backups.drill.map(JSON.string)
+        Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
+        if !problems.isEmpty { throw CommandFailure.told }
+    }
+}

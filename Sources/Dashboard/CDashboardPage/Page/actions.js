@@ -1,0 +1,70 @@
+// Changes to the cluster. Each is a keelson command, which is shown before it runs.
+
+import { asFailure, post, session } from "./api.js";
+import { byID, h, updateChildren } from "./dom.js";
+
+/** @typedef {{action: string, resource?: string, namespace?: string, name?: string, at?: string}} Action */
+
+/** Counts the dialogs, so that a late response does not draw into the next one. */
+let opened = 0;
+
+/** @type {(title: string, effect: string, action: Action) => Promise<void>} */
+async function confirm(title, effect, action) {
+  const dialog = /** @type {HTMLDialogElement} */ (byID("dialog"));
+  const own = ++opened;
+  let state = { phase: "preparing", command: "", label: "", output: "" };
+
+  /** @param {Partial<typeof state>} changes */
+  function draw(changes) {
+    state = { ...state, ...changes };
+    if (own !== opened) return;
+    const isOver = ["done", "failed"].includes(state.phase);
+    updateChildren(dialog, h("div", null,
+      h("h2", { id: "dialog-title" }, title),
+      h("p", null, effect),
+      h("h3", null, "Command"),
+      h("pre.code.command", null, state.command),
+      h("h3", { role: "status" }, state.label),
+      state.output && h("pre.code", { tabindex: 0, role: "region", "aria-label": "Output" }, state.output),
+      h("div.buttons", null,
+        h("button", { id: "dismiss", autofocus: true, onclick: () => dialog.close() }, isOver || state.phase === "running" ? "Close" : "Cancel"),
+        !isOver && h("button.primary", { disabled: state.phase !== "asking", onclick: run }, "Confirm"))));
+  }
+
+  async function run() {
+    byID("dismiss").focus();
+    draw({ phase: "running", label: "Running…" });
+    try {
+      const { output, exitCode } = await post("/run", action);
+      draw({ phase: exitCode ? "failed" : "done", label: exitCode ? "It failed" : "Done", output });
+    } catch (error) {
+      draw({ phase: "failed", label: "Its outcome is unknown", output: asFailure(error).message });
+    }
+  }
+
+  draw({});
+  dialog.showModal();
+  try {
+    const { command } = await post("/command", action);
+    if (action.action !== "restore") return draw({ phase: "asking", command });
+    draw({ command, label: "Preparing the preview…" });
+    const { output, exitCode } = await post("/run", { ...action, dryRun: true });
+    // A preview with errors may still have objects that can be restored.
+    draw({ phase: exitCode && !/^would /m.test(output) ? "failed" : "asking", label: "Preview", output });
+  } catch (error) {
+    draw({ phase: "failed", label: "It cannot run", output: asFailure(error).message });
+  }
+}
+
+/**
+ * A button that asks before it acts; nothing with --read-only.
+ * @param {string} text
+ * @param {string} effect
+ * @param {Action} action
+ */
+export const actionButton = (text, effect, action) => !session.isReadOnly && h("button", { onclick: () => confirm(text, effect, action) }, text + "…");
+
+/** @type {(text: string, target: {resource?: string, namespace?: string, name?: string}, at: string) => import("./dom.js").Child} */
+export const restoreButton = (text, { resource, namespace, name }, at) =>
+  actionButton(text, `Writes ${name || (resource ? `the ${resource} of ${namespace}` : `the objects of ${namespace}`)} back as of ${at}, with your permissions. Nothing is deleted.`,
+    { action: "restore", resource, namespace, name, at });

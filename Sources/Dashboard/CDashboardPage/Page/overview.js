@@ -1,0 +1,107 @@
+// The cluster at a glance: problems, members, nodes and backups.
+
+import { Failure, href, objectHref, post, read, session } from "./api.js";
+import { h } from "./dom.js";
+import { bytes, condition, decimal, get, list, plural, quantity } from "./format.js";
+import { Collection, follow, poll } from "./live.js";
+import { badge, card, code, empty, facts, heading, loaded, meter, pending, table } from "./parts.js";
+import { followWorkloads, needsAttention } from "./workloads.js";
+
+/** @typedef {import("./format.js").Json} Json */
+/** @typedef {import("./dom.js").Child} Child */
+
+const PROBLEMS_MAX = 25;
+
+/** @type {(problems: Child[], checked: string) => Element} */
+function problemCard(problems, checked) {
+  if (!problems.length) return h("section.card.verdict.good", null, h("h2", null, "All is well"), h("p", null, checked));
+  return h("section.card.verdict.bad", null,
+    h("h2", null, plural(problems.length, "problem")),
+    h("ul.problems", null, problems.slice(0, PROBLEMS_MAX).map((problem) => h("li", null, problem))),
+    problems.length > PROBLEMS_MAX && h("p", null, h("a", { href: href("workloads") }, `${problems.length - PROBLEMS_MAX} more: see Workloads`)));
+}
+
+/** @param {string} text a problem of `keelson status`, whose object becomes a link and whose command becomes code */
+function problem(text) {
+  const [, subject = "", kind, name, namespace, rest = text] = /^((\w+)\/(\S+?)(?: in (\S+))?)(: .*)$/.exec(text) || [];
+  const known = [...session.kinds.values()].find((one) => one.kind.toLowerCase() === kind);
+  const parts = rest.split(/(?<=run:? )((?:keelson|sudo|systemctl) .*?)(?=\. |$)/).map((part, index) => (index % 2 ? code(part) : part));
+  return [known ? h("a", { href: objectHref(known.id, namespace, name) }, subject) : subject, ...parts];
+}
+
+/** @param {Json} status */
+const members = (status) =>
+  !status.members.length ? empty("No members to show", "The store is external, or you may not ask for it.") :
+    table("Store members", ["Member", "Role", "Lag", "Size", "Term"], list(status, "members").map((member) => ({
+      key: member.name,
+      cells: [
+        h("span", { title: member.address }, member.name),
+        badge(member.role === "leader" ? "good" : ["follower", "learner"].includes(member.role) ? "idle" : "bad", member.role),
+        member.lagEntries === undefined ? "unknown" : `${member.lagEntries} ${member.lagEntries === 1 ? "entry" : "entries"}`, member.size, member.term,
+      ],
+    })));
+
+/** @param {Json} status */
+const backups = (status) =>
+  !status.backups.length ? empty("No backups", "Start the server with ", code("--backup-dir DIR --backup-continuous"), ", or apply a BackupPolicy.") :
+    h("div", null,
+      list(status, "backups").map((backup) => facts([["Last snapshot", backup.lastSnapshot], ["Mode", backup.mode], ["Member", backup.member], ["Location", backup.location]])),
+      h("p.note", null, status.drill || "No drill has passed yet. The leader restores the newest backup on trial once a day."));
+
+/** @type {(nodes: Json[], usage: Json[]) => Element} */
+const nodeTable = (nodes, usage) =>
+  table("Nodes", ["Node", "State", "CPU", "Memory", "Address", "Version"], nodes.map((node) => {
+    const { name } = node.metadata;
+    const used = get(usage.find((one) => one.metadata.name === name), "usage");
+    /** @type {(resource: string, text: (used: number, total: number) => string) => Child} */
+    const share = (resource, text) => {
+      const [own, total] = [quantity(get(used, resource)), quantity(get(node, `status.allocatable.${resource}`))];
+      return used ? meter(`${resource} of ${name}`, own, total, text(own, total)) : h("span.aside", null, "not reported yet");
+    };
+    const isReady = condition(node, "Ready").status === "True";
+    return {
+      key: name,
+      cells: [
+        h("a", { href: objectHref("nodes", undefined, name) }, name),
+        [badge(isReady ? "good" : "bad", isReady ? "Ready" : "Not ready"), get(node, "spec.unschedulable") && badge("warn", "Cordoned")],
+        share("cpu", (own, total) => `${own.toFixed(2)} of ${decimal(total)} cores`),
+        share("memory", (own, total) => `${bytes(own)} of ${bytes(total)}`),
+        get(list(node, "status.addresses").find((one) => one.type === "InternalIP"), "address"),
+        get(node, "status.nodeInfo.kubeletVersion"),
+      ],
+    };
+  }));
+
+/** @type {import("./live.js").View} for a user who may not read the whole cluster */
+function namespaceOverview(scope) {
+  const workloads = followWorkloads(scope);
+  const problems = () => workloads.roots().filter(needsAttention).map(({ item, reason }) =>
+    [h("a", { href: objectHref(item.id, item.namespace, item.name) }, `${item.kind.toLowerCase()}/${item.name}`), `: ${[item.state, reason].filter(Boolean).join(": ")}`]);
+  return () => [
+    heading("Overview"),
+    workloads.pending() || problemCard(problems(), `${plural(workloads.roots().length, "workload")} and ${plural(workloads.pods.items.size, "pod")} in ${scope.namespace} were checked.`),
+    card("Cluster", empty("Members, nodes and backups are hidden", "They need permission to read the whole cluster. Ask an administrator for a ClusterRoleBinding.")),
+  ];
+}
+
+/** @type {import("./live.js").View} */
+export function overviewView(scope) {
+  if (!session.seesCluster) return namespaceOverview(scope);
+  const nodes = new Collection("nodes", "", (node) => node);
+  follow(scope, [nodes]);
+  // Without metrics the rest of the page is still right.
+  const usage = poll(scope, 10000, () => read("/apis/metrics.k8s.io/v1beta1/nodes", {}, scope.signal).catch(() => ({})));
+  const status = poll(scope, 5000, async () => {
+    const { output } = await post("/run", { action: "status" }, scope.signal);
+    if (!output) throw new Failure(424, "keelson status has failed: run it in a terminal to see why");
+    return JSON.parse(output);
+  });
+  return () => [
+    heading("Overview", status.value && h("span.aside", null, status.value.version)),
+    loaded(status, "the cluster's status", (value) => h("div", null,
+      problemCard(list(value, "problems").map(problem), "The store, backups, nodes, workloads and Services of all namespaces were checked."),
+      h("div", null, list(value, "warnings").map((warning) => h("p.note.warning", null, warning))),
+      h("div.columns", null, card("Store", members(value)), card("Backups", backups(value))))),
+    card("Nodes", pending(nodes, "nodes") || (nodes.items.size ? nodeTable(nodes.all, list(usage.value, "items")) : empty("No nodes", "Add one with ", code("keelson token create"), "."))),
+  ];
+}

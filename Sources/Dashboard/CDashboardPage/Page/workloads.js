@@ -1,0 +1,106 @@
+// Workloads as trees from owner to pod.
+
+import { href, objectHref, session } from "./api.js";
+import { h } from "./dom.js";
+import { age, compare, get, list, plural } from "./format.js";
+import { podHealth, workloadHealth } from "./health.js";
+import { Collection, follow, memo } from "./live.js";
+import { badge, code, empty, heading, matcher, paged, pending, searchField, workloadTabs } from "./parts.js";
+
+/**
+ * @typedef {import("./health.js").Health & {id: string, kind: string, namespace: string, name: string, uid: string,
+ *   owner?: string, created: string, node: string, restarts: number}} Workload
+ */
+/** @typedef {{item: Workload, children: Branch[], rank: number, reason: string}} Branch rank and reason are the worst in it */
+
+const KINDS = ["pods", "replicasets.apps", "deployments.apps", "statefulsets.apps", "daemonsets.apps", "jobs.batch", "cronjobs.batch", "modeldeployments.models.keelson.dev"];
+const RANKS = { bad: 0, warn: 1, info: 2, good: 2, idle: 3 };
+const CHILDREN_MAX = 12;
+
+/** @type {(id: string, kind: string, object: import("./format.js").Json) => Workload} */
+function summary(id, kind, object) {
+  const { namespace, name, uid, creationTimestamp: created } = object.metadata;
+  const owner = get(list(object, "metadata.ownerReferences").find((one) => one.controller), "uid");
+  const restarts = list(object, "status.containerStatuses").reduce((sum, one) => sum + one.restartCount, 0);
+  return { id, kind, namespace, name, uid, owner, created, restarts, node: get(object, "spec.nodeName") || "", ...(kind === "Pod" ? podHealth(object) : workloadHealth(kind, object)) };
+}
+
+/** @param {Workload[]} items */
+function forest(items) {
+  /** @type {Map<string | undefined, Branch>} */
+  const branches = new Map(items.map((item) => [item.uid, { item, children: [], rank: RANKS[item.tone], reason: item.reason }]));
+  /** @type {Branch[]} */
+  const roots = [];
+  for (const branch of branches.values()) (branches.get(branch.item.owner) || { children: roots }).children.push(branch);
+  /** @type {(siblings: Branch[]) => Branch[]} */
+  const settle = (siblings) => {
+    for (const branch of siblings) {
+      // A Deployment keeps its old ReplicaSets, scaled to zero.
+      branch.children = settle(branch.children).filter(({ item, children }) => children.length || item.state !== "0/0 ready");
+      const worst = branch.children[0];
+      // What has ended is no longer its owner's problem, if the owner says that it is done.
+      if (!worst || worst.rank > RANKS.warn || (branch.item.kind === "Job" && branch.item.tone === "idle")) continue;
+      branch.rank = Math.min(branch.rank, worst.rank);
+      branch.reason = branch.reason || (worst.item.kind === "Pod" ? [worst.item.state, worst.reason].filter(Boolean).join(": ") : worst.reason);
+    }
+    return siblings.sort((left, right) => left.rank - right.rank || compare(left.item.namespace, right.item.namespace) || compare(left.item.name, right.item.name));
+  };
+  return settle(roots);
+}
+
+/**
+ * Follows the workloads of the view's namespace.
+ * @param {import("./live.js").Scope} scope
+ */
+export function followWorkloads(scope) {
+  const collections = KINDS.filter((id) => session.kinds.has(id)).map((id) =>
+    new Collection(id, scope.namespace, (object) => summary(id, get(session.kinds.get(id), "kind"), object)));
+  follow(scope, collections);
+  /** @type {(key: string, compute: () => Branch[]) => Branch[]} */
+  const cached = memo();
+  return {
+    pods: collections[0],
+    pending: () => pending(collections[0], "workloads") || collections.map((one) => !one.error && pending(one, "workloads")).find(Boolean),
+    roots: () => cached(collections.map((one) => one.generation).join(), () => forest(collections.flatMap((one) => one.all))),
+  };
+}
+
+/** @param {Branch} branch */
+export const needsAttention = (branch) => branch.rank <= RANKS.warn;
+
+/** @type {(branch: Branch, isRoot: boolean) => Element} */
+function row({ item, children }, isRoot) {
+  const hidden = children.length - CHILDREN_MAX;
+  const details = [isRoot && item.namespace, item.node, item.restarts && plural(item.restarts, "restart"), age(item.created)];
+  return h("li", { "data-key": item.uid },
+    h("div.row", null,
+      h("span.kind", null, item.kind),
+      h("a", { href: objectHref(item.id, item.namespace, item.name) }, item.name),
+      badge(item.tone, item.state),
+      h("span.aside", null, details.filter(Boolean).join(" · ")),
+      item.reason && h("span.reason", null, item.reason)),
+    children.length > 0 && h("ul", null,
+      children.slice(0, CHILDREN_MAX).map((child) => row(child, false)),
+      hidden > 0 && h("li", { "data-key": "more" }, h("div.row", null, h("a", { href: href("objects", { kind: children[0].item.id, ns: item.namespace, q: item.name }) }, `${hidden} more`)))));
+}
+
+/** @type {import("./live.js").View} */
+export function workloadsView(scope) {
+  const workloads = followWorkloads(scope);
+  function trees() {
+    const matches = matcher(scope.params.q);
+    /** @type {(branch: Branch) => boolean} */
+    const isFound = ({ item, children }) => matches(`${item.kind} ${item.namespace} ${item.name} ${item.state}`.toLowerCase()) || children.some(isFound);
+    const roots = scope.params.q ? workloads.roots().filter(isFound) : workloads.roots();
+    if (!roots.length && scope.params.q) return empty("No workload matches", "Shorten the search, or choose another namespace.");
+    if (!roots.length) return empty("No workloads here", "Choose another namespace, or start one with ", code("keelson create deployment NAME --image IMAGE"), ".");
+    const { shown, pager } = paged(roots, 40, scope.params.page);
+    return h("div", null, h("ul.tree", { "aria-label": "Workloads" }, shown.map((root) => row(root, true))), pager);
+  }
+  return () => [
+    heading("Workloads", workloadTabs("workloads")),
+    h("div.toolbar", null, searchField(scope.params.q),
+      !workloads.pending() && h("span.count", null, `${plural(workloads.roots().length, "workload")}, ${workloads.roots().filter(needsAttention).length} in need of attention`)),
+    workloads.pending() || trees(),
+  ];
+}
