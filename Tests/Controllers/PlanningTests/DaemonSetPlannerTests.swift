@@ -302,9 +302,11 @@ import Testing
                 #expect(Set(images(loop)) == ["log:\(version)"], "seed \(seed)")
                 #expect(places(loop).count == count, "seed \(seed)")
             }
-            // A node's pods have one name, so that there cannot be two of them.
+            // A node's pods have one slot, so that there cannot be two of them.
             let pods = loop.cluster.history.map(\.object).filter { $0["kind"] == "Pod" }
-            #expect(Set(pods.map { Resource($0).name }).count == count, "seed \(seed)")
+            #expect(Set(pods.map { PodSlot.identity(of: $0["metadata"]) }).count == count, "seed \(seed)")
+            // And no name comes back.
+            #expect(Set(pods.map { Resource($0).name }).count == Set(pods.map { Resource($0).uid }).count)
         }
     }
 }

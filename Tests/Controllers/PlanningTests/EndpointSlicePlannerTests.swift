@@ -29,14 +29,14 @@ import Testing
         }.sorted()
     }
 
-    @Test func `ready pods are in the slice, the others are not`() throws {
+    @Test func `the slice says which of the selected pods are ready`() throws {
         var loop = try loop()
         for name in ["one", "two", "three"] { try loop.cluster.create(Samples.pod(name)) }
         try loop.cluster.create(Samples.pod("other", labels: ["app": "other"]))
         #expect(loop.run() != nil)
         loop.cluster.setReady(false, ObjectReference(.pod, "a", "two"))
         #expect(loop.run() != nil)
-        #expect(endpoints(loop) == ["one ready,serving", "three ready,serving"])
+        #expect(endpoints(loop) == ["one ready,serving", "three ready,serving", "two "])
         let slice = try #require(loop.cluster.all(.endpointSlice).first)
         #expect(slice.labels == [
             "team": "x", "kubernetes.io/service-name": "web",
@@ -61,7 +61,10 @@ import Testing
         #expect(endpoints(loop) == ["one serving,terminating"])
         loop.cluster.setReady(false, pod)
         #expect(loop.run() != nil)
-        #expect(loop.cluster.all(.endpointSlice).isEmpty)
+        #expect(endpoints(loop) == ["one terminating"])
+        loop.cluster.edit(pod) { $0["status"]["phase"] = "Failed" }
+        #expect(loop.run() != nil)
+        #expect(loop.cluster.all(.endpointSlice).count == 1 && endpoints(loop).isEmpty)
     }
 
     @Test func `ports with names are looked up in each pod`() throws {
@@ -148,7 +151,9 @@ import Testing
             }
             #expect(loop.run() != nil, "seed \(seed): no end")
             let ready = loop.cluster.all(.pod).filter { Pod($0).isReady }
-            #expect(endpoints(loop) == ready.map { "\($0.name) ready,serving" }, "seed \(seed)")
+            let listed = endpoints(loop).filter { !$0.hasSuffix(" ") }
+            #expect(listed == ready.map { "\($0.name) ready,serving" }, "seed \(seed)")
+            #expect(endpoints(loop).count == loop.cluster.all(.pod).count, "seed \(seed)")
         }
     }
 }

@@ -19,10 +19,10 @@ import Testing
         var loop = try loop(replicas: 2)
         #expect(
             loop.plans()[0].1.description == """
-                create Pod a/web-5vr8z
-                event ReplicaSet a/web SuccessfulCreate: Created pod: web-5vr8z
-                create Pod a/web-cdnx8
-                event ReplicaSet a/web SuccessfulCreate: Created pod: web-cdnx8
+                create Pod a/web-vmm2t
+                event ReplicaSet a/web SuccessfulCreate: Created pod: web-vmm2t
+                create Pod a/web-58gmg
+                event ReplicaSet a/web SuccessfulCreate: Created pod: web-58gmg
                 status ReplicaSet a/web replicas=0 observedGeneration=1
                 """)
         #expect(loop.run() != nil)

@@ -175,7 +175,12 @@ package struct NodeLifecyclePlanner: Planner {
         let deadlines = taints.compactMap { deadline(of: pod, under: $0, at: now) }
         guard let deadline = deadlines.min() else { return }
         if deadline <= now {
-            plan.markDisruption(of: pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", at: now)
+            // A second write of its status in one plan would conflict with that of `markNotReady`.
+            if !pod.isReady || Conditions(node).isTrue("Ready") {
+                plan.markDisruption(
+                    of: pod, "DeletionByTaintManager",
+                    "Taint manager: deleting due to NoExecute taint", at: now)
+            }
             plan.append(.delete(pod.reference, uid: pod.uid, .background))
             plan.emit(
                 .normal, "TaintManagerEviction", "Marking for deletion Pod \(pod.key)", about: pod,

@@ -43,6 +43,7 @@ package struct JobPlanner: Planner {
         let isComplete = observed[.pod].resourceVersion >= job.version
         var step = JobStep(
             of: job, pods: claim.owned, isComplete: isComplete, plan: claim.plan, at: now)
+        if observed.failures[reference] != nil { step.postponed = Plan() }
         step.take(in: observed[.pod])
         if !isComplete { step.plan.append(.requeue(afterSeconds: 1)) }
         let label = LabelSelector([.init(Job.nameLabel, .equals, [reference.name])])
@@ -87,6 +88,9 @@ private struct JobStep {
     var startTime: WallTime?
     /// Nil unless the job is Indexed.
     let indexes: JobIndexes?
+    /// After a refusal, creations come last: a full quota or a namespace that is being deleted must
+    /// not keep ended pods from being counted and released.
+    var postponed: Plan?
 
     init(of job: Job, pods: [Pod], isComplete: Bool, plan: Plan, at now: WallTime) {
         self.job = job
@@ -123,6 +127,7 @@ private struct JobStep {
             if isEnding { finish() }
         }
         writeStatus()
+        if let postponed { plan.append(postponed) }
     }
 }
 
@@ -358,10 +363,12 @@ extension JobStep {
         var pod = pod
         let finalizers = pod.value(at: "metadata.finalizers").arrayValue ?? []
         pod["metadata"]["finalizers"] = .array(finalizers + [.string(Job.trackingFinalizer)])
-        plan.append(.create(pod))
-        plan.emit(
+        var creation: Plan = Plan()
+        creation.append(.create(pod))
+        creation.emit(
             .normal, "SuccessfulCreate", "Created pod: \(Pod(pod).name)", about: job,
             by: JobPlanner.name)
+        if postponed == nil { plan.append(creation) } else { postponed?.append(creation) }
     }
 
     /// How long to wait before pods that failed are replaced: 10 s, doubled with each failure
