@@ -39,6 +39,8 @@ actor PodWorker {
     nonisolated let address: ObjectClient.Address
     let node: NodeParts
     let firstSeen: Duration
+    /// Whether the time to its start is still to be measured.
+    var awaitsStart: Bool
     let factory: ContainerFactory
     var life: PodLife
     /// What `admit` has found, for the creation that follows.
@@ -52,6 +54,7 @@ actor PodWorker {
         address = ObjectClient.Address(.pod, namespace: object.namespace, name: object.name)
         self.node = node
         firstSeen = node.now
+        awaitsStart = pod["status"]["phase"] == "Pending"
         factory = ContainerFactory(pod, on: node)
         life = PodLife(
             pod, podAddress: podAddress, hostAddress: node.settings.address,

@@ -123,8 +123,9 @@ package actor VolumeAgent {
     package func obstacle(toUsing json: JSON) async -> String? {
         let volume: PersistentVolume = PersistentVolume(json)
         let name: String = volume.name
-        activity.noteUse(of: name)
         if volume.annotation(VolumeKeys.hold) == nil {
+            // Only here: the retries of a pod that is held would void a move's last backup.
+            activity.noteUse(of: name)
             if entries[name] == nil { learn(json) }
             if let entry = entries[name], !entry.isCleared, !entry.isBusy, entry.failures == 0,
                 !HostFiles.isFolder("\(directory)/volumes/\(name)")

@@ -17,7 +17,7 @@ import Testing
 
         init(policy: JSON = []) {
             let container: JSON = [
-                "name": "app", "image": "a", "resizePolicy": policy, "resources": size("1"),
+                "name": "app", "image": "a:1", "resizePolicy": policy, "resources": size("1"),
             ]
             pod = ["metadata": ["uid": "u", "generation": 1], "spec": ["containers": [container]]]
             life = Self.agent(pod)
@@ -138,7 +138,7 @@ import Testing
 
     @Test func `an ephemeral container runs once, even if the runtime forgets it`() {
         var node = Node()
-        node.pod["spec"]["ephemeralContainers"] = [["name": "debug", "image": "b"]]
+        node.pod["spec"]["ephemeralContainers"] = [["name": "debug", "image": "b:1"]]
         node.settle()
         #expect(node.pod["status"]["ephemeralContainerStatuses"][0]["state"]["running"] != nil)
         node.end("debug")

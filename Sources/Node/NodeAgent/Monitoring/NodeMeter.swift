@@ -53,8 +53,9 @@ extension PodWorker {
         case .driveVolumes, .refreshVolumes: volumes("volume_mount")
         case .releaseVolumes: volumes("volume_unmount")
         case .updateStatus(let pod):
-            let phases: [JSON?] = [life.pod["status"]["phase"], pod["status"]["phase"]]
-            guard !hasFailed, phases[0] == "Pending", phases[1] == "Running" else { break }
+            // Not by `life.pod`, to which the watch may have brought this write already.
+            guard !hasFailed, awaitsStart, pod["status"]["phase"] == "Running" else { break }
+            awaitsStart = false
             let wait: Duration = node.now - firstSeen
             node.settings.meter.note { $0.observe(.podStart, [:], wait) }
         default: break

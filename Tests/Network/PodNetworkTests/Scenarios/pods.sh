@@ -46,6 +46,7 @@ pod greedy 'head -c 2M /dev/zero > /run/work/file; exec sleep 1000' 'volumeMount
     'volumes: [{name: work, emptyDir: {sizeLimit: 1Mi}}]'
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pod -keyout "$T/key" -out "$T/crt"
 cat "$T/key" "$T/crt" > "$T/pem"
+# The hook holds the others back: refused probes would use up the pod's share of Events.
 probed() { echo "{name: $1, image: host, command: [sleep, '1000'], readinessProbe: {$2, periodSeconds: 1, timeoutSeconds: 30}},"; }
 must k apply -f - <<END
 apiVersion: v1
@@ -54,13 +55,16 @@ metadata: {name: probed}
 spec:
   terminationGracePeriodSeconds: 1
   containers: [
+    {name: a-first, image: host, command: [/usr/bin/python3, "$HERE/probed.py", "\$(IP)", "$T/pem"],
+     env: [{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}],
+     lifecycle: {postStart: {exec: {command: [bash, -c,
+       'for port in 8080 8443 9090; do until true < /dev/tcp/\$IP/\$port; do sleep 0.2; done; done']}}}},
     $(probed a-open 'httpGet: {port: 8080, path: /open}')
     $(probed b-https 'httpGet: {port: 8443, path: /open, scheme: HTTPS}')
     $(probed c-grpc 'grpc: {port: 9090}')
     $(probed d-moved 'httpGet: {port: 8080, path: /moved}')
     $(probed e-sick 'grpc: {port: 9090, service: sick}')
-    {name: server, image: host, command: [/usr/bin/python3, "$HERE/probed.py", "\$(IP)", "$T/pem"],
-     env: [{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]}]
+  ]
 END
 
 step "Service variables and names"
@@ -91,7 +95,7 @@ eventually says 'localhostProfile .* is not supported' waiting profile
 step "probes"
 eventually says 'statuscode: 500' k get events
 eventually says 'NOT_SERVING' k get events
-eventually says '^true true true false false true$' field pod/probed '.status.containerStatuses[*].ready'
+eventually says '^true true true true false false$' field pod/probed '.status.containerStatuses[*].ready'
 
 step "hostNetwork, a sidecar, and emptyDir's sizeLimit"
 eventually says Succeeded field pod/shared .status.phase

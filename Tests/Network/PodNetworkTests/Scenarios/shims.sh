@@ -13,6 +13,9 @@ must k up --runtime containerd --pods-on-exit keep
 import_hello
 must k create deployment web --image localhost/hello:1
 must k rollout status deployment/web --timeout "${PATIENCE}s"
+# The runtime's canary sandbox may still be there.
+has_one_shim() { [ "$(shims | wc -l)" = 1 ]; }
+eventually has_one_shim
 kept=$(shims)
 
 step "the next server kills it, and no other"
