@@ -85,13 +85,13 @@ extension Findings {
 
 extension ObjectSchema {
     static let modelGatewayFields: [Field] = [
-        Field(40, "openAI", .object(.modelOpenAI), "The model speaks the OpenAI protocol."),
+        Field(50, "openAI", .object(.modelOpenAI), "The model speaks the OpenAI protocol."),
         Field(
-            41, "apiKeys", .oneOf("Disabled", "Required"),
+            51, "apiKeys", .oneOf("Disabled", "Required"),
             "Whether requests need an API key. By default they do once a key has covered the model."
         ),
         Field(
-            42, "scaleMetrics", .list(.text),
+            52, "scaleMetrics", .list(.text),
             "Scale by the sum of these metrics of the replicas, not by requests in flight."),
     ]
 

@@ -41,12 +41,11 @@ package struct ModelDeploymentPlanner: Planner {
             }.map(\.reference)
         case .servingRuntime: return deployments.inNamespace(object.namespace).map(\.reference)
         case .clusterServingRuntime: return deployments.all.map(\.reference)
+        case APIKeySecret.kind where APIKeySecret(object) != nil:
+            return deployments.inNamespace(object.namespace).map(\.reference)
         case AccountCredentials.accountKind, AccountCredentials.secretKind:
             return deployments.inNamespace(object.namespace)
                 .filter { AccountCredentials.areUsed(by: $0.json) }.map(\.reference)
-        case APIKeySecret.kind:
-            guard APIKeySecret(object) != nil else { return [] }
-            return deployments.inNamespace(object.namespace).map(\.reference)
         case .pod:
             guard let name = object.labels[ModelRevision.deploymentLabel].stringValue else {
                 return []

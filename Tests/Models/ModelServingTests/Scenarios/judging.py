@@ -62,9 +62,9 @@ def health_checks_pass_no_step_and_a_scrape_wakes_nothing():
 
 def checks_decide_before_any_traffic():
     checks = [{"path": "/"}, {"path": "/infer", "body": "{}", "contains": "3"}]
-    model = Served("checked", "one", "two", "three", rollout={"checks": checks, "verifySeconds": 1}).ready()
+    model = Served("checked", "one", "two", "three", rollout={"verifySeconds": 1}).ready()
     with Load(model, 2) as load:
-        model.change(2)
+        model.change(2, rollout={"checks": checks, "verifySeconds": 1})
         model.rolled_back()
     same(set(load.answers), {(200, "1")})
     assert 'check 2 (POST /infer) failed: expected a body that contains "3", got "2"' in model.failure()
