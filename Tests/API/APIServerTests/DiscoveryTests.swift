@@ -78,14 +78,14 @@ import Testing
     }
 
     /// kubectl asks for it to check a List, or an object of a kind that it does not know.
-    @Test func `the older OpenAPI has no definitions`() async throws {
+    @Test func `the older OpenAPI is served as protobuf too`() async throws {
         try await TestServer.run { server in
             let json = try await server.send("GET", "/openapi/v2")
             #expect(json.json["swagger"] == "2.0")
             let type = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
             let protobuf = try await server.send(
                 "GET", "/openapi/v2", headers: [("accept", type)])
-            #expect(protobuf.text == "\n\u{3}2.0")
+            #expect(protobuf.text.hasPrefix("\n\u{3}2.0") && protobuf.text.contains("ObjectMeta"))
         }
     }
 

@@ -27,7 +27,8 @@ import Testing
                 [("impersonate-user", "system:node:" + $0), ("impersonate-group", "system:nodes")]
             } ?? []
         return try await server.send(
-            patch == nil ? "GET" : "PATCH", path, patch, type: "application/merge-patch+json",
+            patch == nil ? "GET" : "PATCH", path, patch ?? .emptyObject,
+            type: "application/merge-patch+json",
             headers: headers
         ).status
     }

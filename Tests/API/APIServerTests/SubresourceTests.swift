@@ -31,7 +31,7 @@ import Testing
                 "/ephemeralcontainers", ["ephemeralContainers": added, "hostname": "ignored"])
             #expect(done.json["spec"]["ephemeralContainers"][0]["name"] == "debug", "\(done.text)")
             #expect(done.json["spec"]["hostname"] == nil)
-            #expect(done.header("warning")?.contains("does not run them") == true)
+            #expect(done.header("warning") == nil)
             let changed: JSON = ["ephemeralContainers": [["name": "debug", "image": "other"]]]
             #expect(try await patch("/ephemeralcontainers", changed).status == 422)
         }

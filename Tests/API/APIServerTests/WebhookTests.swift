@@ -1,5 +1,6 @@
 import Glibc
 import Logging
+import Primitives
 import ResourceModel
 import Testing
 

@@ -110,7 +110,7 @@ import Testing
             "provisioner": "example.com/disks",
         ]
         let fast = cells(kind("StorageClass"), storageClass)
-        #expect(fast["Name"] == "fast (default)" && fast["AllowVolumeExpansion"] == "false")
+        #expect(fast["Name"] == "fast (default)" && fast["AllowVolumeExpansion"] == false)
         #expect(fast["ReclaimPolicy"] == "Delete" && fast["VolumeBindingMode"] == "Immediate")
     }
 }

@@ -111,12 +111,6 @@ extension KindDefinition {
                 "DistinguisherMethod", at: "spec.distinguisherMethod.type", absent: "<none>",
                 "How requests are divided into flows."),
             .age,
-            .shown("MissingPL", "Whether its priority level is missing.") { object in
-                let found: JSON? = object["status"]["conditions"].list.first {
-                    $0["type"] == "Dangling"
-                }
-                return found["status"].stringValue ?? "?"
-            },
             .shown("MissingPL", "Whether its priority level does not exist.") { object in
                 object["status"]["conditions"].list.first { $0["type"] == "Dangling" }["status"]
                     .stringValue ?? "?"

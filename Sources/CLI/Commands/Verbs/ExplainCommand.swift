@@ -35,13 +35,9 @@ struct ExplainCommand: ClusterCommand {
         var subject = SchemaExplanation.Subject(
             group: kind.group, version: kind.version, resource: kind.resource)
         if let version { try Self.set(version, of: &subject) }
-        guard output != "plaintext-openapiv2" else {
-            throw CommandFailure(
-                "couldn't find resource for "
-                    + GoText.quoted("\(subject.group)/\(subject.version), Kind=\(kind.kind)"))
-        }
         let document = try self.document(subject, session)
-        guard output == "plaintext" else {
+        // The two OpenAPI documents describe the same fields.
+        guard ["plaintext", "plaintext-openapiv2"].contains(output) else {
             throw CommandFailure("unrecognized format: " + output)
         }
         let (text, failure) = SchemaExplanation.explain(

@@ -27,7 +27,7 @@ extension WrongInputs {
             text("a version to come", "%YAML 3.0\n---\na: 1\n", "yaml: line 1, column 1: "),
             text(
                 "a key twice", "metadata:\n  name: a\n  name: b\n",
-                #"line 3, column 3: key "name" is already set at line 2, column 3"#),
+                #"line 3: key "name" already set in map, at line 2"#),
             text(
                 "an unknown anchor", "metadata:\n  name: *x\n",
                 "line 2, column 9: unknown anchor 'x' referenced"),

@@ -309,9 +309,10 @@ struct ExecTests {
                 "?container=x&command=true&stdout=1", [], "container x is not valid for pod a")
             try says(good, [], "Upgrade request required")
             try says(good, ["--http2"], "Upgrade request required")
-            try says(good, upgrade, "Sec-WebSocket-Protocol must offer one of")
+            let unknown = upgrade + ["-H", "Sec-WebSocket-Protocol: v9.channel.k8s.io"]
+            try says(good, unknown, "Sec-WebSocket-Protocol must offer one of")
             let spdy = ["-X", "POST", "-H", "Connection: Upgrade", "-H", "Upgrade: SPDY/3.1"]
-            try says(good, ["--http1.1"] + spdy, "Upgrade request required")
+            try says(good, ["--http1.1"] + spdy, "X-Stream-Protocol-Version must offer one of")
         }
     }
 }
