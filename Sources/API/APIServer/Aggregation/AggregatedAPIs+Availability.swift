@@ -11,6 +11,10 @@ extension AggregatedAPIs {
     private static let proxyUser: String = "front-proxy-client"
     private static let authorityKey: Bytes = Bytes("/keelson/front-proxy-ca".utf8)
     private static let daySeconds: Int64 = 86_400
+    static let localCondition: JSON = [
+        "type": "Available", "status": "True", "reason": "Local",
+        "message": "Local APIServices are always available",
+    ]
 
     /// Checks each APIService after every change and every ten seconds, until the task is cancelled.
     /// - Parameter clientCA: the CA of the API's client certificates, in PEM.
@@ -34,10 +38,7 @@ extension AggregatedAPIs {
 
     private func probe(_ service: JSON) async throws {
         let name: String = service["metadata"]["name"].stringValue ?? ""
-        var condition: JSON = [
-            "type": "Available", "status": "True", "reason": "Local",
-            "message": "Local APIServices are always available",
-        ]
+        var condition: JSON = Self.localCondition
         if Self.isRemote(service) {
             var list: JSON?
             do {

@@ -255,6 +255,9 @@ final class APIService: Sendable {
         if call.resource.isComponentStatuses {
             return .answer(try await reader.componentStatuses(call, verb))
         }
+        if call.resource.isAPIService, let answer = try await reader.localAPIServices(call, verb) {
+            return .answer(answer)
+        }
         if call.resource.isVirtual {
             guard verb == "create" else { throw .methodNotAllowed(call.kind, verb) }
             guard call.kind.kind == "Binding" else {

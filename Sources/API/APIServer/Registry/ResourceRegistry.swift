@@ -182,10 +182,12 @@ final class ResourceRegistry: Sendable {
         return present?.definedVersions == resource.definedVersions
     }
 
+    /// A definition, as it is served.
+    func definition(named name: String) -> JSON? { state.withLock { $0.custom[name]?.definition } }
+
     /// The versions of a definition, as they are served.
     func customVersions(of name: String) -> [JSON] {
-        let definition = state.withLock { $0.custom[name]?.definition }
-        return definition["spec"]["versions"].arrayValue ?? []
+        definition(named: name)["spec"]["versions"].arrayValue ?? []
     }
 
     /// The OpenAPI document of a group and version; nil if nothing is served there.

@@ -87,6 +87,9 @@ eventually says Hello k exec other -- wget -qO- "http://${address//./-}.default.
 must kubectl patch node a1 --subresource=status -p '{"status":{"capacity":{"example.com/dongle":"3"}}}'
 eventually says '^3$' field node/a1 '.status.allocatable.example\.com/dongle'
 
+step "field selectors, APIServices, revisions, preemption and a namespace's conditions"
+must run_python api_behaviours
+
 step "a deleted pod that a finalizer holds has ended"
 must k patch pod other -p '{"metadata":{"finalizers":["example.com/hold"]}}'
 must k delete pod other --wait=false
