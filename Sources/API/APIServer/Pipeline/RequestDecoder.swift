@@ -22,7 +22,10 @@ struct RequestDecoder: Sendable {
     func body(of request: HTTPRequest) throws(APIFailure) -> RequestBody {
         let contents = registry.contents
         return try RequestBody(request) { apiVersion, kind in
-            if apiVersion == "policy/v1", kind == "Eviction" { return .named("policy.v1.Eviction") }
+            // Kubernetes still takes the beta version, which client-go's `Evict` sends.
+            if kind == "Eviction", ["policy/v1", "policy/v1beta1"].contains(apiVersion) {
+                return .named("policy.v1.Eviction")
+            }
             let known = contents.resources.first {
                 $0.kind.apiVersion == apiVersion && $0.kind.kind == kind
             }

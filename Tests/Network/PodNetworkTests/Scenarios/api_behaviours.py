@@ -18,9 +18,11 @@ SERVICES: str = "/apis/apiregistration.k8s.io/v1/apiservices"
 CONTAINER: Object = {"name": "app", "image": "localhost/hello:1"}
 
 
-def send(method: str, path: str, body: Object | None = None) -> tuple[int, bytes]:
+def send(method: str, path: str, body: Object | bytes | None = None) -> tuple[int, bytes]:
     media: str = "application/merge-patch+json" if method == "PATCH" else "application/json"
-    data: bytes | None = None if body is None else json.dumps(body).encode()
+    if isinstance(body, bytes):
+        media = "application/vnd.kubernetes.protobuf"
+    data: bytes | None = json.dumps(body).encode() if isinstance(body, dict) else body
     request: urllib.request.Request = urllib.request.Request(
         "http://127.0.0.1:8001" + path, data, {"Content-Type": media}, method=method
     )
@@ -94,6 +96,17 @@ def selectors_and_proxy() -> None:
     assert status == 501 and b"<HTML>" in text, (status, text)
 
 
+def evictions_in_protobuf() -> None:
+    def field(number: int, value: bytes) -> bytes:
+        return bytes([number << 3 | 2, len(value)]) + value
+
+    for version in (b"policy/v1", b"policy/v1beta1"):
+        kind: bytes = field(1, version) + field(2, b"Eviction")
+        body: bytes = b"k8s\0" + field(1, kind) + field(2, field(1, field(1, b"web")))
+        status, text = send("POST", CORE + "/pods/web/eviction?dryRun=All", body)
+        assert status == 201, (version, status, text)
+
+
 def controller_revisions() -> None:
     apps: str = "/apis/apps/v1/namespaces/default"
     labels: Object = {"app": "idle"}
@@ -147,5 +160,6 @@ def preemption_and_namespace_conditions() -> None:
 custom_resources()
 local_api_services()
 selectors_and_proxy()
+evictions_in_protobuf()
 controller_revisions()
 preemption_and_namespace_conditions()
