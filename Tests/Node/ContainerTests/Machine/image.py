@@ -18,10 +18,10 @@ PACKAGES: list[str] = [
     *("systemd-sysv", "systemd-resolved", "udev", "dbus", "apparmor", "kmod", "sudo", "procps"),
     # The guest has no mirror, so it gets what the package depends on and recommends beforehand,
     *("libcurl4", "liblmdb0", "libyaml-0-2", "libarchive13", "tzdata", "ca-certificates"),
-    *("conntrack", "iproute2", "iptables", "nftables"),
+    *("conntrack", "iproute2", "iptables", "nftables", "restic"),
     *("containerd", "runc", "containernetworking-plugins"),
     # and what the docs and the tests use.
-    *("python3", "curl", "busybox-static", "kubernetes-client", "ufw"),
+    *("python3", "curl", "busybox-static", "kubernetes-client", "ufw", "nfs-kernel-server"),
 ]
 BOOT_MODULES: list[str] = ["virtio_pci", "virtio_blk", "virtio_net", "virtio_console", "ext4"]
 

@@ -21,6 +21,7 @@ import steps_install
 import steps_node
 import steps_pods
 import steps_power
+import steps_volumes
 from lab import Lab
 from manual import ROOT
 
@@ -29,6 +30,8 @@ STEPS: dict[str, Callable[[Lab], None]] = {
     "install": steps_install.install,
     "deployment": steps_pods.deployment,
     "model": steps_pods.model,
+    "nfs": steps_volumes.nfs,
+    "volume-backup": steps_volumes.backup,
     "limits": steps_pods.limits,
     "host": steps_pods.host,
     "protection": steps_node.protection,
