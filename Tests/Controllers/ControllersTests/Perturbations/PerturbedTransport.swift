@@ -1,4 +1,5 @@
 import APIClient
+import ModelKinds
 import Primitives
 import ResourceModel
 import Synchronization
@@ -67,6 +68,10 @@ final class PerturbedTransport: APITransport {
         self.missedEvent = missedEvent
         self.oldVersion = oldVersion
         state = Mutex(State(isServedOldLists: oldVersion != nil))
+    }
+
+    var client: ObjectClient {
+        ObjectClient(self, manager: "test").knowing([.clusterServingRuntime: "clusterservingruntimes"])
     }
 
     var writes: [Write] { state.withLock { $0.writes } }

@@ -144,7 +144,7 @@ struct Play: Sendable {
             plane.transport, namespace: stage.namespace, crashAfter: crashAfter,
             missedEvent: missedEvent, oldVersion: oldVersion)
         let loop = ControllerLoop(
-            planners, watching: story.watched, client: ObjectClient(transport, manager: "test"),
+            planners, watching: story.watched, client: transport.client,
             instance: "test", clockwork: plane.clockwork, log: plane.log)
         return Process(transport: transport, loop: loop)
     }

@@ -91,8 +91,7 @@ struct Stage: Sendable {
     /// The objects of a kind that belong to the story.
     func objects(of kind: GroupVersionKind) async throws -> [Resource] {
         let transport = PerturbedTransport(plane.transport, namespace: namespace)
-        return try await ObjectClient(transport, manager: "test").list(kind).objects
-            .map(Resource.init)
+        return try await transport.client.list(kind).objects.map(Resource.init)
     }
 }
 
