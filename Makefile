@@ -432,6 +432,7 @@ PODS ?= 10000 100000
 benchmark-api: tools ## Measures the API server beside kube-apiserver (PODS=counts)
 	@command -v h2load > /dev/null || { echo "needs h2load: apt-get install nghttp2-client"; exit 1; }
 	$(BUILD) $(RELEASE) --product keelson
+	$(CONFORMANCE)/benchmark_writes.py .build/release/keelson
 	$(CONFORMANCE)/benchmark.py .build/release/keelson --objects $(PODS)
 
 benchmark-api-latency: ## Measures the API server's latencies beside its store's (ONLY=name)
