@@ -46,7 +46,7 @@ extension APIAnswer {
     /// The whole body.
     /// - Throws: `.serviceUnavailable` if the connection is lost.
     public func body() async throws(APIFailure) -> Bytes {
-        var body: Bytes = []
+        guard var body = try await next() else { return [] }
         while let piece = try await next() { body += piece }
         return body
     }

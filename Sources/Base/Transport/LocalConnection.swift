@@ -107,7 +107,7 @@ private final class LocalCarrier: StreamCarrier {
         var taken: Bytes = []
         while !stream.isDrained {
             stream.take { bytes, from in
-                taken += bytes[from...]
+                if taken.isEmpty, from == 0 { taken = bytes } else { taken += bytes[from...] }
                 return bytes.count - from
             }
         }
