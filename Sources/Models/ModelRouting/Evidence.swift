@@ -6,9 +6,14 @@ package enum RequestKind: Int, CaseIterable, Sendable {
 
     /// Nil for health checks and scrapes, which say nothing about a model.
     package init?(method: String, path: Substring) {
-        let last: Substring = Substring(path.utf8.split(separator: 0x2F).last ?? path.utf8)
         let isRead: Bool = method == "GET" || method == "HEAD" || method == "OPTIONS"
-        if isRead ? Self.healthPages.contains(last) : Self.healthCalls.contains(path) { return nil }
+        if isRead {
+            let last: Substring = Substring(path.utf8.split(separator: 0x2F).last ?? path.utf8)
+            if Self.healthPages.contains(last) { return nil }
+        } else if path.utf8.dropFirst().first.map({ $0 == 0x67 || $0 == 0x69 }) == true {
+            // Only a path that begins with /g or /i is worth a hash.
+            if Self.healthCalls.contains(path) { return nil }
+        }
         self = isRead ? .read : .write
     }
 

@@ -264,8 +264,9 @@ final class GatewayServer: @unchecked Sendable {
             request.fields.removeAll { $0.name == "x-real-ip" }
             var (target, ingressPort): (GatewayListener.Target, Int?) = (entry, nil)
             if case .ingress(let usesTLS) = entry {
-                (target, ingressPort) = (try ingressTarget(of: request), usesTLS ? 443 : 80)
-                request.setForwardedHeaders(client: peer, usesTLS: usesTLS)
+                let host: String = request["host"] ?? ""
+                (target, ingressPort) = (try ingressTarget(of: request, host), usesTLS ? 443 : 80)
+                request.setForwardedHeaders(client: peer, host: host, usesTLS: usesTLS)
             }
             if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
             request.fields.append(.via(request))
@@ -279,7 +280,7 @@ final class GatewayServer: @unchecked Sendable {
         }
     }
 
-    private func ingressTarget(of request: MessageHead) throws(Refusal)
+    private func ingressTarget(of request: MessageHead, _ host: String) throws(Refusal)
         -> GatewayListener.Target
     {
         let path: RequestPath
@@ -288,7 +289,7 @@ final class GatewayServer: @unchecked Sendable {
         } catch {
             throw Refusal(message: error.rawValue)
         }
-        guard let rule = ingress?.rule(host: request["host"] ?? "", path: path) else {
+        guard let rule = ingress?.rule(host: host, path: path) else {
             throw Refusal(status: 404, message: "no Ingress rule matches")
         }
         guard rule.refusal == nil else {

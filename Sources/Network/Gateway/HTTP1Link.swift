@@ -150,7 +150,8 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     }
 
     private var channelHasRoom: Bool {
-        queuedWrites == 0 ? context != nil : context?.channel.isWritable == true
+        descriptor != nil && queuedWrites == 0
+            ? context != nil : context?.channel.isWritable == true
     }
 
     private func handle(_ event: StreamEvent) {
@@ -340,6 +341,9 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         let bytes: ByteBuffer = output
         output = ByteBuffer()
         guard let context else { return }
+        guard descriptor != nil else {
+            return context.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
+        }
         queuedWrites += 1
         context.writeAndFlush(wrapOutboundOut(bytes)).assumeIsolated().whenComplete { _ in
             self.queuedWrites -= 1

@@ -43,14 +43,16 @@ extension HeaderLines {
     }
 
     fileprivate func value(of name: String) -> String? {
-        guard let line = lines(named: [name]).first,
-            var text = bytes.getSlice(
-                at: bytes.readerIndex + line.lowerBound + name.utf8.count + 2,
-                length: line.count - name.utf8.count - 4)?.readableBytesView
-        else { return nil }
-        while text.first == 0x20 { text = text.dropFirst() }
-        while text.last == 0x20 { text = text.dropLast() }
-        return String(buffer: ByteBuffer(text))
+        guard let line = lines(named: [name]).first else { return nil }
+        return unsafe bytes.withUnsafeReadableBytes { all in
+            var (start, end): (Int, Int) = (
+                line.lowerBound + name.utf8.count + 2, line.upperBound - 2
+            )
+            while unsafe start < end && all[start] == 0x20 { start += 1 }
+            while unsafe start < end && all[end - 1] == 0x20 { end -= 1 }
+            return unsafe String(
+                decoding: UnsafeRawBufferPointer(rebasing: all[start..<end]), as: UTF8.self)
+        }
     }
 
     fileprivate mutating func remove(_ names: [String]) {

@@ -5,13 +5,14 @@ internal import NIOCore
 extension MessageHead {
     /// Checks a request's Host and target, and turns an absolute target into a path (RFC 9112 §3.2).
     mutating func checkTarget(needsHost: Bool) throws(Refusal) {
-        let hosts: [HeaderField] = fields.filter { $0.name == "host" }
-        guard hosts.count <= 1, hosts.count == 1 || !needsHost else {
+        let hosts: Int = fields.count { $0.name == "host" }
+        guard hosts <= 1, hosts == 1 || !needsHost else {
             throw Refusal(message: "a request needs exactly one Host header")
         }
-        guard hosts.allSatisfy({ Self.isAuthority($0.value.readableBytesView) }) else {
-            throw Refusal(message: "invalid Host header")
-        }
+        // SAFETY: the pointer is used within the closure.
+        let isValid: Bool? = unsafe fields.first { $0.name == "host" }?.value
+            .withUnsafeReadableBytes { unsafe Self.isAuthority($0) }
+        guard isValid != false else { throw Refusal(message: "invalid Host header") }
         let bytes: [UInt8] = Array(target.utf8)
         guard bytes.allSatisfy({ $0 > 0x20 && $0 != 0x7F && $0 != UInt8(ascii: "#") }) else {
             throw Refusal(message: "invalid request target")
@@ -57,13 +58,15 @@ extension MessageHead {
     }
 
     /// Replaces what the client says of itself with what the Ingress knows.
-    mutating func setForwardedHeaders(client: String, usesTLS: Bool) {
-        (fields, lines) = (allFields.filter { !$0.describesClient }, nil)
-        fields += [
-            HeaderField("x-forwarded-for", client), HeaderField("x-real-ip", client),
-            HeaderField("x-forwarded-host", self["host"] ?? ""),
-            HeaderField("x-forwarded-proto", usesTLS ? "https" : "http"),
-        ]
+    mutating func setForwardedHeaders(client: String, host: String, usesTLS: Bool) {
+        if lines?.mayDescribeClient == true { (fields, lines) = (allFields, nil) }
+        fields.removeAll { $0.describesClient }
+        let address: ByteBuffer = ByteBuffer(string: client)
+        fields.reserveCapacity(fields.count + 6)
+        fields.append(HeaderField(name: "x-forwarded-for", value: address))
+        fields.append(HeaderField(name: "x-real-ip", value: address))
+        fields.append(HeaderField("x-forwarded-host", host))
+        fields.append(usesTLS ? .forwardedProtocols.https : .forwardedProtocols.http)
     }
 }
 
@@ -72,6 +75,10 @@ extension HeaderField {
     static func via(_ request: MessageHead) -> HeaderField {
         request.isHTTP2 ? vias.2 : request.isVersion10 ? vias.0 : vias.1
     }
+
+    fileprivate static let forwardedProtocols: (http: HeaderField, https: HeaderField) = (
+        HeaderField("x-forwarded-proto", "http"), HeaderField("x-forwarded-proto", "https")
+    )
 
     private static let vias: (HeaderField, HeaderField, HeaderField) = (
         HeaderField("via", "1.0 keelson"), HeaderField("via", "1.1 keelson"),
@@ -83,9 +90,10 @@ extension HeaderField {
 
     /// CGI and WSGI servers read an underscore as a hyphen.
     var describesClient: Bool {
+        guard name.utf8.first == UInt8(ascii: "x") else { return name == "forwarded" }
         let plain: String = String(
             decoding: name.utf8.map { $0 == 0x5F ? 0x2D : $0 }, as: UTF8.self)
-        return plain.hasPrefix("x-forwarded-") || plain == "forwarded" || plain == "x-real-ip"
+        return plain.hasPrefix("x-forwarded-") || plain == "x-real-ip"
     }
 
     static var secondsSince1970: Int { time(nil) }

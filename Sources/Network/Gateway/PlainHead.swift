@@ -9,6 +9,8 @@ struct HeaderLines {
     var hasLength: Bool = false
     var hasHost: Bool = false
     var hasDate: Bool = false
+    /// False if no name begins like Forwarded or X-Forwarded-.
+    var mayDescribeClient: Bool = true
 
     var fields: [HeaderField] {
         // SAFETY: the pointer is used within the closure. Each line is a name of letters, digits and
@@ -64,6 +66,7 @@ struct PlainHead {
     private var length: Int?
     private var hasHost: Bool = false
     private var hasDate: Bool = false
+    private var describesClient: Bool = false
     private var gap: Range<Int>?
 
     private init(_ bytes: UnsafeRawBufferPointer) {
@@ -89,7 +92,8 @@ struct PlainHead {
             let gap: Range<Int> = reader.gap ?? start..<start
             reader.head.lines = HeaderLines(
                 bytes: block, gap: (gap.lowerBound - start)..<(gap.upperBound - start),
-                hasLength: reader.length != nil, hasHost: reader.hasHost, hasDate: reader.hasDate)
+                hasLength: reader.length != nil, hasHost: reader.hasHost, hasDate: reader.hasDate,
+                mayDescribeClient: reader.describesClient)
             input.moveReaderIndex(forwardBy: reader.index)
             return (reader.head, reader.length)
         }
@@ -133,6 +137,9 @@ struct PlainHead {
             hasHost = true
         }
         if matches(name, "date") { hasDate = true }
+        if matches(name, "forwarded") || matches(name.prefix(12), "x-forwarded-") {
+            describesClient = true
+        }
         return
             !(matches(name, "transfer-encoding") || matches(name, "upgrade") || matches(name, "te")
             || matches(name, "expect") || matches(name, "keep-alive")

@@ -70,9 +70,12 @@ package struct IngressTable: Codable, Equatable, Sendable {
     package static func patterns(of authority: String) -> [String] {
         var name: Substring.UTF8View = authority[...].utf8.prefix { $0 != UInt8(ascii: ":") }
         if name.last == UInt8(ascii: ".") { name = name.dropLast() }
-        let host: String = String(decoding: name, as: UTF8.self).lowercased()
-        guard let dot = host.firstIndex(of: ".") else { return [host, ""] }
-        return [host, "*" + host[dot...], ""]
+        var host: String = String(Substring(name))
+        if host.utf8.contains(where: { $0 >= 0x80 || (0x41...0x5A).contains($0) }) {
+            host = host.lowercased()
+        }
+        guard let dot = host.utf8.firstIndex(of: UInt8(ascii: ".")) else { return [host, ""] }
+        return [host, "*" + String(Substring(host.utf8[dot...])), ""]
     }
 }
 

@@ -19,7 +19,15 @@ package struct RequestPath: Equatable, Sendable {
     /// path that a rule has opened.
     package init(_ text: some StringProtocol) throws(Problem) {
         guard text.utf8.first == Self.slash else { throw .relative }
-        let decoded: [UInt8] = try Self.decoded(Array(text.utf8))
+        let given: [UInt8] = Array(text.utf8)
+        guard !Self.isNormal(given) else {
+            bytes = given
+            lenientBytes =
+                given.contains { (0x41...0x5A).contains($0) }
+                ? given.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 } : given
+            return
+        }
+        let decoded: [UInt8] = try Self.decoded(given)
         bytes = Self.joined(decoded.split(separator: Self.slash, omittingEmptySubsequences: false))
         let segments: [ArraySlice<UInt8>] = decoded.map {
             (0x41...0x5A).contains($0) ? $0 | 0x20 : $0
@@ -28,6 +36,20 @@ package struct RequestPath: Equatable, Sendable {
         .map { $0.prefix { $0 != UInt8(ascii: ";") } }
         guard !segments.contains([Self.dot, Self.dot]) else { throw .climbs }
         lenientBytes = Self.joined(segments)
+    }
+
+    /// Most paths have nothing to decode or remove.
+    private static func isNormal(_ path: [UInt8]) -> Bool {
+        var previous: UInt8 = 0
+        for byte in path {
+            switch byte {
+            case UInt8(ascii: "%"), UInt8(ascii: ";"), UInt8(ascii: "\\"): return false
+            case slash, dot: if previous == slash { return false }
+            default: break
+            }
+            previous = byte
+        }
+        return true
     }
 
     private static func joined(_ segments: [ArraySlice<UInt8>]) -> [UInt8] {

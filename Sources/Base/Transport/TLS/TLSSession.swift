@@ -111,7 +111,7 @@ final class TLSSession {
     /// Decrypts the records that are whole. False if the other end has said farewell.
     func read(into plain: inout ByteBuffer) throws(TLSError) -> Bool {
         while true {
-            ERR_clear_error()
+            Self.clearErrors()
             let room = max(Self.roomBytesMin, Int(unsafe SSL_pending(ssl)))
             var code: Int32 = 0
             unsafe plain.writeWithUnsafeMutableBytes(minimumWritableBytes: room) { target in
@@ -119,11 +119,20 @@ final class TLSSession {
                 code = unsafe SSL_read_ex(ssl, target.baseAddress, target.count, &count)
                 return code == 1 ? count : 0
             }
-            guard code != 1 else { continue }
-            guard try isWaiting(code) else { return false }
+            if code == 1 {
+                // A read that finds nothing would still allocate a record's buffer.
+                if unsafe SSL_has_pending(ssl) != 0 || BIO_ctrl_pending(arrived) > 0 { continue }
+            } else {
+                guard try isWaiting(code) else { return false }
+            }
             try refuseWork()
             return true
         }
+    }
+
+    /// Looking is much cheaper than clearing.
+    private static func clearErrors() {
+        if ERR_peek_error() != 0 { ERR_clear_error() }
     }
 
     /// Ends a connection whose other end has OpenSSL work for nothing.
@@ -142,7 +151,7 @@ final class TLSSession {
     /// its own first.
     func write(_ plain: ByteBuffer, count: Int) throws(TLSError) -> Bool {
         invariant((1...min(Self.recordBytesMax, plain.readableBytes)).contains(count), "one record")
-        ERR_clear_error()
+        Self.clearErrors()
         var written = 0
         let code = unsafe plain.withUnsafeReadableBytes { bytes in
             unsafe SSL_write_ex(ssl, bytes.baseAddress, count, &written)

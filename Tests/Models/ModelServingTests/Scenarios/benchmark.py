@@ -136,9 +136,15 @@ BACKEND = iris.pods()[0]["status"]["podIP"]
 peer = subprocess.Popen(nginx("proxy", f"""
     upstream replica {{ least_conn; server {BACKEND}:8080; keepalive 256; keepalive_requests 100000000; }}
     upstream calls {{ least_conn; server {BACKEND}:8081; keepalive 256; keepalive_requests 100000000; }}
-    server {{ listen 127.0.0.2:80; listen 127.0.0.2:8080 http2; listen 127.0.0.2:443 ssl http2;
+    proxy_http_version 1.1;
+    server {{ listen 127.0.0.2:80; listen 127.0.0.2:8080 http2;
+              location / {{ proxy_pass http://replica; proxy_set_header Connection ""; }} }}
+    # The headers that an Ingress adds.
+    server {{ listen 127.0.0.2:443 ssl http2;
               ssl_certificate {CERTIFICATE}; ssl_certificate_key {CERTIFICATE}; ssl_protocols TLSv1.3;
-              location / {{ proxy_pass http://replica; proxy_http_version 1.1; proxy_set_header Connection ""; }} }}
+              location / {{ proxy_pass http://replica; proxy_set_header Connection ""; proxy_set_header Host $host;
+                            proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Real-IP $remote_addr;
+                            proxy_set_header X-Forwarded-Host $host; proxy_set_header X-Forwarded-Proto $scheme; }} }}
     server {{ listen 127.0.0.2:8081 http2; error_log stderr crit; location / {{ grpc_pass grpc://calls; }} }}"""))
 until(lambda: socket.create_connection(("127.0.0.2", 80))).close()
 PROXIES = {"keelson": (gateway_pid(), iris.address), "nginx": (peer.pid, "127.0.0.2")}
