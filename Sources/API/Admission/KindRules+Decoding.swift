@@ -25,9 +25,15 @@ extension KindRules {
                 "json: cannot unmarshal \(Self.typeName(of: body)) into Go value of type "
                     + "\(kind.version).\(kind.kind)", at: "")
         }
+        // Paths cost more than the rest, and only a body with a fault needs them.
+        if duplicates.isEmpty, (try? decoding.members(of: &object, schema, .unnamedRoot)) != nil,
+            decoding.unknown.isEmpty || validation == .ignore
+        {
+            return Decoded(object: object, warnings: [])
+        }
+        (decoding, object) = (Decoding(rules: self), body)
         do {
-            try decoding.members(
-                of: &object, schema, Place(path: "", plainPath: "", owner: kind.kind))
+            try decoding.members(of: &object, schema, Place(owner: kind.kind))
         } catch {
             throw refusal(error.problem, at: error.path)
         }
@@ -78,19 +84,33 @@ extension KindRules {
 
 /// Where a value stands.
 struct Place {
+    /// Keeps no paths, nor does any place below it.
+    static let unnamedRoot: Place = Place(owner: "", isNamed: false)
+
     /// With indices, as people look for it.
-    var path: String
+    var path: String = ""
     /// Without indices, as Go prints it.
-    var plainPath: String
+    var plainPath: String = ""
     /// The type around it.
     var owner: String
+    var isNamed: Bool = true
+    var isRoot: Bool = true
+    var isInMetadata: Bool = false
 
     func field(_ name: String, in owner: String) -> Place {
-        Place(path: child(path, name), plainPath: child(plainPath, name), owner: owner)
+        var inner: Place = self
+        inner.isInMetadata = isInMetadata || isRoot && name == "metadata"
+        inner.isRoot = false
+        guard isNamed else { return inner }
+        (inner.path, inner.plainPath) = (child(path, name), child(plainPath, name))
+        inner.owner = owner
+        return inner
     }
 
     func item(_ index: Int) -> Place {
-        Place(path: Admission.item(path, index), plainPath: plainPath, owner: owner)
+        var inner: Place = self
+        if isNamed { inner.path = Admission.item(path, index) }
+        return inner
     }
 }
 
@@ -108,35 +128,30 @@ private struct Decoding {
     mutating func members(
         of value: inout JSON, _ schema: ObjectSchema, _ place: Place
     ) throws(WrongType) {
-        let owner = schema.name.isEmpty ? place.owner : String(shortName(schema.name))
+        let owner =
+            schema.name.isEmpty || !place.isNamed ? place.owner : String(shortName(schema.name))
         var dropped: Set<ExactText> = []
-        try value.withMembers { (object: inout JSONObject) throws(WrongType) in
-            try object.transformValues { (name, member) throws(WrongType) in
-                let inner = place.field(name, in: owner)
-                guard let field = schema.field(name) else {
-                    if !schema.preservesUnknown {
-                        note(inner.path)
-                        dropped.insert(name.exact)
-                    }
-                    return
+        try value.updateMembers { (name, member) throws(WrongType) in
+            let inner = place.field(name, in: owner)
+            guard let position = schema.position(of: name) else {
+                if !schema.preservesUnknown {
+                    note(inner.path)
+                    dropped.insert(name.exact)
                 }
-                if member.isNull {
-                    // Also in custom resources: Go's clients write null for a list without items.
-                    if !field.isNullable { dropped.insert(name.exact) }
-                    return
-                }
-                // Of custom resources only the metadata has types before validation.
-                let isTyped = rules.wording == .builtIn || place.path.isEmpty && name == "metadata"
-                try decode(&member, field.schema, inner, isTyped: isTyped || isInMetadata(place))
+                return
             }
+            if case .null = member {
+                // Also in custom resources: Go's clients write null for a list without items.
+                if !schema.fields[position].isNullable { dropped.insert(name.exact) }
+                return
+            }
+            // Of custom resources only the metadata has types before validation.
+            let isTyped = rules.wording == .builtIn || inner.isInMetadata
+            try decode(&member, schema.fields[position].schema, inner, isTyped: isTyped)
         }
         if !dropped.isEmpty {
             value.withMembers { $0.removeAll { dropped.contains($0.name.exact) } }
         }
-    }
-
-    private func isInMetadata(_ place: Place) -> Bool {
-        place.plainPath == "metadata" || place.plainPath.hasPrefix("metadata.")
     }
 
     private mutating func note(_ path: String) {
@@ -150,22 +165,15 @@ private struct Decoding {
         switch (schema, value) {
         case (.object(let object), .object): try members(of: &value, object, place)
         case (.array(let list), .array):
-            var index = 0
-            try value.withItems { (items: inout [JSON]) throws(WrongType) in
-                while index < items.count {
-                    let inner = place.item(index)
-                    if items[index].isNull, isTyped { items[index] = zero(of: list.items) }
-                    try decode(&items[index], list.items, inner, isTyped: isTyped)
-                    index += 1
-                }
+            try value.updateItems { (index, item) throws(WrongType) in
+                if case .null = item, isTyped { item = zero(of: list.items) }
+                try decode(&item, list.items, place.item(index), isTyped: isTyped)
             }
         case (.map(let map), .object):
-            try value.withMembers { (object: inout JSONObject) throws(WrongType) in
-                try object.transformValues { (name, member) throws(WrongType) in
-                    if member.isNull, isTyped { member = zero(of: map.values) }
-                    let inner = place.field(name, in: place.owner)
-                    try decode(&member, map.values, inner, isTyped: isTyped)
-                }
+            try value.updateMembers { (name, member) throws(WrongType) in
+                if case .null = member, isTyped { member = zero(of: map.values) }
+                let inner = place.field(name, in: place.owner)
+                try decode(&member, map.values, inner, isTyped: isTyped)
             }
         default:
             if isTyped { try scalar(&value, schema, place) }

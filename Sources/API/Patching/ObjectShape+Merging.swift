@@ -59,92 +59,66 @@ extension ObjectShape {
     package func difference(
         from old: JSON, to new: JSON
     ) -> (changed: FieldSet, removed: FieldSet) {
-        var (changed, removed) = (FieldSet(), FieldSet())
-        compare(old, new, schema, &changed, &removed)
-        return (changed, removed)
+        difference(old, new, schema)
     }
 
-    private func compare(
-        _ old: JSON, _ new: JSON, _ schema: Schema, _ changed: inout FieldSet,
-        _ removed: inout FieldSet
-    ) {
+    private func difference(
+        _ old: JSON, _ new: JSON, _ schema: Schema
+    ) -> (changed: FieldSet, removed: FieldSet) {
+        var (changed, removed): ([FieldSet.Branch], [FieldSet.Branch]) = ([], [])
+        func compare(
+            _ element: PathElement, _ old: JSON?, _ new: JSON?, _ schema: Schema, isItem: Bool
+        ) {
+            if let old, let new, !isOwnedWhole(old, schema), !isOwnedWhole(new, schema) {
+                let inner = difference(old, new, schema)
+                changed.append(.init(element: element, isMember: false, below: inner.changed))
+                removed.append(.init(element: element, isMember: false, below: inner.removed))
+                return
+            }
+            // One side is absent, a whole, an empty list or another type: all of it changes.
+            let added = new.map { whole(element, $0, schema, isItem: isItem) }
+            if let added { changed.append(added) }
+            guard var gone = old.map({ whole(element, $0, schema, isItem: isItem) }) else { return }
+            if let added {
+                gone.isMember = gone.isMember && !added.isMember
+                gone.below = gone.below.subtracting(added.below)
+            }
+            removed.append(gone)
+        }
         switch (node(old, schema), node(new, schema)) {
         case (.members(let object, let values), .members):
             let before = old.objectValue ?? JSONObject()
             let after = new.objectValue ?? JSONObject()
+            func compareMember(_ name: String, _ old: JSON?, _ new: JSON?) {
+                guard old != new else { return }
+                let inner = member(name, object, values: values)
+                compare(.field(name), old, new, inner.schema, isItem: !inner.isNamed)
+            }
             for member in before.members {
-                let inner = self.member(member.name, object, values: values)
-                compare(
-                    .field(member.name), member.value, after[member.name], inner.schema,
-                    isItem: !inner.isNamed, &changed, &removed)
+                compareMember(member.name, member.value, after[member.name])
             }
             for member in after.members where !before.contains(member.name) {
-                let inner = self.member(member.name, object, values: values)
-                compare(
-                    .field(member.name), nil, member.value, inner.schema, isItem: !inner.isNamed,
-                    &changed, &removed)
+                compareMember(member.name, nil, member.value)
             }
         case (.items(let list), .items):
-            let before = items(old.arrayValue ?? [], list)
-            let after = items(new.arrayValue ?? [], list)
-            let afterItems = Dictionary(uniqueKeysWithValues: after.map { ($0.element, $0.value) })
-            for (element, item) in before {
-                compare(
-                    element, item, afterItems[element], list.items, isItem: true, &changed,
-                    &removed)
+            var before = Dictionary(
+                uniqueKeysWithValues: items(old.arrayValue ?? [], list).map { ($0.element, $0.value) })
+            for (element, item) in items(new.arrayValue ?? [], list) {
+                let earlier = before.isEmpty ? nil : before.removeValue(forKey: element)
+                if earlier != item { compare(element, earlier, item, list.items, isItem: true) }
             }
-            let known = Set(before.map(\.element))
-            for (element, item) in after where !known.contains(element) {
-                compare(element, nil, item, list.items, isItem: true, &changed, &removed)
-            }
+            for (element, item) in before { compare(element, item, nil, list.items, isItem: true) }
         default: break
         }
+        return (FieldSet(changed), FieldSet(removed))
     }
 
-    private func compare(
-        _ element: PathElement, _ old: JSON?, _ new: JSON?, _ schema: Schema, isItem: Bool,
-        _ changed: inout FieldSet, _ removed: inout FieldSet
-    ) {
-        switch (old, new) {
-        case (let old?, let new?):
-            if isTaken(apart: old, schema), isTaken(apart: new, schema) {
-                var (inner, gone) = (FieldSet(), FieldSet())
-                compare(old, new, schema, &inner, &gone)
-                if !inner.isEmpty { changed[element] = inner }
-                if !gone.isEmpty { removed[element] = gone }
-            } else if old != new {
-                // One side is a whole, an empty list or another type: all of it changes.
-                addAll(element, new, schema, isItem: isItem, to: &changed)
-                var gone = FieldSet()
-                addAll(element, old, schema, isItem: isItem, to: &gone)
-                removed = removed.union(gone.subtracting(changed))
-            }
-        case (nil, let new?): addAll(element, new, schema, isItem: isItem, to: &changed)
-        case (let old?, nil): addAll(element, old, schema, isItem: isItem, to: &removed)
-        case (nil, nil): break
-        }
-    }
-
-    private func isTaken(apart value: JSON, _ schema: Schema) -> Bool {
-        switch node(value, schema) {
-        case .leaf: false
-        case .members: !(value.objectValue?.isEmpty ?? true)
-        case .items: !(value.arrayValue?.isEmpty ?? true)
-        }
-    }
-
-    /// Adds a value with all that is below it.
-    private func addAll(
-        _ element: PathElement, _ value: JSON, _ schema: Schema, isItem: Bool,
-        to set: inout FieldSet
-    ) {
-        if isItem || !isTaken(apart: value, schema) { set.members.insert(element) }
-        guard isTaken(apart: value, schema) else { return }
-        var inner = FieldSet()
-        var none = FieldSet()
-        let empty: JSON = value.arrayValue == nil ? .emptyObject : []
-        compare(empty, value, schema, &inner, &none)
-        if !inner.isEmpty { set[element] = set[element].union(inner) }
+    /// A value with all that is below it.
+    private func whole(
+        _ element: PathElement, _ value: JSON, _ schema: Schema, isItem: Bool
+    ) -> FieldSet.Branch {
+        if isOwnedWhole(value, schema) { return FieldSet.Branch(element: element, isMember: true) }
+        return FieldSet.Branch(element: element, isMember: isItem, below: fields(of: value, schema))
     }
 
     /// An object without the fields that were owned and are kept by nobody.
@@ -152,7 +126,7 @@ extension ObjectShape {
     /// An item or an entry of a map goes with all below it, whoever set that (defaults, usually);
     /// an object that is left empty goes too, unless somebody owns it.
     package func removing(_ owned: FieldSet, keeping kept: FieldSet, from object: JSON) -> JSON {
-        removing(owned, keeping: kept, from: object, schema)
+        owned.isEmpty ? object : removing(owned, keeping: kept, from: object, schema)
     }
 
     private func removing(
@@ -182,11 +156,12 @@ extension ObjectShape {
         _ element: PathElement, _ value: JSON, _ schema: Schema, _ owned: FieldSet,
         _ kept: FieldSet, isItem: Bool
     ) -> JSON? {
-        let isKept =
-            kept.members.contains(element) || !isItem && kept.children[element] != nil
-        if owned.members.contains(element), !isKept { return nil }
-        guard let inner = owned.children[element] else { return value }
-        let rest = removing(inner, keeping: kept[element], from: value, schema)
+        guard let own = owned[element] else { return value }
+        let others = kept[element]
+        let isKept = others?.isMember == true || !isItem && others != nil
+        if own.isMember, !isKept { return nil }
+        guard !own.below.isEmpty else { return value }
+        let rest = removing(own.below, keeping: others?.below ?? FieldSet(), from: value, schema)
         let isEmptied = rest != value && (rest == .emptyObject || rest == .array([]))
         return isEmptied && !isItem && !isKept ? nil : rest
     }

@@ -43,7 +43,9 @@ package struct ObjectShape: Sendable {
     func member(
         _ name: String, _ object: ObjectSchema?, values: Schema
     ) -> (schema: Schema, isNamed: Bool) {
-        if let field = object?.field(name) { return (field.schema, true) }
+        if let object, let position = object.position(of: name) {
+            return (object.fields[position].schema, true)
+        }
         return (values, false)
     }
 
@@ -68,9 +70,9 @@ package struct ObjectShape: Sendable {
     func items(_ items: [JSON], _ list: ListSchema) -> [(element: PathElement, value: JSON)] {
         var seen: Set<PathElement> = []
         return items.compactMap { item in
-            guard let element = element(of: item, list), seen.insert(element).inserted else {
-                return nil
-            }
+            guard let element = element(of: item, list),
+                items.count == 1 || seen.insert(element).inserted
+            else { return nil }
             return (element, item)
         }
     }
@@ -79,42 +81,37 @@ package struct ObjectShape: Sendable {
 extension ObjectShape {
     /// All fields of an object.
     package func fields(of object: JSON) -> FieldSet {
-        var set = FieldSet()
-        addFields(of: object, schema, to: &set)
-        return set
+        fields(of: object, schema)
     }
 
-    private func addFields(of value: JSON, _ schema: Schema, to set: inout FieldSet) {
+    func fields(of value: JSON, _ schema: Schema) -> FieldSet {
         switch node(value, schema) {
-        case .leaf: break
+        case .leaf: FieldSet()
         case .members(let object, let values):
-            for member in value.objectValue?.members ?? [] {
-                let (schema, isNamed) = self.member(member.name, object, values: values)
-                let isWhole = isOwnedWhole(member.value, schema)
-                add(
-                    .field(member.name), member.value, schema, isMember: isWhole || !isNamed,
-                    to: &set)
-            }
+            FieldSet(
+                (value.objectValue?.members ?? []).map { member in
+                    let (schema, isNamed) = self.member(member.name, object, values: values)
+                    return FieldSet.Branch(
+                        element: .field(member.name),
+                        isMember: !isNamed || isOwnedWhole(member.value, schema),
+                        below: fields(of: member.value, schema))
+                })
         case .items(let list):
-            for (element, item) in items(value.arrayValue ?? [], list) {
-                add(element, item, list.items, isMember: true, to: &set)
-            }
+            FieldSet(
+                items(value.arrayValue ?? [], list).map { element, item in
+                    FieldSet.Branch(
+                        element: element, isMember: true, below: fields(of: item, list.items))
+                })
         }
     }
 
-    private func add(
-        _ element: PathElement, _ value: JSON, _ schema: Schema, isMember: Bool,
-        to set: inout FieldSet
-    ) {
-        if isMember { set.members.insert(element) }
-        var inner = FieldSet()
-        addFields(of: value, schema, to: &inner)
-        if !inner.isEmpty { set[element] = inner }
-    }
-
     /// Whether a value is one field: a scalar, an atomic list or map, an empty one.
-    private func isOwnedWhole(_ value: JSON, _ schema: Schema) -> Bool {
-        switch node(value, schema) {
+    func isOwnedWhole(_ value: JSON, _ schema: Schema) -> Bool {
+        switch value {
+        case .object, .array: break
+        default: return true
+        }
+        return switch node(value, schema) {
         case .leaf: true
         case .members: value.objectValue?.isEmpty ?? true
         case .items: value.arrayValue?.isEmpty ?? true
@@ -124,31 +121,31 @@ extension ObjectShape {
     /// What is wrong with the first item of the applied lists that cannot be told from the others,
     /// with the path of its list.
     package func mistake(in object: JSON) -> (path: String, problem: String)? {
-        mistake(in: object, schema, path: "")
+        mistake(in: object, schema)
     }
 
-    private func mistake(
-        in value: JSON, _ schema: Schema, path: String
-    ) -> (path: String, problem: String)? {
+    private func mistake(in value: JSON, _ schema: Schema) -> (path: String, problem: String)? {
         switch node(value, schema) {
         case .leaf: return nil
         case .members(let object, let values):
             for member in value.objectValue?.members ?? [] {
                 let schema = self.member(member.name, object, values: values).schema
-                let inner = "\(path).\(member.name)"
-                if let found = mistake(in: member.value, schema, path: inner) { return found }
+                if let found = mistake(in: member.value, schema) {
+                    return (".\(member.name)\(found.path)", found.problem)
+                }
             }
         case .items(let list):
             var seen: Set<PathElement> = []
             for (index, item) in (value.arrayValue ?? []).enumerated() {
                 guard let element = element(of: item, list) else {
-                    return (path, "element \(index): \(Self.keyless(list))")
+                    return ("", "element \(index): \(Self.keyless(list))")
                 }
                 if !seen.insert(element).inserted {
-                    return (path, "duplicate entries for key \(element)")
+                    return ("", "duplicate entries for key \(element)")
                 }
-                let inner = "\(path)\(element)"
-                if let found = mistake(in: item, list.items, path: inner) { return found }
+                if let found = mistake(in: item, list.items) {
+                    return ("\(element)\(found.path)", found.problem)
+                }
             }
         }
         return nil

@@ -32,13 +32,16 @@ package struct Ownership: Sendable {
     /// door cannot set, as in `status` for the object itself, dots between names.
     package init(_ shape: ObjectShape, resetPaths: [String] = []) {
         self.shape = shape
-        var unowned = FieldSet()
-        for path in Self.unownedPaths + resetPaths {
-            unowned.insert(path.split(separator: ".").map { PathElement.field(String($0)) })
-        }
-        self.unowned = unowned
+        unowned = Self.alwaysUnowned.union(Self.fields(at: resetPaths))
     }
 
+    private static func fields(at paths: [String]) -> FieldSet {
+        paths.reduce(into: FieldSet()) { set, path in
+            set.insert(path.split(separator: ".").map { PathElement.field(String($0)) })
+        }
+    }
+
+    private static let alwaysUnowned: FieldSet = fields(at: unownedPaths)
     private static let unownedPaths = [
         "apiVersion", "kind", "metadata.name", "metadata.namespace", "metadata.uid",
         "metadata.creationTimestamp", "metadata.selfLink", "metadata.clusterName",
@@ -124,7 +127,7 @@ package struct Ownership: Sendable {
     /// The part of a set that can be owned. Metadata is nobody's as a whole, even if it is empty.
     private func ownable(_ set: FieldSet) -> FieldSet {
         var set = set.subtractingTrees(unowned)
-        set.members.remove(.field("metadata"))
+        set.remove(member: .field("metadata"))
         return set
     }
 

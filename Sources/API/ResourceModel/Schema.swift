@@ -114,7 +114,14 @@ public struct ObjectSchema: Sendable {
 
     /// A field of this name.
     public func field(_ name: String) -> Field? {
-        fields.first { $0.name.hasSameBytes(as: name) }
+        position(of: name).map { fields[$0] }
+    }
+
+    /// Its place in `fields`. Reading one part of it there copies less than `field` does.
+    @inlinable
+    public func position(of name: String) -> Int? {
+        for index in fields.indices where fields[index].name.hasSameBytes(as: name) { return index }
+        return nil
     }
 }
 

@@ -9,6 +9,7 @@ public struct SchemaTable: Sendable {
 
     /// The schema itself, references followed. What is named nowhere may be anything.
     public func resolve(_ schema: Schema) -> Schema {
+        guard case .reference = schema else { return schema }
         var found = schema
         // A name that leads only to names would go round for ever.
         for _ in 0...named.count {

@@ -12,7 +12,10 @@ public struct ExactText: Sendable, Hashable, Comparable {
     }
 
     public static func < (left: Self, right: Self) -> Bool {
-        left.string.utf8.lexicographicallyPrecedes(right.string.utf8)
+        if left.string.utf8Span.isKnownASCII, right.string.utf8Span.isKnownASCII {
+            return left.string < right.string
+        }
+        return left.string.utf8.lexicographicallyPrecedes(right.string.utf8)
     }
 
     public func hash(into hasher: inout Hasher) { hashBytes(of: string, into: &hasher) }
@@ -22,10 +25,15 @@ extension String {
     public var exact: ExactText { ExactText(self) }
 
     /// Equality of UTF-8 bytes. See `ExactText`.
+    @inlinable
     public func hasSameBytes(as other: String) -> Bool {
-        // `==` is fast and never fails on equal bytes, so it rejects first.
-        guard self == other, utf8.count == other.utf8.count else { return false }
-        return utf8Span.isKnownASCII || utf8.elementsEqual(other.utf8)
+        // Most names differ in length, which takes no call to see. `==` never fails on equal bytes.
+        utf8.count == other.utf8.count && self == other && hasSameSpelling(as: other)
+    }
+
+    @usableFromInline
+    func hasSameSpelling(as other: String) -> Bool {
+        utf8Span.isKnownASCII || utf8.elementsEqual(other.utf8)
     }
 }
 

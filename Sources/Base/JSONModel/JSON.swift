@@ -120,6 +120,7 @@ extension JSONObject: Equatable {
     /// Equal if they have the same members in any order.
     public static func == (left: Self, right: Self) -> Bool {
         guard left.count == right.count else { return false }
+        if left.members.span.isIdentical(to: right.members.span) { return true }
         for index in left.members.indices {
             let member = left.members[index]
             if right.members[index].name.hasSameBytes(as: member.name) {

@@ -110,6 +110,25 @@ struct JSONScanner {
         return try? parser.nextValue()
     }
 
+    /// Passes the value that is next, and gives it without lists and with so many levels of objects.
+    mutating func outline(levels: Int) -> JSON? {
+        guard position < bytes.count else { return nil }
+        guard levels > 0, enterObject() else {
+            let isScalar: Bool =
+                position < bytes.count && bytes[position] != UInt8(ascii: "{")
+                && bytes[position] != UInt8(ascii: "[")
+            defer { skipValue() }
+            return isScalar ? value() : nil
+        }
+        var object: JSONObject = JSONObject()
+        while let name = nextName() {
+            guard let member = outline(levels: levels - 1) else { continue }
+            object[String(decoding: bytes[name], as: UTF8.self)] = member
+        }
+        position = min(position + 1, bytes.count)
+        return .object(object)
+    }
+
     private mutating func skipSpace() {
         while position < bytes.count, bytes[position] <= 0x20 { position += 1 }
     }

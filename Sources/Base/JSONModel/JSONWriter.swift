@@ -10,7 +10,12 @@ extension JSON {
     }
 
     /// The same as text.
-    public var encodedText: String { String(decoding: encoded, as: UTF8.self) }
+    public var encodedText: String {
+        var bytes: Bytes = []
+        bytes.reserveCapacity(96)
+        write(to: &bytes)
+        return String(decoding: bytes, as: UTF8.self)
+    }
 
     /// Appends the value as compact JSON.
     public func write(to bytes: inout Bytes) {

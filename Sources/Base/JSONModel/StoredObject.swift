@@ -81,6 +81,12 @@ public struct StoredObject: Sendable {
     /// The value at names joined by dots, as in `status.phase`; only that value is parsed.
     public func value(at path: String) -> JSON? { scanner(at: path)?.value() }
 
+    /// The object with two levels of members, without the lists and objects at the second.
+    public func outline() -> JSON {
+        var scanner = JSONScanner(bytes)
+        return scanner.outline(levels: 2) ?? .emptyObject
+    }
+
     /// Whether there is a list at names joined by dots, as in `spec.containers`; nothing is parsed.
     public func hasList(at path: String) -> Bool {
         guard let scanner = scanner(at: path), scanner.position < bytes.count else { return false }

@@ -39,7 +39,7 @@ import Testing
         _ object: JSON, _ configuration: JSON, _ manager: FieldOwner, _ before: JSON?
     ) {
         var applied = shape.fields(of: configuration)
-        applied.members.remove(.field("metadata"))
+        applied.remove(member: .field("metadata"))
         let managed = ManagedFields(object["metadata"]["managedFields"]) ?? ManagedFields()
         #expect((managed[manager] ?? FieldSet()) == applied)
         // What was applied is there, with the values applied.

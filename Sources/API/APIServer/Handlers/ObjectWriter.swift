@@ -109,7 +109,7 @@ struct ObjectWriter: Sendable {
         let isGenerated =
             (given["metadata"]["name"].stringValue ?? "").isEmpty && !prefix.isEmpty
         var takenNames = 0
-        for _ in 0..<ServiceAllocator.writesMax(call.resource) {
+        for attempt in 0..<ServiceAllocator.writesMax(call.resource) {
             var object = given
             if isGenerated {
                 object["metadata", default: .emptyObject]["name"] = .string(
@@ -118,33 +118,21 @@ struct ObjectWriter: Sendable {
             try ObjectMetadata.prepareForCreate(&object, kind, surroundings.birth(in: namespace))
             object = try ObjectAdmission.admitted(
                 object, old: nil, call.resource, .main, warnings: call.warnings)
-            var conditions = try await committer.checkNamespace(
-                call, of: object["metadata"]["name"].stringValue ?? "")
-            conditions += try await committer.checkDefinition(of: call.resource)
-            object = try completed(object, old: nil, call.resource)
-            object = try await access.authorized(object, old: nil, call)
-            object = try mutation.recording(object, given: sent, call, record)
-            let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: nil, call, .main)
-            defer { allocator.writeQueues.release(ticket) }
-            conditions += try await allocator.giveAddress(to: &object, old: nil, call, .main)
-            try await validation.validate(object, old: nil, call, isDryRun: options.isDryRun)
             let name = object["metadata"]["name"].stringValue ?? ""
-            let key = call.resource.keys.key(namespace: namespace, name: name)
-            let stored = VersionedObject(stored(object, call.resource))
-            let outcome = try await committer.commit(
-                stored, object, old: nil, to: key, call, given: conditions,
-                isDryRun: options.isDryRun)
-            if options.isDryRun {
-                if try await call.store.object(key) == nil { return stored }
-            } else if let outcome {
-                if case .done(let revision) = outcome {
-                    await observer.resourceChanged(call.resource, object, at: revision, isGone: false)
-                    return stored.at(revision)
+            let trusts: Bool = attempt == 0 && !options.isDryRun
+            let conditions = try await committer.checkNamespace(call, of: name, trusts: trusts)
+            do throws(APIFailure) {
+                switch try await insert(object, sent, call, options, given: conditions, record) {
+                case .created(let stored): return stored
+                case .outdated: continue
+                case .nameIsTaken: break
                 }
-                // The name is free: it is the namespace or the definition that has changed, and may
-                // be going.
-                if case .changed(.none) = outcome { continue }
+            } catch {
+                // A namespace that has gone meanwhile is the first cause of any refusal.
+                if trusts, error.code < 500 { _ = try await committer.checkNamespace(call, of: name) }
+                throw error
             }
+            if trusts { _ = try await committer.checkNamespace(call, of: name) }
             takenNames += 1
             guard isGenerated, takenNames < Self.generationsMax else {
                 throw .alreadyExists(kind, name)
@@ -153,6 +141,40 @@ struct ObjectWriter: Sendable {
         // Who is told that an object exists takes it for made. Clients repeat this by themselves.
         throw .serverTimeout(
             kind.groupVersionResource.groupResource, "create", retryAfterSeconds: 1)
+    }
+
+    private enum Insertion {
+        case created(VersionedObject)
+        case nameIsTaken
+        /// The name is free: it is the namespace or the definition that has changed, and may be going.
+        case outdated
+    }
+
+    /// The stages of a create that follow the check of its namespace.
+    private func insert(
+        _ admitted: JSON, _ sent: JSON, _ call: ResourceCall, _ options: WriteOptions,
+        given: [Compare], _ record: (JSON) throws(APIFailure) -> JSON
+    ) async throws(APIFailure) -> Insertion {
+        var conditions = given + (try await committer.checkDefinition(of: call.resource))
+        var object = try completed(admitted, old: nil, call.resource)
+        object = try await access.authorized(object, old: nil, call)
+        object = try mutation.recording(object, given: sent, call, record)
+        let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: nil, call, .main)
+        defer { allocator.writeQueues.release(ticket) }
+        conditions += try await allocator.giveAddress(to: &object, old: nil, call, .main)
+        try await validation.validate(object, old: nil, call, isDryRun: options.isDryRun)
+        let name = object["metadata"]["name"].stringValue ?? ""
+        let key = call.resource.keys.key(namespace: call.address.namespace, name: name)
+        let stored = VersionedObject(stored(object, call.resource))
+        switch try await committer.commit(
+            stored, object, old: nil, to: key, call, given: conditions, isDryRun: options.isDryRun)
+        {
+        case nil: return try await call.store.object(key) == nil ? .created(stored) : .nameIsTaken
+        case .done(let revision):
+            await observer.resourceChanged(call.resource, object, at: revision, isGone: false)
+            return .created(stored.at(revision))
+        case .changed(let present): return present == nil ? .outdated : .nameIsTaken
+        }
     }
 
     /// Attempts at a generated name that is not taken.

@@ -16,7 +16,9 @@ struct ResourceCall: Sendable {
     let warnings: ResponseWarnings = ResponseWarnings()
 
     /// Its kind.
-    var kind: KindDefinition { resource.kind }
+    var kind: KindDefinition {
+        _read { yield resource.kind }
+    }
     /// The name in the address; empty for the collection.
     var name: String { address.name ?? "" }
     /// The key of the object in the address.

@@ -17,6 +17,7 @@ struct ObjectCommitter: Sendable {
     let eventLeases: EventLeases
     let surroundings: Surroundings
     let log: Logger
+    let openNamespaces: OpenNamespaces = OpenNamespaces()
 
     private typealias StoredQuota = (key: Bytes, revision: Revision, quota: ResourceQuota)
 
@@ -30,18 +31,24 @@ struct ObjectCommitter: Sendable {
     /// An object may only be made in a namespace that is there and stays. Answers with what must
     /// still hold when it is written: nobody would take it out of a namespace that was emptied
     /// meanwhile.
+    /// - Parameter trusts: takes the namespace to be as it was last seen.
     func checkNamespace(
-        _ call: ResourceCall, of objectName: String
+        _ call: ResourceCall, of objectName: String, trusts: Bool = false
     ) async throws(APIFailure) -> [Compare] {
         guard call.kind.isNamespaced, let namespace = call.address.namespace else { return [] }
         let name = GroupName("namespaces", group: "")
         guard let resource = registry.contents.stored(name) else { return [] }
         let key = resource.keys.key(namespace: nil, name: namespace)
+        if trusts, let revision = openNamespaces[namespace] {
+            return [Compare(KeyRange(key: key), .equal, .mod(revision))]
+        }
+        openNamespaces.note(namespace, at: nil)
         guard let object = try await store.object(key) else {
             throw .notFound(resource.kind, namespace)
         }
         let parsed = try resource.parse(object)
         guard parsed["metadata"]["deletionTimestamp"] != nil else {
+            openNamespaces.note(namespace, at: object.revision)
             return [Compare(KeyRange(key: key), .equal, .mod(object.revision))]
         }
         var failure = APIFailure.forbidden(

@@ -38,12 +38,14 @@ struct SelectorValues: Sendable, Equatable {
     static func key(ofField position: Int) -> Bytes { [255, UInt8(clamping: position)] }
 
     init(of stored: Bytes, fields: Fields? = nil) {
-        for label in StoredObject(stored)?.labels() ?? [] {
+        let object: StoredObject? = StoredObject(stored)
+        for label in object?.labels() ?? [] {
             append(label.name.utf8)
             append(label.value.utf8)
             fingerprint |= Self.bits(label.name.utf8, label.value.utf8)
         }
-        if let fields, let object = try? JSON(parsing: stored) {
+        // No built-in selectable field lies deeper than the outline.
+        if let fields, let object = object?.outline() {
             hasFields = true
             for (position, field) in fields(object).enumerated() where !field.value.isEmpty {
                 append(Self.key(ofField: position))

@@ -3,6 +3,7 @@ package import ResourceModel
 /// What is wrong with an object, gathered in the order in which it is found.
 package struct Findings {
     private(set) var errors: [FieldError] = []
+    var namesPlaces: Bool = true
 
     /// Gathers what `check` finds.
     package static func collect(_ check: (inout Findings) -> Void) -> [FieldError] {

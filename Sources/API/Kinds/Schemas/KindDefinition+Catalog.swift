@@ -54,7 +54,7 @@ extension KindDefinition {
             let own: [FieldError] = strategy.validate(object, old)
             let paths: Set<String> = Set(own.map(\.path))
             return own
-                + Findings.collect { type.validate(object, old: old, at: "", &$0) }
+                + Findings.collectLazily { type.validate(object, old: old, at: "", &$0) }
                 .filter { !paths.contains($0.path) }
         }
         let errors: [FieldError] = all(object, old)

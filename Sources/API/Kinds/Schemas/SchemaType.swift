@@ -4,7 +4,7 @@ import ResourceModel
 final class SchemaType: Sendable {
     let schema: ObjectSchema
     private let fields: [FieldRules]
-    private let positions: [String: Int]
+    private let names: [String]
     private let fallbacks: [JSONObject.Member]
     /// Groups of fields of which at most one may be set, and whether one must be.
     private let unions: [(names: [String], isRequired: Bool)]
@@ -15,7 +15,7 @@ final class SchemaType: Sendable {
     init(_ name: String, _ schema: ObjectSchema, _ fields: [FieldRules], unions: [String]) {
         self.schema = schema
         self.fields = fields
-        positions = Dictionary(uniqueKeysWithValues: zip(fields.map(\.name), fields.indices))
+        names = fields.map(\.name)
         fallbacks = fields.compactMap { field in
             field.fallback.map { JSONObject.Member(field.name, $0) }
         }
@@ -25,34 +25,32 @@ final class SchemaType: Sendable {
         hasInertFields = fields.contains { $0.isInert || $0.element?.hasInertFields == true }
     }
 
-    private func rules(_ name: String) -> FieldRules? { positions[name].map { fields[$0] } }
+    /// Types have few fields, so that a scan is faster than a hash.
+    private func position(of name: String) -> Int? {
+        names.firstIndex { $0.hasSameBytes(as: name) }
+    }
 
     /// Makes a value what Kubernetes would store: without the zeros that Go leaves out, with the
     /// zeros that it writes, and with defaults.
     func normalize(_ value: inout JSON) {
-        guard case .object = value else { return }
-        value.withMembers { members in
-            members.removeAll { member in
-                positions[member.name].map { fields[$0].meansAbsence(member.value) } ?? false
-            }
-            for fallback in fallbacks where !members.contains(fallback.name) {
-                members[fallback.name] = fallback.value
-            }
+        guard case .object(let given) = value else { return }
+        for member in given.members {
+            guard let index = position(of: member.name), fields[index].meansAbsence(member.value)
+            else { continue }
+            value[member.name] = nil
+        }
+        for fallback in fallbacks where value[fallback.name] == nil {
+            value[fallback.name] = fallback.value
         }
         setDefaults?(&value)
-        value.withMembers { members in
-            members.transformValues { name, member in
-                guard let index = positions[name], let element = fields[index].element else {
-                    return
-                }
-                switch fields[index].container {
-                case .single: element.normalize(&member)
-                case .list:
-                    member.withItems { items in
-                        for index in items.indices { element.normalize(&items[index]) }
-                    }
-                case .map: member.withMembers { $0.transformValues { element.normalize(&$1) } }
-                }
+        value.updateMembers { name, member in
+            guard member.isContainer, let index = position(of: name),
+                let element = fields[index].element
+            else { return }
+            switch fields[index].container {
+            case .single: element.normalize(&member)
+            case .list: member.updateItems { element.normalize(&$1) }
+            case .map: member.updateMembers { element.normalize(&$1) }
             }
         }
     }
@@ -61,11 +59,16 @@ final class SchemaType: Sendable {
     /// - Parameter old: the stored value, where fields can be matched: not inside lists.
     func validate(_ value: JSON, old: JSON?, at path: String, _ findings: inout Findings) {
         guard findings.errors.count < Findings.errorsMax else { return }
-        for field in fields where !field.isUnchecked {
-            let member: JSON? = value[field.name]
-            guard member != nil || field.isRequired || field.isImmutable else { continue }
+        for index in fields.indices where !fields[index].isUnchecked {
+            let member: JSON? = value[names[index]]
+            guard member != nil || fields[index].isRequired || fields[index].isImmutable else {
+                continue
+            }
+            // What an update leaves alone has no new errors.
+            if let old, member == old[names[index]] { continue }
+            let field: FieldRules = fields[index]
             if field.element != nil, field.name == "status" || field.name == "metadata" { continue }
-            let place: String = path.child(field.name)
+            let place: String = findings.place(path.child(field.name))
             if field.isImmutable, let old {
                 findings.immutable(place, member, was: old[field.name])
             }
@@ -85,7 +88,11 @@ final class SchemaType: Sendable {
     func inertFields(in value: JSON, at path: String) -> [String] {
         guard hasInertFields else { return [] }
         return (value.objectValue?.members ?? []).flatMap { member -> [String] in
-            guard let field = rules(member.name), field.neutral != member.value else { return [] }
+            guard let index = position(of: member.name),
+                fields[index].isInert || fields[index].element?.hasInertFields == true
+            else { return [] }
+            let field: FieldRules = fields[index]
+            guard field.neutral != member.value else { return [] }
             if field.isInert { return [path.child(member.name)] }
             guard let element = field.element, element.hasInertFields else { return [] }
             let place: String = path.child(member.name)
@@ -114,9 +121,9 @@ extension FieldRules {
                 found.tooMany(path, items.count, most: sizeMax)
             }
             for (index, item) in items.enumerated() {
-                validateOne(item, old: nil, at: "\(path)[\(index)]", &found)
+                validateOne(item, old: nil, at: found.place("\(path)[\(index)]"), &found)
             }
-            guard isUnique else { return }
+            guard isUnique, items.count > 1 else { return }
             var seen: Set<[UInt8]> = []
             for (index, item) in items.enumerated() {
                 let key: JSON = item["name"] ?? item
@@ -130,7 +137,8 @@ extension FieldRules {
             }
             for member in members {
                 // Kubernetes names the map, not the key, for a wrong label.
-                let place: String = format == .labelValue ? path : "\(path)[\(member.name)]"
+                let place: String = found.place(
+                    format == .labelValue ? path : "\(path)[\(member.name)]")
                 if let keyFormat { found.format(place, .string(member.name), keyFormat) }
                 validateOne(member.value, old: nil, at: place, &found)
             }
@@ -152,6 +160,15 @@ extension FieldRules {
     }
 }
 
+extension JSON {
+    fileprivate var isContainer: Bool {
+        switch self {
+        case .object, .array: true
+        default: false
+        }
+    }
+}
+
 extension String {
     /// The path of a field of the value at this path.
     func child(_ name: String) -> String { isEmpty ? name : "\(self).\(name)" }
@@ -159,6 +176,18 @@ extension String {
 
 extension Findings {
     static let errorsMax: Int = 100
+
+    /// Paths cost more than most checks, so a first pass only finds out whether there are errors.
+    static func collectLazily(_ check: (inout Findings) -> Void) -> [FieldError] {
+        var trial: Findings = Findings()
+        trial.namesPlaces = false
+        check(&trial)
+        return trial.errors.isEmpty ? [] : collect(check)
+    }
+
+    fileprivate func place(_ path: @autoclosure () -> String) -> String {
+        namesPlaces ? path() : ""
+    }
 
     mutating func union(_ path: String, _ value: JSON, of names: [String], isRequired: Bool) {
         let given: [String] = names.filter { value[$0] != nil }
