@@ -30,3 +30,10 @@ struct DashboardTests {
 
     @Test func `the pages work in a browser`() throws { try passes("run.sh", "pages") }
 }
+
+@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullDashboardTests {
+    @Test func `each server of a joined cluster has the history`() throws {
+        try passes("joined.sh")
+    }
+}
