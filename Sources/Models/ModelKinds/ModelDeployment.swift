@@ -148,7 +148,7 @@ extension ObjectSchema {
                 "Percentage of traffic for the canary revision.").keepingZero,
             Field(
                 7, "resources", .object(.resourceRequirements),
-                "Resource requests and limits of each replica."),
+                "Resource requests and limits of each replica, merged with the runtime's."),
             Field(
                 8, "timeoutSeconds", .int64,
                 "A request that takes longer ends with 504. No limit by default."),

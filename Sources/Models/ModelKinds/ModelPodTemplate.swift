@@ -57,7 +57,7 @@ package enum ModelPodTemplate {
     }
 
     /// An inherited request or limit gives way where it would contradict a given one.
-    private static func resources(_ base: JSON?, _ over: JSON) -> JSON {
+    package static func resources(_ base: JSON?, _ over: JSON) -> JSON {
         func amount(_ json: JSON?) -> Quantity? {
             // Validation reports what is no quantity.
             json.flatMap { try? Quantity(parsing: $0.stringValue ?? $0.encodedText) }

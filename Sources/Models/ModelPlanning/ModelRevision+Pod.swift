@@ -31,6 +31,31 @@ extension ModelRevision {
         }
     }
 
+    /// Puts the runtime's resources under `spec.resources`, which the template has so far.
+    ///
+    /// In earlier releases those replaced the runtime's. A deployment that has a revision made that
+    /// way goes on so until its `resources` change: neither an upgrade nor a new version of the model
+    /// may give its pods a limit that they never had.
+    /// - Returns: whether it merged.
+    static func mergeResources(
+        into template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution,
+        _ existing: [String: JSON]
+    ) -> Bool {
+        guard let given = deployment.json["spec"]["resources"] else { return false }
+        let unmerged: String = name(of: template, deployment, existing)
+        for (name, revision) in existing
+        where revision["metadata"]["annotations"][mergeAnnotation] == nil {
+            let server: JSON? = revision.value(at: "spec.template.spec.containers")[0]
+            if name == unmerged || server["resources"] ?? .emptyObject == given { return false }
+        }
+        let inherited: JSON? = resolution.runtime.json["spec"]["containers"][0]["resources"]
+        template["spec"]["containers"]?.withItems { containers in
+            guard !containers.isEmpty, inherited ?? .emptyObject != .emptyObject else { return }
+            containers[0]["resources"] = ModelPodTemplate.resources(inherited, given)
+        }
+        return true
+    }
+
     /// Not part of the name: replicas spread over nodes, and prefer those that have the model.
     static func completePlacement(
         _ template: inout JSON, named name: String, of deployment: ModelDeployment,

@@ -12,6 +12,8 @@ struct ModelRevision {
     static let sha256Annotation = "models.keelson.dev/sha256"
     /// The name of the Model, if there is one.
     static let modelAnnotation = "models.keelson.dev/model"
+    /// On the Deployment, if `spec.resources` was merged with the runtime's.
+    static let mergeAnnotation: String = "models.keelson.dev/resources"
     static let portName = "http"
 
     let owner: ModelDeployment
@@ -20,16 +22,15 @@ struct ModelRevision {
     /// The fields of the spec that make this revision, with the version that was resolved.
     let pinnedSpec: JSON
     private let template: JSON
+    private let mergesResources: Bool
 
-    /// - Parameter existing: the names of the revisions that have a Deployment.
-    init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: Set<String>) {
+    /// - Parameter existing: the Deployments of the revisions that have one, by name.
+    init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: [String: JSON]) {
         owner = deployment
         var template = Self.template(of: deployment, resolution)
         Self.applyTemplate(to: &template, of: deployment, resolution)
-        let names: [String] = [template, Self.withoutEmptyResources(template)].map {
-            ChildNames.name(of: deployment, ChildNames.hash($0, collisions: 0))
-        }
-        name = existing.contains(names[0]) ? names[0] : names[1]
+        mergesResources = Self.mergeResources(into: &template, of: deployment, resolution, existing)
+        name = Self.name(of: template, deployment, existing)
         for label in [Self.revisionLabel, EndpointSlicePlanner.groupLabel] {
             template["metadata"]["labels"][label] = .string(name)
         }
@@ -45,6 +46,15 @@ struct ModelRevision {
         if resolution.object != nil { spec["model"]["version"] = .string(resolution.version) }
         if spec["model"]["uri"] != nil { spec["model"]["uri"] = .string(resolution.uri) }
         pinnedSpec = spec
+    }
+
+    static func name(of template: JSON, _ deployment: ModelDeployment, _ existing: [String: JSON])
+        -> String
+    {
+        let names: [String] = [template, withoutEmptyResources(template)].map {
+            ChildNames.name(of: deployment, ChildNames.hash($0, collisions: 0))
+        }
+        return existing[names[0]] != nil ? names[0] : names[1]
     }
 
     /// Whether a runtime was stored with `resources: {}` or without depends on the release that
@@ -140,11 +150,13 @@ struct ModelRevision {
         let labels: JSON = [
             Self.deploymentLabel: .string(owner.name), Self.revisionLabel: .string(name),
         ]
+        var annotations: JSON = template.value(at: "metadata.annotations") ?? [:]
+        if mergesResources { annotations[Self.mergeAnnotation] = "Merged" }
         return [
             "apiVersion": "apps/v1", "kind": "Deployment",
             "metadata": [
                 "name": .string(name), "namespace": .string(owner.namespace), "labels": labels,
-                "annotations": template.value(at: "metadata.annotations") ?? [:],
+                "annotations": annotations,
                 "ownerReferences": [owner.controllerReference],
             ],
             "spec": [

@@ -90,7 +90,8 @@ struct ModelRollout {
         do {
             let resolution: ModelResolution = try ModelResolution(
                 deployment, version: version, in: observed)
-            return .success(ModelRevision(of: deployment, resolution, existing: Set(known.keys)))
+            return .success(
+                ModelRevision(of: deployment, resolution, existing: known.mapValues(\.json)))
         } catch {
             return .failure(error)
         }

@@ -75,6 +75,8 @@ struct FullModelServingTests {
     @Test(.enabled(if: areInstalled("mlserver"), "needs `make model-servers`"))
     func `nor by MLServer from an image, under restricted`() throws { try passes("mlserver.sh") }
 
+    @Test func `a tenant serves models on two nodes`() throws { try passes("tenant.sh") }
+
     @Test func `the LLM gateway works on the pod network too`() throws {
         try passes("run.sh", "containerd", "llm")
     }

@@ -211,13 +211,13 @@ def a_prefetched_model_is_found_in_the_cache():
     contains(k("model", "prefetch", "ahead"), "is on 1 of 1 nodes")
     until(lambda: "ahead-prefetch" not in k("get", "pods"))
     served = Served("ahead", template={"metadata": {"labels": {"team": "a"}}, "spec": {"containers": [
-        {"name": "server", "resources": {"limits": {"memory": "1Gi"}}}]}}).ready()
+        {"name": "server", "resources": {"limits": {"memory": "1Gi"}}}]}}, resources={"limits": {"cpu": "2"}}).ready()
     pod = served.pods()[0]
     label = at(pod, "spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution.0.preference.matchExpressions.0.key")
     assert label in node()["metadata"]["labels"]
     until(lambda: "already cached" in k("get", "events", "--field-selector", "involvedObject.name=" + pod["metadata"]["name"]))
     resources = at(pod, "spec.containers.0.resources")
-    same((at(pod, "metadata.labels.team"), resources["requests"]["cpu"], resources["limits"]), ("a", "10m", {"memory": "1Gi"}))
+    same((at(pod, "metadata.labels.team"), resources["requests"]["cpu"], resources["limits"]), ("a", "10m", {"cpu": "2", "memory": "1Gi"}))
 
 
 def the_real_kserve_is_left_alone():

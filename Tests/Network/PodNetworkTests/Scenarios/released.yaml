@@ -153,6 +153,7 @@ spec:
       server = socket.create_server(("0.0.0.0", 8080))
       while True:
           threading.Thread(target=respond, args=server.accept()).start()
+    resources: {limits: {memory: 256Mi}}
     readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 2, timeoutSeconds: 30}
 ---
 apiVersion: models.keelson.dev/v1alpha1
@@ -160,6 +161,7 @@ kind: ModelDeployment
 metadata: {name: m}
 spec:
   model: {name: m, version: "2", stableVersion: "1"}
+  resources: {requests: {cpu: "0.01"}}
   canaryTrafficPercent: 50
   rollout: {analysis: {maxErrorRateIncrease: 100}}
   nodeSelector: {kubernetes.io/hostname: a1}
