@@ -502,7 +502,7 @@ screenshot: tools $(if $(KEELSON),,keelson) ## Retakes the README's picture; as 
 
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
-	@$(call venv,kserve,kserve scikit-learn joblib)
+	@$(call venv,kserve,kserve '$(PYTHON_CLIENT)' scikit-learn joblib)
 	@$(call venv,mlflow,mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
 	@$(call conda,llama,'llama.cpp=*=cpu*')

@@ -76,7 +76,9 @@ def keys_limits_counts_names_and_adapters_work_on_llama_cpp():
         def ask(model="HuggingFaceTB/SmolLM2"):
             question = [{"role": "user", "content": "What is the capital of France?"}]
             try:
-                stream = client.chat.completions.create(model=model, messages=question, temperature=0, max_tokens=12, stream=True)
+                # Without the grammar the adapter's noise is no UTF-8, which the server reports as an error.
+                stream = client.chat.completions.create(model=model, messages=question, temperature=0, max_tokens=12, stream=True,
+                                                        extra_body={"grammar": "root ::= [ -~]+"})
                 return "".join(chunk.choices[0].delta.content or "" for chunk in stream)
             except (openai.AuthenticationError, openai.RateLimitError) as error:
                 return [error.status_code, error.code]
