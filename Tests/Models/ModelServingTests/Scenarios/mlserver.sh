@@ -7,5 +7,5 @@ must "$ROOT/.build/tools/mlserver/bin/python3" "$HERE/mlserver_image.py" "$T/mls
 for name in s1 a1 a2; do eventually k image import --data-dir "$T/$name" "$T/mlserver.tar"; done
 rm "$T/mlserver.tar"
 must k label namespace default pod-security.kubernetes.io/enforce=restricted
-RUNTIME=containerd run_python mlserver_nodes "${2:-30}" || fail "mlserver_nodes.py: $(k get modeldeployments -o wide)"
+RUNTIME=containerd run_python mlserver_nodes "${2:-30}" || fail "mlserver_nodes.py: $(k get modeldeployments -o "jsonpath={.items[*].status.modelStatus}")"
 passed

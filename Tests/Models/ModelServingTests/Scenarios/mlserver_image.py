@@ -20,17 +20,18 @@ from packaging.requirements import Requirement
 from sklearn import datasets, linear_model
 
 
-def files_of(name, seen):
+def files_of(name, seen, extra=""):
     distribution = importlib.metadata.distribution(name)
-    if distribution.name in seen:
+    if (distribution.name, extra) in seen:
         return
-    seen.add(distribution.name)
+    seen.add((distribution.name, extra))
     for file in distribution.files:
         if "tests" not in file.parts and os.path.isfile(file.locate()):
             yield os.path.normpath(file.locate())
     for requirement in map(Requirement, distribution.requires or []):
-        if not requirement.marker or requirement.marker.evaluate({"extra": ""}):
-            yield from files_of(requirement.name, seen)
+        if not requirement.marker or requirement.marker.evaluate({"extra": extra}):
+            for wanted in requirement.extras or [""]:
+                yield from files_of(requirement.name, seen, wanted)
 
 
 def add(archive, name, data):
@@ -41,7 +42,7 @@ def add(archive, name, data):
 
 joblib.dump(linear_model.LogisticRegression(max_iter=1000).fit(*datasets.load_iris(return_X_y=True)), sys.argv[2])
 python, packages = os.path.realpath(sys.executable), sysconfig.get_path("purelib")
-installed = [path for path in files_of("mlserver-sklearn", set()) if path.startswith(packages)]
+installed = sorted({path for path in files_of("mlserver-sklearn", set()) if path.startswith(packages)})
 system = [python, *filter(os.path.isfile, glob.glob(sysconfig.get_path("stdlib") + "/**", recursive=True))]
 linked = subprocess.run(["ldd", python, *[path for path in system + installed if path.endswith(".so")]], text=True, capture_output=True)
 system += set(re.findall(r"^\s+(?:\S+ => )?(/lib\S+) \(", linked.stdout, re.M))
