@@ -128,6 +128,21 @@ import Testing
         }
     }
 
+    @Test func `a token expires though the cache still has its page`() async throws {
+        try await TestServer.run { server in
+            try await Self.fill(server, 30)
+            _ = try await server.send("GET", "\(Self.address)?resourceVersion=0")
+            let first = try await server.send("GET", "\(Self.address)?limit=20")
+            let token = first.json["metadata"]["continue"].stringValue ?? ""
+            let secret: JSON = ["metadata": ["name": "later"]]
+            let last = try await server.send("POST", "/api/v1/namespaces/default/secrets", secret)
+            let version = Int64(last.json["metadata"]["resourceVersion"].stringValue ?? "") ?? 0
+            try await server.store.compact(Revision(version))
+            let second = try await server.send("GET", "\(Self.address)?limit=10&continue=\(token)")
+            #expect(second.status == 410)
+        }
+    }
+
     @Test(arguments: [false, true])
     func `pages from the cache keep their revision`(isChanged: Bool) async throws {
         try await TestServer.run { server in

@@ -43,7 +43,14 @@ extension ObjectReader {
             else { return nil }
             return cache.entries(in: filter.namespace, after: token.after)
         }
-        return entries.map { ListPage($0, filter, limit: options.limit, at: token.revision) }
+        guard let entries else { return nil }
+        // A token expires with its revision, as in Kubernetes. The store then gives the error.
+        let probe: RangeRequest = RangeRequest(
+            KeyRange(key: keys.prefix(namespace: nil)), revision: token.revision)
+        guard (try? await call.store.client.range(probe, isSerializable: true)) != nil else {
+            return nil
+        }
+        return ListPage(entries, filter, limit: options.limit, at: token.revision)
     }
 
     func cachedPage(
