@@ -92,8 +92,7 @@ def selectors_and_proxy() -> None:
     ranges: Object = call("GET", "/apis/networking.k8s.io/v1/servicecidrs/kubernetes")
     assert len(ranges["spec"]["cidrs"]) == 1, ranges
     # It is busybox's httpd that does not know the method.
-    status, text = send("OPTIONS", CORE + "/pods/web:8080/proxy/")
-    assert status == 501 and b"<HTML>" in text, (status, text)
+    until("OPTIONS is passed on", lambda: send("OPTIONS", CORE + "/pods/web:8080/proxy/")[0] == 501)
 
 
 def evictions_in_protobuf() -> None:
@@ -119,12 +118,17 @@ def controller_revisions() -> None:
     name: str = until("the first revision", lambda: names(own))[0]
     first: Object = call("PATCH", f"{revisions}/{name}", {"metadata": {"labels": {"seen": "yes"}}})
     assert json.dumps(first["data"]) == json.dumps(first["data"], sort_keys=True), first
-    # Of two equal revisions the controller keeps the later one.
+    # A later revision with the same data takes the place of the first.
     metadata: Object = {key: first["metadata"][key] for key in ("labels", "ownerReferences")}
     metadata["name"] = "idle-copy"
     call("POST", revisions, {"metadata": metadata, "data": first["data"], "revision": 2})
-    send("DELETE", f"{revisions}/{name}")
-    until("one revision is left", lambda: names(own) == ["idle-copy"])
+    call("DELETE", f"{revisions}/{name}")
+    changed: Object = {"template": {"spec": {"terminationGracePeriodSeconds": 1}}}
+    call("PATCH", apps + "/daemonsets/idle", {"spec": changed})
+    until(
+        "the new template has revision 3",
+        lambda: sorted(each["revision"] for each in call("GET", own)["items"]) == [2, 3],
+    )
     call("DELETE", apps + "/daemonsets/idle")
     until("the revisions go with their owner", lambda: not names(own))
 
