@@ -175,6 +175,25 @@ import Testing
     }
 
     @Test
+    func `a create sees what has become of its namespace since the last one`() async throws {
+        try await TestServer.run { server in
+            let (room, inside) = ("/api/v1/namespaces/room", "/api/v1/namespaces/room/configmaps")
+            _ = try await server.send(
+                "POST", "/api/v1/namespaces",
+                ["apiVersion": "v1", "kind": "Namespace", "metadata": ["name": "room"]])
+            var held = ObjectTests.configMap("held")
+            held["metadata"]["finalizers"] = ["example.com/a"]
+            #expect(try await server.send("POST", inside, held).status == 201)
+            _ = try await server.send(
+                "PATCH", room, ["metadata": ["labels": ["a": "b"]]],
+                type: "application/merge-patch+json")
+            #expect(try await server.send("POST", inside, ObjectTests.configMap("b")).status == 201)
+            _ = try await server.send("DELETE", room)
+            #expect(try await server.send("POST", inside, held).status == 403)
+        }
+    }
+
+    @Test
     func `a namespace takes its objects with it and lets nothing in meanwhile`() async throws {
         try await TestServer.run { server in
             _ = try await server.send(
@@ -194,6 +213,8 @@ import Testing
             let late = try await server.send("POST", inside, ObjectTests.configMap("late"))
             #expect(late.status == 403)
             #expect(late.json["details"]["causes"][0]["reason"] == "NamespaceTerminating")
+            let again = try await server.send("POST", inside, held)
+            #expect(again.json["details"]["causes"][0]["reason"] == "NamespaceTerminating")
             let unheld = try await server.send(
                 "PATCH", "\(inside)/held", ["metadata": ["finalizers": .null]],
                 type: "application/merge-patch+json")
