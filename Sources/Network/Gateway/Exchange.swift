@@ -174,7 +174,8 @@ package final class Exchange {
                 self.report(.overdue, at: .now())
             }
         }
-        stream.onInterim = { [weak self] in self?.client?.send(interim: $0) }
+        // A weak reference would send every later retain of the exchange through a side table.
+        stream.onInterim = { self.client?.send(interim: $0) }
         // Many small servers cannot read a chunked body.
         if requestTrailers?.isEmpty == true, request.hasBody, !request.isGRPC,
             !request.hasLength
@@ -207,6 +208,7 @@ package final class Exchange {
 
     private func releaseReplica() {
         upstream?.onEvent = nil
+        upstream?.onInterim = nil
         upstream = nil
         permit?.release()
         permit = nil

@@ -262,6 +262,8 @@ final class GatewayServer: @unchecked Sendable {
                 return client.respond(status: 200, type: "text/plain", "")
             }
             request.fields.removeAll { $0.name == "x-real-ip" }
+            // Room for what the gateway adds, in one allocation.
+            request.fields.reserveCapacity(request.fields.count + 6)
             var (target, ingressPort): (GatewayListener.Target, Int?) = (entry, nil)
             if case .ingress(let usesTLS) = entry {
                 let host: String = request["host"] ?? ""

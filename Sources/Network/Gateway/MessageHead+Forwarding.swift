@@ -13,11 +13,13 @@ extension MessageHead {
         let isValid: Bool? = unsafe fields.first { $0.name == "host" }?.value
             .withUnsafeReadableBytes { unsafe Self.isAuthority($0) }
         guard isValid != false else { throw Refusal(message: "invalid Host header") }
-        let bytes: [UInt8] = Array(target.utf8)
-        guard bytes.allSatisfy({ $0 > 0x20 && $0 != 0x7F && $0 != UInt8(ascii: "#") }) else {
+        guard target.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F && $0 != UInt8(ascii: "#") }) else {
             throw Refusal(message: "invalid request target")
         }
-        if bytes.first == UInt8(ascii: "/") || (target == "*" && method == "OPTIONS") { return }
+        if target.utf8.first == UInt8(ascii: "/") || (target == "*" && method == "OPTIONS") {
+            return
+        }
+        let bytes: [UInt8] = Array(target.utf8)
         let scheme: String? = ["http://", "https://"].first { scheme in
             bytes.starts(with: scheme.utf8) { $0 | 0x20 == $1 }
         }
@@ -62,7 +64,6 @@ extension MessageHead {
         if lines?.mayDescribeClient == true { (fields, lines) = (allFields, nil) }
         fields.removeAll { $0.describesClient }
         let address: ByteBuffer = ByteBuffer(string: client)
-        fields.reserveCapacity(fields.count + 6)
         fields.append(HeaderField(name: "x-forwarded-for", value: address))
         fields.append(HeaderField(name: "x-real-ip", value: address))
         fields.append(HeaderField("x-forwarded-host", host))
