@@ -6,7 +6,8 @@
 ///
 /// Seats far outnumber cores, so they alone would let one flow put dozens of requests ahead of
 /// another's on the processor. While other flows are active, a flow therefore runs only
-/// `Limits.flowSeats` at once, not counting its requests that have evidently blocked.
+/// `Limits.flowSeats` at once, not counting its requests that have evidently blocked. A flow whose
+/// queue overflows gets less: one request at a time, and a rest after each.
 package struct Dispatcher: Sendable {
     package struct Limits: Sendable {
         package var flowSeats: Int
@@ -14,6 +15,8 @@ package struct Dispatcher: Sendable {
         package var blockedNanoseconds: Int64 = 100_000_000
         /// A flow counts as active for so long after its last request.
         package var activeNanoseconds: Int64 = 2_000_000_000
+        /// How many times its duration a flooding flow rests after a request; 0 treats it as others.
+        package var restFactor: Int64 = 0
         package var waitNanosecondsMax: Int64 = 15_000_000_000
 
         package init(flowSeats: Int) { self.flowSeats = flowSeats }
@@ -64,6 +67,9 @@ package struct Dispatcher: Sendable {
         var running: Int = 0
         var unblockedSeats: Int = 0
         var queue: [Request] = []
+        /// It counts as a flood until then, since its queue has overflowed.
+        var floodsUntil: Int64 = .min
+        var restsUntil: Int64 = .min
     }
 
     /// What a seat is charged in advance; the rest follows when the request ends.
@@ -88,6 +94,11 @@ package struct Dispatcher: Sendable {
 
     /// Whether `tick` has anything to do.
     package var hasQueued: Bool { !backlogged.isEmpty }
+
+    /// Whether a flow may be resting, so that `tick` is due within a few milliseconds.
+    package func hasFlood(now: Int64) -> Bool {
+        backlogged.contains { now < flows[$0]?.floodsUntil ?? .min }
+    }
 
     /// Requests that run or wait stay in their flows; those of a level that is gone run at once.
     package mutating func configure(_ configuration: FlowConfiguration, now: Int64) -> [Action] {
@@ -122,6 +133,9 @@ package struct Dispatcher: Sendable {
             let isFull: Bool =
                 waiting >= level.flowQueueMax
                 || (waiting > 0 && loads[flow.level, default: Load()].queued >= level.queueMax)
+            if waiting >= level.flowQueueMax, limits.restFactor > 0 {
+                flows[flow]?.floodsUntil = now + limits.activeNanoseconds
+            }
             if isFull { return .rejected(.queueFull) }
         }
         let fresh: FlowState = FlowState(service: loads[flow.level]?.virtualTime ?? 0)
@@ -136,8 +150,10 @@ package struct Dispatcher: Sendable {
         guard let request = running.removeValue(forKey: ticket) else { return [] }
         loads[request.flow.level]?.seats -= request.seats
         let excess: Int64 = max(0, now - request.since - Self.advanceNanoseconds)
+        let rest: Int64 = request.isBlocked ? 0 : (now - request.since) * limits.restFactor
         update(request.flow) { state in
             state.running -= 1
+            state.restsUntil = now + rest
             if !request.isBlocked { state.unblockedSeats -= request.seats }
             state.service += excess * Int64(request.seats)
         }
@@ -200,7 +216,11 @@ package struct Dispatcher: Sendable {
 
     private func isWithinShare(_ request: Request, _ now: Int64) -> Bool {
         let held: Int = flows[request.flow]?.unblockedSeats ?? 0
-        guard held > 0, held + request.seats > limits.flowSeats else { return true }
+        if now < flows[request.flow]?.floodsUntil ?? .min {
+            if held == 0, now >= flows[request.flow]?.restsUntil ?? .min { return true }
+        } else if held == 0 || held + request.seats <= limits.flowSeats {
+            return true
+        }
         let other: Int64? = latest?.flow == request.flow ? otherActivity : latest?.time
         return other.map { now - $0 >= limits.activeNanoseconds } ?? true
     }

@@ -63,6 +63,26 @@ import Testing
         #expect(dispatcher.tick(now: 2_000 * Self.millisecond).count == 5)
     }
 
+    @Test func `a flow whose queue overflows runs one request at a time, and rests`() throws {
+        var limits = Dispatcher.Limits(flowSeats: 2)
+        limits.restFactor = 4
+        var dispatcher = Dispatcher(
+            FlowConfiguration(
+                schemas: DefaultFlows.schemas, levels: DefaultFlows.levels, serverSeats: 245),
+            limits: limits)
+        _ = dispatcher.arrive(flow("jane"), seats: 1, now: 0)
+        let flood = (0..<400).map { _ in dispatcher.arrive(flow("flood"), seats: 1, now: 0) }
+        #expect(dispatcher.hasFlood(now: 0))
+        for admission in flood.prefix(2) {
+            #expect(
+                dispatcher.finish(try #require(admission.ticket), now: Self.millisecond).isEmpty)
+        }
+        #expect(dispatcher.arrive(flow("jane"), seats: 1, now: Self.millisecond).isRunning)
+        #expect(dispatcher.tick(now: 4 * Self.millisecond).isEmpty)
+        #expect(dispatcher.tick(now: 5 * Self.millisecond) == [.run(try #require(flood[2].ticket))])
+        #expect(!dispatcher.hasFlood(now: 2_000 * Self.millisecond))
+    }
+
     @Test func `a request that waits too long is rejected`() throws {
         var dispatcher = dispatcher()
         let last = (0..<151).map { _ in dispatcher.arrive(flow("flood"), seats: 1, now: 0) }.last

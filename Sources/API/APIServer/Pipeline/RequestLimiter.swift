@@ -39,8 +39,9 @@ final class RequestLimiter: Sendable {
     }
 
     private static let tickInterval: TimeAmount = .milliseconds(50)
-    /// A rejection is held back for so long. Clients that ignore Retry-After would otherwise take
-    /// the event loop with requests that are only rejected.
+    private static let floodTickInterval: TimeAmount = .milliseconds(3)
+    /// A rejection is held back for one to two times as long. Clients that ignore Retry-After would
+    /// otherwise take the event loop with requests that are only rejected, and come in waves.
     private static let rejectionDelay: Duration = .milliseconds(500)
     /// They last as long as their clients like, and have a bound of their own.
     private static let connections: Set<String> = ["log", "exec", "attach", "portforward", "proxy"]
@@ -52,9 +53,11 @@ final class RequestLimiter: Sendable {
 
     init(objects: AdmissionState, loop: any EventLoop, surroundings: Surroundings) {
         (self.objects, self.loop, self.surroundings) = (objects, loop, surroundings)
+        var limits: Dispatcher.Limits = Dispatcher.Limits(flowSeats: max(2, System.coreCount))
+        limits.restFactor = 4
         let dispatcher: Dispatcher = Dispatcher(
             FlowConfiguration(schemas: [], levels: [], serverSeats: Self.serverSeats),
-            limits: Dispatcher.Limits(flowSeats: max(2, System.coreCount)))
+            limits: limits)
         state = Mutex(State(dispatcher: dispatcher))
     }
 
@@ -149,7 +152,8 @@ final class RequestLimiter: Sendable {
             + "reason=\"\(reason.rawValue)\""
         state.withLock { $0.rejections[labels, default: 0] += 1 }
         // Cancelled while asleep: the server stops, and the response is the same.
-        try? await surroundings.clock.sleep(for: Self.rejectionDelay)
+        let jitter: Duration = Self.rejectionDelay / 1_000 * (surroundings.random() % 1_000)
+        try? await surroundings.clock.sleep(for: Self.rejectionDelay + jitter)
         throw .busy
     }
 
@@ -164,7 +168,7 @@ final class RequestLimiter: Sendable {
                     }
                     return exchange(&state.isTicking, with: true)
                 }
-                if !wasTicking { scheduleTick() }
+                if !wasTicking { scheduleTick(in: Self.tickInterval) }
             }
         } onCancel: {
             // Not here: a waiter must not be resumed under the lock of a task being cancelled.
@@ -172,15 +176,17 @@ final class RequestLimiter: Sendable {
         }
     }
 
-    private func scheduleTick() {
-        loop.scheduleTask(in: Self.tickInterval) {
+    private func scheduleTick(in interval: TimeAmount) {
+        loop.scheduleTask(in: interval) {
             let now: Int64 = self.surroundings.monotonic()
-            let goesOn: Bool = self.state.withLock { state in
+            let next: TimeAmount? = self.state.withLock { state in
                 state.perform(state.dispatcher.tick(now: now))
                 state.isTicking = state.dispatcher.hasQueued
-                return state.isTicking
+                guard state.isTicking else { return nil }
+                return state.dispatcher.hasFlood(now: now)
+                    ? Self.floodTickInterval : Self.tickInterval
             }
-            if goesOn { self.scheduleTick() }
+            if let next { self.scheduleTick(in: next) }
         }
     }
 
