@@ -48,7 +48,9 @@ def converse(document, user):
 
 
 def llama(replicas):
-    model = Served("chat", "file://" + smollm(), format="gguf", replicas=replicas, openAI={},
+    # The threads of the BLAS library, which --threads does not limit, would spin against the other replicas'.
+    env = [{"name": name + "_NUM_THREADS", "value": "1"} for name in ("OMP", "OPENBLAS", "MKL")]
+    model = Served("chat", "file://" + smollm(), format="gguf", replicas=replicas, openAI={}, env=env,
                    args=["--ctx-size", "2048", "--threads", "1", "--parallel", "1"]).settled()
     until(lambda: len(json.loads(send(model.address, "GET", "/-/replicas")[1])) == replicas)
     return model
