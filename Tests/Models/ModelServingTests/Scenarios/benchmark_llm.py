@@ -18,7 +18,7 @@ from shipped import install, smollm
 
 QUICK = "quick" in sys.argv
 REPLICAS, CLIENTS, TURNS = 4, 2, 3
-DOCUMENTS, WORDS, ROUNDS = (2, 400, 1) if QUICK else (8, 800, 3)
+DOCUMENTS, WORDS, ROUNDS = (2, 400, 1) if QUICK else (8, 500, 3)
 VOCABULARY = "the river city winter market letter garden engine music paper stone doctor window summer bridge story".split()
 
 
@@ -30,7 +30,7 @@ def stream(model, messages, key=None, tokens=8):
         start = time.monotonic()
         connection.request("POST", "/v1/chat/completions", body, {"Authorization": f"Bearer {key}"} if key else {})
         response = connection.getresponse()
-        same(response.status, 200)
+        assert response.status == 200, (response.status, response.read())
         events = [(json.loads(line[5:]), time.monotonic()) for line in response if line.startswith(b"data: {")]
     pieces = [(event["choices"][0]["delta"].get("content"), at) for event, at in events if event["choices"]]
     pieces = [piece for piece in pieces if piece[0]]
@@ -50,8 +50,10 @@ def converse(document, user):
 def llama(replicas):
     # The threads of the BLAS library, which --threads does not limit, would spin against the other replicas'.
     env = [{"name": name + "_NUM_THREADS", "value": "1"} for name in ("OMP", "OPENBLAS", "MKL")]
+    # In a build for any x86-64, flash attention on half floats takes as long for 57 tokens as for 850.
+    attention = ["--flash-attn", "off", "--cache-type-k", "f32", "--cache-type-v", "f32"]
     model = Served("chat", "file://" + smollm(), format="gguf", replicas=replicas, openAI={}, env=env,
-                   args=["--ctx-size", "2048", "--threads", "1", "--parallel", "1"]).settled()
+                   args=["--ctx-size", "2048", "--threads", "1", "--parallel", "1", *attention]).settled()
     until(lambda: len(json.loads(send(model.address, "GET", "/-/replicas")[1])) == replicas)
     return model
 
