@@ -168,6 +168,11 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         case (.head(let head), .client):
             onInterim = nil
             if head.status == 101 { becomeTunnel() }
+            // llama.cpp hangs up after an event stream without saying so, and a POST that meets
+            // the closing connection cannot be retried.
+            if !head.hasLength, head["content-type"]?.hasPrefix("text/event-stream") == true {
+                closesAfterMessage = true
+            }
             onEvent?(event)
         case (.end, .client(let release)):
             let observer: ((StreamEvent) -> Void)? = onEvent
