@@ -13,7 +13,7 @@ import time
 
 from chatting import chat, new_key, send
 from measuring import CORES, cpu_seconds, gateway_pid, nginx_runtime, row, wrk
-from serving import ROOT, Served, apply, get, k, same, until
+from serving import ROOT, Served, apply, get, k, until
 from shipped import install, smollm
 
 QUICK = "quick" in sys.argv

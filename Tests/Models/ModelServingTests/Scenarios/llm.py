@@ -108,6 +108,13 @@ def browsers_may_ask_from_the_allowed_origins():
         same(error(chat(address, "web", key, {"Origin": "https://other.test"})), (403, "origin_not_allowed"))
 
 
+def a_server_that_hangs_up_after_a_stream_costs_no_request():
+    llm("abrupt")
+    until(lambda: chat(ENDPOINT, "abrupt")[0] == 200)
+    for _ in range(3):
+        same(chat(ENDPOINT, "abrupt", stream=True, hang_up=True)[0], 200)
+
+
 def a_conversation_stays_on_its_replica_unless_that_is_overloaded():
     model = llm("sticky", replicas=3)
     until(lambda: len(json.loads(send(model.address, "GET", "/-/replicas")[1])) == 3)
@@ -167,4 +174,5 @@ run([
     keys_admit_their_models_on_every_way_in_until_they_are_deleted, limits_refuse_with_429_and_tokens_are_counted_for_streams_too,
     names_are_free_text_and_bodies_may_be_forms_or_packed, browsers_may_ask_from_the_allowed_origins,
     a_conversation_stays_on_its_replica_unless_that_is_overloaded, replicas_follow_the_queue_of_the_engine,
+    a_server_that_hangs_up_after_a_stream_costs_no_request,
 ], *(LONG if os.environ["RUNTIME"] == "containerd" else []))

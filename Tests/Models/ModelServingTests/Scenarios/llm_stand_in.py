@@ -52,6 +52,9 @@ class Handler(BaseHTTPRequestHandler):
             self.event({"choices": [], "usage": usage})
         self.event("[DONE]")
         self.wfile.write(b"0\r\n\r\n")
+        if request.get("hang_up"):
+            time.sleep(0.5)
+            self.close_connection = True
 
     def log_message(self, *_):
         pass
