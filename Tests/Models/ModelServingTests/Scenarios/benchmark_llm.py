@@ -18,7 +18,7 @@ from shipped import install, smollm
 
 QUICK = "quick" in sys.argv
 REPLICAS, CLIENTS, TURNS = 4, 2, 3
-DOCUMENTS, WORDS, ROUNDS = (2, 400, 1) if QUICK else (8, 500, 3)
+DOCUMENTS, WORDS, ROUNDS = (2, 400, 1) if QUICK else (8, 800, 3)
 VOCABULARY = "the river city winter market letter garden engine music paper stone doctor window summer bridge story".split()
 
 
@@ -52,7 +52,8 @@ def llama(replicas):
     env = [{"name": name + "_NUM_THREADS", "value": "1"} for name in ("OMP", "OPENBLAS", "MKL")]
     # In a build for any x86-64, flash attention on half floats takes as long for 57 tokens as for 850.
     attention = ["--flash-attn", "off", "--cache-type-k", "f32", "--cache-type-v", "f32"]
-    model = Served("chat", "file://" + smollm(), format="gguf", replicas=replicas, openAI={}, env=env,
+    # BLAS would convert weights of half floats anew for every batch, however few tokens it has.
+    model = Served("chat", "file://" + smollm(float_bytes=4), format="gguf", replicas=replicas, openAI={}, env=env,
                    args=["--ctx-size", "2048", "--threads", "1", "--parallel", "1", *attention]).settled()
     until(lambda: len(json.loads(send(model.address, "GET", "/-/replicas")[1])) == replicas)
     return model

@@ -30,10 +30,10 @@ def python(tool, program):
 
 
 @functools.cache
-def smollm():
+def smollm(float_bytes=2):
     """The path of SmolLM2-135M as GGUF."""
     # The repository has no GGUF file: a pod converts it.
-    command = [TOOLS + "/model-clients/bin/python3", HERE + "/smollm_gguf.py", "$(MODEL_PATH)", SCRATCH + "/smollm.gguf"]
+    command = [TOOLS + "/model-clients/bin/python3", HERE + "/smollm_gguf.py", "$(MODEL_PATH)", SCRATCH + "/smollm.gguf", str(float_bytes)]
     source = {"uri": "hf://HuggingFaceTB/SmolLM2-135M-Instruct", "include": "config.json,tokenizer*.json,model.safetensors"}
     apply(thing("Pod", "convert", {
         "restartPolicy": "Never", "containers": [{"name": "main", "image": "host", "command": command}],

@@ -1,4 +1,4 @@
-"""python3 smollm_gguf.py DIRECTORY FILE: writes a SmolLM2 checkpoint (bfloat16) as GGUF."""
+"""python3 smollm_gguf.py DIRECTORY FILE BYTES: writes a SmolLM2 checkpoint (bfloat16) as GGUF, with floats of that size."""
 
 import json
 import pathlib
@@ -38,7 +38,7 @@ for name, tensor in safetensors.deserialize((directory / "model.safetensors").re
     if name.endswith(("q_proj.weight", "k_proj.weight")):
         # llama.cpp rotates neighbouring rows of a head, the checkpoint its two halves.
         values = values[numpy.arange(len(values)).reshape(-1, 2, head_size // 2).transpose(0, 2, 1).ravel()]
-    writer.add_tensor(names.get_name(name, [".weight"]), values.astype("<f2" if values.ndim > 1 else "<f4"))
+    writer.add_tensor(names.get_name(name, [".weight"]), values.astype("<f" + sys.argv[3] if values.ndim > 1 else "<f4"))
 writer.write_header_to_file()
 writer.write_kv_data_to_file()
 writer.write_tensors_to_file()
