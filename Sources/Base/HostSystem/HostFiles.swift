@@ -112,7 +112,10 @@ package enum HostFiles {
                 throw HostFailure("mkdir", path, ENOENT)
             }
             try makeFolder(parent, mode: mode)
-            try HostCalls.check("mkdir", path) { unsafe mkdir(path, mode) }
+            // Another thread may be making it too.
+            guard unsafe mkdir(path, mode) != 0 else { return }
+            let cause = errno
+            guard cause == EEXIST, isFolder(path) else { throw HostFailure("mkdir", path, cause) }
         default: throw HostFailure("mkdir", path, errno)
         }
     }

@@ -96,8 +96,6 @@ package actor ModelDraft {
         let validator: String = note.hasPrefix(Self.boot) ? String(note.dropFirst(Self.boot.count)) : ""
         try disk { () throws(HostFailure) in
             try finishPart()
-            // Siblings do this at the same time, which only a directory whose parent exists allows.
-            try HostFiles.makeFolder(BytePath(path).directory)
             try HostFiles.makeFolder(path)
             if validator.isEmpty { try HostFiles.remove(place) }
             var next: Part = Part(
