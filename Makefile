@@ -419,6 +419,10 @@ benchmark-etcd: tools ## Measures keelson against a real etcd (ONLY=name ETCD=/p
 	$(BUILD) $(RELEASE) --product benchmark
 	.build/release/benchmark etcd $(FLAGS) $(if $(ONLY),--only '$(ONLY)')
 
+benchmark-stock-client: $(if $(KEELSON),,keelson) ## The same under etcd's tools/benchmark (ETCD=/path GENERATOR=/path FLAGS=)
+	/usr/bin/python3 Sources/Tools/benchmark/Etcd/stock_client.py --keelson '$(PROGRAM)' \
+	    --etcd '$(or $(ETCD),etcd)' --generator '$(or $(GENERATOR),benchmark)' $(FLAGS)
+
 CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndToEndTests/Python/conformance
 
 conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000)
@@ -435,11 +439,6 @@ benchmark-api: tools ## Measures the API server beside kube-apiserver (PODS=coun
 	$(CONFORMANCE)/benchmark_writes.py .build/release/keelson
 	$(CONFORMANCE)/benchmark.py .build/release/keelson --objects $(PODS)
 
-benchmark-api-latency: ## Measures the API server's latencies beside its store's (ONLY=name)
-	$(BUILD) $(RELEASE) --product keelson
-	$(BUILD) $(RELEASE) --product benchmark
-	.build/release/benchmark api $(if $(ONLY),--only '$(ONLY)')
-
 OBJECTS ?= 1000 10000
 benchmark-operator: ## Measures the example operator beside one written with kopf (OBJECTS=counts)
 	@[ -d $(TOOLS)/kopf ] || $(PIP) --target $(TOOLS)/kopf 'kopf~=1.38'
@@ -454,6 +453,10 @@ benchmark-fairness: $(if $(KEELSON),,keelson) ## Measures one user's latency whi
 
 benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates nodes with 30 pods each, beside stock Kubernetes (NODES=counts)
 	/usr/bin/python3 Sources/Tools/benchmark/Scale/scale.py --keelson '$(PROGRAM)' --tools $(TOOLS) $(NODES)
+
+SERVICES ?= 100 10000
+benchmark-services: test-deps $(if $(KEELSON),,keelson) ## Measures one change of endpoints among many Services; as root (SERVICES=counts)
+	bash Sources/Tools/benchmark/Scale/services.sh '$(PROGRAM)' $(SERVICES)
 
 VOLUME_MB ?= 2000
 benchmark-backup: tools seaweedfs ## Measures snapshots beside etcd's, their cost to writers, and volumes beside restic; as root (VOLUME_MB=)

@@ -621,7 +621,7 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Scale"]),
+        exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Etcd/stock_client.py", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),

@@ -7,7 +7,7 @@ struct Benchmark: ParsableCommand {
         commandName: "benchmark",
         abstract: "Measures the parts of Keelson; prints size, rate and percentiles.",
         subcommands: [
-            Core.self, EtcdComparison.self, APIBenchmark.self, BackupBenchmark.self,
+            Core.self, EtcdComparison.self, BackupBenchmark.self,
             ContinuousBackupBenchmark.self, ReconcileBenchmark.self,
         ])
 }

@@ -15,7 +15,7 @@ struct NameMeasurement: APIMeasurement {
         defer { api.close() }
         let names = try NameClient(host: (127, 64, 0, 10))
         try api.call(
-            APIServerProcess.call("POST", APIObjects.namespace + "services"), Self.service)
+            APIServerProcess.call("POST", APIServerProcess.namespace + "services"), Self.service)
         try api.call(APIServerProcess.call("POST", Self.slices), Self.slice(Self.address(0)))
         _ = try wait(names, for: Self.address(0))
         var (writes, answers): ([Int64], [Int64]) = ([], [])

@@ -10,7 +10,7 @@ final class PodWatch: LoadPattern {
     /// Its streams: one watches, one calls.
     private static let (watching, calling) = (0, 1)
     private static let callSeconds: Int64 = 30
-    static let pods = APIObjects.namespace + "pods"
+    static let pods = APIServerProcess.namespace + "pods"
 
     private let server: APIServerProcess
     private let driver: LoadDriver

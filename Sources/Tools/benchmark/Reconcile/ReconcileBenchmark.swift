@@ -76,3 +76,9 @@ struct ReconcileBenchmark: ParsableCommand {
         }
     }
 }
+
+/// One measurement of a running server.
+protocol APIMeasurement {
+    var name: String { get }
+    func run(_ server: APIServerProcess, _ report: inout Report) throws
+}

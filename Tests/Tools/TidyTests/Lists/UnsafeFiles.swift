@@ -182,7 +182,6 @@ let unsafeFiles: [String] = [
     "Sources/Tools/benchmark/Etcd/SingleCall.swift",
     "Sources/Tools/benchmark/Etcd/WatchFanOut.swift",
     "Sources/Tools/benchmark/Etcd/WatchMessage.swift",
-    "Sources/Tools/benchmark/Machine.swift",
     "Sources/Tools/benchmark/MemberBenchmark.swift",
     "Sources/Tools/benchmark/Reconcile/NameClient.swift",
     "Sources/Tools/benchmark/Reconcile/PodWatch.swift",

@@ -45,27 +45,6 @@ final class SingleClient: LoadPattern {
         return answer
     }
 
-    /// Makes an HTTP call that is expected to find nothing.
-    /// - Throws: if the answer is any but 404.
-    func callForNothing(_ call: HTTPCall) throws {
-        let answer = try exchange([], keepsBody: true) { driver.submit(0, call) }
-        guard answer.status == 404 else {
-            throw LoadFailure.connection("\(call.path): status \(answer.status) instead of 404")
-        }
-    }
-
-    /// Makes a gRPC call with the message.
-    /// - Throws: if there is no answer, or an error.
-    func call(_ method: LoadMethod, _ message: Bytes) throws -> Answer {
-        let answer = try exchange(RequestTemplate.frame(message), keepsBody: false) {
-            driver.submit(0, method)
-        }
-        guard answer.status == 0 else {
-            throw LoadFailure.connection("\(method.path): \(driver.firstMessage ?? "an error")")
-        }
-        return answer
-    }
-
     private func exchange(
         _ content: Bytes, keepsBody: Bool, _ submit: () -> Void
     ) throws -> Answer {

@@ -5,14 +5,12 @@ import Storage
 
 /// A `keelson server` with store and API, on an empty data folder of its own.
 final class APIServerProcess {
-    /// The ports of the API and of the store beneath it.
+    static let namespace = "/api/v1/namespaces/default/"
+
     let apiPort: Int
-    let storePort: Int
     private let process: ServerProcess
     private let logPath: String
     private let authorityFile: String
-    /// From the start of the process to the first `ok` of /readyz.
-    private(set) var readyNanoseconds: Int64 = 0
 
     private static let token = "benchmark"
     private static let patienceSeconds: Int64 = 30
@@ -28,9 +26,7 @@ final class APIServerProcess {
         try tokenFile.write(
             Bytes("\(Self.token),admin,admin,\"system:masters\"\n".utf8), at: 0)
         tokenFile.close()
-        let ports = try Loopback.freePorts(2)
-        (apiPort, storePort) = (ports[0], ports[1])
-        let store = "http://127.0.0.1:\(storePort)"
+        apiPort = try Loopback.freePorts(1)[0]
         logPath = folder + "/log"
         authorityFile = folder + "/data/pki/ca.crt"
         let began = nanoseconds()
@@ -39,7 +35,6 @@ final class APIServerProcess {
             [
                 "server", "--data-dir", folder + "/data",
                 "--api-listen", "127.0.0.1:\(apiPort)", "--token-auth-file", folder + "/tokens",
-                "--listen-client-urls", store, "--advertise-client-urls", store,
                 "--quota-backend-bytes", String(8 << 30), "--log-level", "error",
             ] + flags, logPath: logPath)
         do {
@@ -56,7 +51,6 @@ final class APIServerProcess {
             process.endNow()
             throw error
         }
-        readyNanoseconds = nanoseconds() - began
     }
 
     /// What it uses at the moment.
@@ -78,11 +72,6 @@ final class APIServerProcess {
     /// A client of the API.
     func client() throws -> SingleClient {
         try SingleClient(port: apiPort, security: security())
-    }
-
-    /// A client of the store's etcd API, in plain text.
-    func storeClient() throws -> SingleClient {
-        try SingleClient(port: storePort)
     }
 
     /// A call as the administrator.
