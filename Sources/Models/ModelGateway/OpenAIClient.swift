@@ -11,6 +11,7 @@ struct OpenAIClient {
     private static let bodyBytesMax: Int = 64 << 20
     /// Unpacking holds up all other requests.
     private static let unpackedBytesMax: Int = 16 << 20
+    private static let bearer: [UInt8] = Array("bearer ".utf8)
 
     let stream: any MessageStream
     var request: MessageHead
@@ -22,10 +23,11 @@ struct OpenAIClient {
     }
 
     var credential: APIKeys.Credential? {
-        guard let value = request["authorization"],
-            value.utf8.lazy.map({ $0 | 0x20 }).starts(with: "bearer ".utf8)
-        else { return request["x-api-key"].map { APIKeys.Credential($0) } }
-        return APIKeys.Credential(Substring(value.utf8.dropFirst(7).drop { $0 == 0x20 }))
+        let value: [UInt8] = Array((request["authorization"] ?? "").utf8)
+        guard value.count >= 7, zip(value, Self.bearer).allSatisfy({ $0 | 0x20 == $1 }) else {
+            return request["x-api-key"].map { APIKeys.Credential($0) }
+        }
+        return APIKeys.Credential(bytes: Array(value[7...].drop { $0 == 0x20 }))
     }
 
     // MARK: CORS

@@ -40,9 +40,9 @@ package struct APIKeys: Equatable, Sendable {
     package struct Credential: Sendable {
         fileprivate let words: SIMD4<UInt64>
 
-        package init(_ text: some StringProtocol) {
-            words = APIKeys.words(of: Digest.sha256(Array(text.utf8)))
-        }
+        package init(_ text: String) { self.init(bytes: Array(text.utf8)) }
+
+        package init(bytes: [UInt8]) { words = APIKeys.words(of: Digest.sha256(bytes)) }
     }
 
     private let keys: [APIKey]

@@ -135,23 +135,3 @@ package struct OpenAIBody: Sendable {
         return nil
     }
 }
-
-extension ArraySlice<UInt8> {
-    /// `firstRange(of:)` is not specialised, and a hundred times slower.
-    func search(_ pattern: [UInt8]) -> Range<Int>? {
-        guard let first = pattern.first else { return nil }
-        var index: Int = startIndex
-        let last: Int = endIndex - pattern.count
-        while index <= last {
-            if self[index] == first {
-                var offset: Int = 1
-                while offset < pattern.count, self[index + offset] == pattern[offset] {
-                    offset += 1
-                }
-                if offset == pattern.count { return index..<index + offset }
-            }
-            index += 1
-        }
-        return nil
-    }
-}
