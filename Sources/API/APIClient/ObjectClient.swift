@@ -53,13 +53,16 @@ public struct ObjectClient: Sendable {
             self.subresource = subresource
         }
 
+        private static let builtIn: [GroupVersionKind: (resource: String, isNamespaced: Bool)] =
+            Dictionary(BuiltInKinds.all.map { ($0.groupVersionKind, ($0.resource, $0.isNamespaced)) }) {
+                first, _ in first
+            }
+
         /// The path in addresses.
         /// - Parameter resources: the names of kinds that are not built in.
         /// - Throws: `.pageNotFound` for a kind that is neither built in nor among them.
         func path(_ resources: [GroupVersionKind: String]) throws(APIFailure) -> String {
-            let known = BuiltInKinds.all.first {
-                $0.group == kind.group && $0.version == kind.version && $0.kind == kind.kind
-            }
+            let known = Self.builtIn[kind]
             guard let resource = known?.resource ?? resources[kind] ?? ReleasedNames.resources[kind]
             else { throw .pageNotFound }
             var path = kind.group.isEmpty ? "/api" : "/apis/\(kind.group)"
@@ -198,12 +201,16 @@ public struct ObjectClient: Sendable {
 
     /// A text as it goes into a path or a query.
     package static func escaped(_ text: String) -> String {
-        let plain = Set("-._~".utf8)
+        func isPlain(_ byte: UInt8) -> Bool {
+            switch Unicode.Scalar(byte) {
+            case "a"..."z", "A"..."Z", "0"..."9", "-", ".", "_", "~": true
+            default: false
+            }
+        }
+        if text.utf8.allSatisfy(isPlain) { return text }
         return text.utf8.reduce(into: "") { escaped, byte in
-            let character = Character(UnicodeScalar(byte))
-            let isPlain = character.isASCII && (character.isLetter || character.isNumber)
-            if isPlain || plain.contains(byte) {
-                escaped.append(character)
+            if isPlain(byte) {
+                escaped.unicodeScalars.append(Unicode.Scalar(byte))
             } else {
                 escaped += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
             }

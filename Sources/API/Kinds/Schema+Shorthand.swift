@@ -31,18 +31,8 @@ extension Schema {
     /// Texts or numbers that are there at most once.
     static func set(of items: Schema) -> Schema { .array(ListSchema(of: items, .set)) }
 
-    /// The same, and a strategic merge patch adds to it.
-    static func mergedSet(of items: Schema) -> Schema {
-        .array(ListSchema(of: items, .set, patchMergeKey: ""))
-    }
-
     /// Values by name.
     package static func map(of values: Schema) -> Schema { .map(MapSchema(of: values)) }
-
-    /// Values by name, owned as one.
-    static func atomicMap(of values: Schema) -> Schema {
-        .map(MapSchema(of: values, isAtomic: true))
-    }
 }
 
 extension ObjectSchema {

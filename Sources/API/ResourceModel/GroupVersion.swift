@@ -13,10 +13,14 @@ public struct GroupVersion: Hashable, Sendable, CustomStringConvertible {
 
     /// Reads `VERSION` or `GROUP/VERSION`; nil for more than one slash.
     public init?(apiVersion: String) {
-        let parts = apiVersion.split(separator: "/", omittingEmptySubsequences: false)
-        guard (1...2).contains(parts.count) else { return nil }
-        group = parts.count == 2 ? String(parts[0]) : ""
-        version = String(parts[parts.count - 1])
+        let bytes = apiVersion.utf8
+        guard let slash = bytes.firstIndex(of: UInt8(ascii: "/")) else {
+            (group, version) = ("", apiVersion)
+            return
+        }
+        let rest = bytes[bytes.index(after: slash)...]
+        guard !rest.contains(UInt8(ascii: "/")) else { return nil }
+        (group, version) = (String(Substring(bytes[..<slash])), String(Substring(rest)))
     }
 
     /// `GROUP/VERSION`, or the version alone in the core group.

@@ -13,34 +13,44 @@ package struct LocalConnection: Sendable {
         self.router = router
     }
 
-    /// Sends a request and waits for the head of its answer.
-    /// - Throws: `LocalStreamGone` if there comes none.
-    package func open(_ head: RequestHead, _ body: Bytes) async throws -> LocalAnswer {
-        let router = router
-        let answer = try await loop.submit {
+    /// Sends a request.
+    package func open(_ head: RequestHead, _ body: Bytes) -> LocalAnswer {
+        let box: NIOLoopBoundBox<LocalCarrier?> = .makeEmptyBox(eventLoop: loop)
+        loop.execute {
             let carrier = LocalCarrier(loop: loop)
             let stream = HTTPStream(id: 1, head: head, carrier: carrier)
-            carrier.stream = stream
+            (carrier.stream, box.value) = (stream, carrier)
             router.value.accept(stream)
             // SAFETY: the receiver copies the bytes during the call.
             unsafe body.withUnsafeBytes { unsafe stream.receiver?.received($0) }
             stream.receiver?.requestEnded()
-            return LocalAnswer(loop: loop, carrier: NIOLoopBound(carrier, eventLoop: loop))
-        }.get()
-        return answer
+        }
+        return LocalAnswer(loop: loop, box: box)
     }
 }
 
 /// The answer to a local request.
 package struct LocalAnswer: Sendable {
     fileprivate let loop: any EventLoop
-    fileprivate let carrier: NIOLoopBound<LocalCarrier>
+    /// Filled by the first task that the request gives the loop.
+    fileprivate let box: NIOLoopBoundBox<LocalCarrier?>
 
-    /// The HTTP status, once it is known.
+    /// The HTTP status, once it is known, and the body if that is complete by then. Such a response
+    /// takes one round trip to the loop.
     /// - Throws: `LocalStreamGone` if the server gives the request up, or the task is cancelled.
-    package func status() async throws -> Int {
+    package func head() async throws -> (status: Int, wholeBody: Bytes?) {
+        try await ask { carrier in
+            carrier.head().assumeIsolated().map { ($0, carrier.wholeBody()) }.nonisolated()
+        }
+    }
+
+    private func ask<Value: Sendable>(
+        _ question: @escaping @Sendable (LocalCarrier) -> EventLoopFuture<Value>
+    ) async throws -> Value {
         try await withTaskCancellationHandler {
-            try await loop.flatSubmit { carrier.value.head() }.get()
+            try await loop.flatSubmit {
+                box.value.map(question) ?? loop.makeFailedFuture(LocalStreamGone())
+            }.get()
         } onCancel: {
             close()
         }
@@ -50,16 +60,12 @@ package struct LocalAnswer: Sendable {
     /// at the end. What is not fetched waits at the server, within its bounds.
     /// - Throws: `LocalStreamGone` if the server gives the request up, or the task is cancelled.
     package func next() async throws -> Bytes? {
-        try await withTaskCancellationHandler {
-            try await loop.flatSubmit { carrier.value.more() }.get()
-        } onCancel: {
-            close()
-        }
+        try await ask { $0.more() }
     }
 
     /// Hangs up.
     package func close() {
-        loop.execute { carrier.value.close() }
+        loop.execute { box.value?.close() }
     }
 }
 
@@ -100,6 +106,8 @@ private final class LocalCarrier: StreamCarrier {
         bodyWaiter = promise
         return promise.futureResult
     }
+
+    func wholeBody() -> Bytes? { stream?.isFinished == true && !isGone ? taken() ?? [] : nil }
 
     /// Everything that waits; nil if that is nothing.
     private func taken() -> Bytes? {

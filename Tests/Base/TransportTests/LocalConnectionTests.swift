@@ -78,9 +78,9 @@ import Testing
                 stream.finish()
             }
         } _: { connection, _, _ in
-            let answer = try await connection.open(Self.head, Array("you".utf8))
-            #expect(try await answer.status() == 201)
-            #expect(try await answer.next() == Array("hello you".utf8))
+            let answer = connection.open(Self.head, Array("you".utf8))
+            let (status, body) = try await answer.head()
+            #expect(status == 201 && body == Array("hello you".utf8))
             #expect(try await answer.next() == nil)
             #expect(try await answer.next() == nil)
         }
@@ -96,8 +96,8 @@ import Testing
                 service.pour()
             }
         } _: { connection, service, loop in
-            let answer = try await connection.open(Self.head, [])
-            #expect(try await answer.status() == 200)
+            let answer = connection.open(Self.head, [])
+            #expect(try await answer.head().status == 200)
             let waiting = try await loop.submit { service.value.stream?.bufferedBytes ?? 0 }.get()
             #expect(waiting <= HTTPStream.bufferedBytesMax + 100_000 && waiting > 0)
             var got: Bytes = []
@@ -114,8 +114,9 @@ import Testing
         try await run { service in
             service.onEnd = { $0.start(status: 200, headers: []) }
         } _: { connection, service, loop in
-            let answer = try await connection.open(Self.head, [])
-            #expect(try await answer.status() == 200)
+            let answer = connection.open(Self.head, [])
+            let head = try await answer.head()
+            #expect(head.status == 200 && head.wholeBody == nil)
             answer.close()
             await #expect(throws: LocalStreamGone.self) { try await answer.next() }
             #expect(try await loop.submit { service.value.isCancelled }.get())
@@ -130,8 +131,8 @@ import Testing
         } _: { connection, service, loop in
             await withThrowingTaskGroup { group in
                 group.addTask {
-                    let answer = try await connection.open(Self.head, [])
-                    _ = try await answer.status()
+                    let answer = connection.open(Self.head, [])
+                    _ = try await answer.head()
                     _ = try await answer.next()
                 }
                 group.cancelAll()
@@ -146,10 +147,10 @@ import Testing
     func `a server that gives up ends the wait`(isStarted: Bool) async throws {
         try await run { _ in
         } _: { connection, service, loop in
-            let answer = try await connection.open(Self.head, [])
+            let answer = connection.open(Self.head, [])
             try await withThrowingTaskGroup { group in
                 group.addTask {
-                    _ = try await answer.status()
+                    _ = try await answer.head()
                     _ = try await answer.next()
                 }
                 try await loop.submit {

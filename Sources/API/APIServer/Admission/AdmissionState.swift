@@ -22,6 +22,7 @@ final class AdmissionState: Sendable {
         case limitRanges = "limitranges"
         case quotas = "resourcequotas"
         case namespaces
+        case serviceAccounts = "serviceaccounts"
         case flowSchemas = "flowschemas"
         case priorityLevels = "prioritylevelconfigurations"
 
@@ -34,7 +35,7 @@ final class AdmissionState: Sendable {
 
         var group: String {
             switch self {
-            case .limitRanges, .quotas, .namespaces: ""
+            case .limitRanges, .quotas, .namespaces, .serviceAccounts: ""
             case .priorityClasses: "scheduling.k8s.io"
             case .runtimeClasses: "node.k8s.io"
             case .apiServices: "apiregistration.k8s.io"
@@ -46,7 +47,7 @@ final class AdmissionState: Sendable {
         var keys: RegistryKeys {
             RegistryKeys(
                 group: group, resource: rawValue,
-                isNamespaced: self == .limitRanges || self == .quotas)
+                isNamespaced: self == .limitRanges || self == .quotas || self == .serviceAccounts)
         }
     }
 
@@ -99,8 +100,8 @@ final class AdmissionState: Sendable {
         state.withLock { $0.entries(source, in: namespace) }.map(\.json)
     }
 
-    func object(_ source: Source, named name: String) -> JSON? {
-        state.withLock { $0.tables[source]?.entries[""]?[name]?.json }
+    func object(_ source: Source, named name: String, in namespace: String = "") -> JSON? {
+        state.withLock { $0.tables[source]?.entries[namespace]?[name]?.json }
     }
 
     func hasQuotas(in namespace: String) -> Bool {

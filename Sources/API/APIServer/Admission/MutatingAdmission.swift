@@ -7,9 +7,6 @@ internal import StoreModel
 struct MutatingAdmission: Sendable {
     let external: AdmissionHooks
 
-    private static let accountKeys: RegistryKeys = RegistryKeys(
-        group: "", resource: "serviceaccounts", isNamespaced: true)
-
     /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
     func mutated(
         _ sent: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
@@ -144,8 +141,12 @@ struct MutatingAdmission: Sendable {
         async throws(APIFailure)
         -> JSON?
     {
+        if let known = external.admission.object(.serviceAccounts, named: name, in: namespace) {
+            return known
+        }
+        // Another server may have created it just now.
         let stored: VersionedObject? = try await call.store.object(
-            Self.accountKeys.key(namespace: namespace, name: name))
+            AdmissionState.Source.serviceAccounts.keys.key(namespace: namespace, name: name))
         return stored.flatMap { try? JSON(parsing: $0.bytes) }
     }
 

@@ -163,9 +163,7 @@ final class RequestInlet: StreamReceiver {
             stream.finishWithoutBody(status: answer.status, headers: headers)
             return
         }
-        stream.start(status: answer.status, headers: headers)
-        stream.send(answer.body)
-        stream.finish()
+        stream.respond(status: answer.status, headers: headers, body: answer.body)
     }
 
     /// Somebody else will write the answer: the request is no longer in flight. Answers whether

@@ -2,6 +2,7 @@ package import APIClient
 internal import NIOCore
 internal import Primitives
 package import ResourceModel
+internal import Synchronization
 internal import Transport
 
 /// The API for what runs in the server's own process: no socket, no TLS, and the rights of an
@@ -19,12 +20,28 @@ package struct LocalTransport: APITransport {
         let head = RequestHead(
             method: request.method, target: request.target, headers: headers, version: 2)
         do {
-            let answer = try await connection.open(head, request.body)
-            return LocalAPIAnswer(answer: answer, status: try await answer.status())
+            let answer = connection.open(head, request.body)
+            let (status, body) = try await answer.head()
+            return body.map { WholeAnswer(status, $0) } ?? LocalAPIAnswer(answer: answer, status: status)
         } catch {
             throw .stopping
         }
     }
+}
+
+/// A response that was complete with its head.
+private final class WholeAnswer: APIAnswer {
+    let status: Int
+    private let unread: Mutex<Bytes?>
+
+    init(_ status: Int, _ body: Bytes) {
+        self.status = status
+        unread = Mutex(body.isEmpty ? nil : body)
+    }
+
+    func next() -> Bytes? { unread.withLock { $0.take() } }
+
+    func close() {}
 }
 
 /// An answer from within the process.

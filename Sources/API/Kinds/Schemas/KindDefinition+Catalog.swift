@@ -41,7 +41,7 @@ extension KindDefinition {
                 return warnings + ["Keelson stores \(kind) objects but \(consequence)"]
             }
             return warnings
-                + SchemaCatalog.type(type).inertFields(in: object, at: "").map {
+                + SchemaCatalog.type(type).inertFields(in: object).map {
                     "\($0): Keelson stores this field but does not act on it"
                 }
         }

@@ -119,7 +119,6 @@ extension ObjectSchema {
     static var affinity: ObjectSchema { named("core.v1.Affinity") }
     package static var container: ObjectSchema { named("core.v1.Container") }
     package static var envVar: ObjectSchema { named("core.v1.EnvVar") }
-    static var localObjectReference: ObjectSchema { named("core.v1.LocalObjectReference") }
     static var probe: ObjectSchema { named("core.v1.Probe") }
     package static var resourceRequirements: ObjectSchema { named("core.v1.ResourceRequirements") }
     package static var toleration: ObjectSchema { named("core.v1.Toleration") }

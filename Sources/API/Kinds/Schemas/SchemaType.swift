@@ -3,8 +3,13 @@ import ResourceModel
 /// One of Kubernetes' types, with the walks that normalize, validate and warn about its values.
 final class SchemaType: Sendable {
     let schema: ObjectSchema
-    private let fields: [FieldRules]
+    private let fields: [CompiledField]
     private let names: [String]
+    /// Sets of fields, a bit for each index: those with a name of each length, those that are
+    /// validated at all, and those that are validated even when absent.
+    private let byLength: [UInt64]
+    private let checked: UInt64
+    private let mandatory: UInt64
     private let fallbacks: [JSONObject.Member]
     /// Groups of fields of which at most one may be set, and whether one must be.
     private let unions: [(names: [String], isRequired: Bool)]
@@ -12,9 +17,27 @@ final class SchemaType: Sendable {
     private let check: TypeCheck?
     private let hasInertFields: Bool
 
+    /// A reference, so that a walk does not copy the rules and retain all that they hold.
+    private final class CompiledField: Sendable {
+        let rules: FieldRules
+        init(_ rules: FieldRules) { self.rules = rules }
+    }
+
     init(_ name: String, _ schema: ObjectSchema, _ fields: [FieldRules], unions: [String]) {
         self.schema = schema
-        self.fields = fields
+        precondition(fields.count <= 64, "too many fields in \(name)")
+        self.fields = fields.map(CompiledField.init)
+        func mask(_ isIn: (FieldRules) -> Bool) -> UInt64 {
+            fields.indices.reduce(0) { isIn(fields[$1]) ? $0 | 1 << $1 : $0 }
+        }
+        var byLength: [UInt64] = Array(
+            repeating: 0, count: 1 + (fields.map(\.name.utf8.count).max() ?? 0))
+        for index in fields.indices { byLength[fields[index].name.utf8.count] |= 1 << index }
+        self.byLength = byLength
+        checked = mask {
+            !$0.isUnchecked && ($0.element == nil || $0.name != "status" && $0.name != "metadata")
+        }
+        mandatory = mask { $0.isRequired || $0.isImmutable }
         names = fields.map(\.name)
         fallbacks = fields.compactMap { field in
             field.fallback.map { JSONObject.Member(field.name, $0) }
@@ -25,9 +48,13 @@ final class SchemaType: Sendable {
         hasInertFields = fields.contains { $0.isInert || $0.element?.hasInertFields == true }
     }
 
-    /// Types have few fields, so that a scan is faster than a hash.
     private func position(of name: String) -> Int? {
-        names.firstIndex { $0.hasSameBytes(as: name) }
+        let length: Int = name.utf8.count
+        var rest: UInt64 = length < byLength.count ? byLength[length] : 0
+        while let index = rest.popLowestBit() {
+            if names[index].hasSameBytes(as: name) { return index }
+        }
+        return nil
     }
 
     /// Makes a value what Kubernetes would store: without the zeros that Go leaves out, with the
@@ -35,7 +62,8 @@ final class SchemaType: Sendable {
     func normalize(_ value: inout JSON) {
         guard case .object(let given) = value else { return }
         for member in given.members {
-            guard let index = position(of: member.name), fields[index].meansAbsence(member.value)
+            guard let index = position(of: member.name),
+                fields[index].rules.meansAbsence(member.value)
             else { continue }
             value[member.name] = nil
         }
@@ -45,9 +73,9 @@ final class SchemaType: Sendable {
         setDefaults?(&value)
         value.updateMembers { name, member in
             guard member.isContainer, let index = position(of: name),
-                let element = fields[index].element
+                let element = fields[index].rules.element
             else { return }
-            switch fields[index].container {
+            switch fields[index].rules.container {
             case .single: element.normalize(&member)
             case .list: member.updateItems { element.normalize(&$1) }
             case .map: member.updateMembers { element.normalize(&$1) }
@@ -59,23 +87,24 @@ final class SchemaType: Sendable {
     /// - Parameter old: the stored value, where fields can be matched: not inside lists.
     func validate(_ value: JSON, old: JSON?, at path: String, _ findings: inout Findings) {
         guard findings.errors.count < Findings.errorsMax else { return }
-        for index in fields.indices where !fields[index].isUnchecked {
-            let member: JSON? = value[names[index]]
-            guard member != nil || fields[index].isRequired || fields[index].isImmutable else {
-                continue
-            }
+        var rest: UInt64 = mandatory
+        for member in value.objectValue?.members ?? [] {
+            if let index = position(of: member.name) { rest |= 1 << index }
+        }
+        rest &= checked
+        while let index = rest.popLowestBit() {
+            let (member, was): (JSON?, JSON?) = (value[names[index]], old[names[index]])
             // What an update leaves alone has no new errors.
-            if let old, member == old[names[index]] { continue }
-            let field: FieldRules = fields[index]
-            if field.element != nil, field.name == "status" || field.name == "metadata" { continue }
-            let place: String = findings.place(path.child(field.name))
-            if field.isImmutable, let old {
-                findings.immutable(place, member, was: old[field.name])
-            }
-            if field.isRequired, member == nil || member == "" || member == [] || member == .null {
+            if old != nil, member == was { continue }
+            let field: CompiledField = fields[index]
+            let place: String = findings.place(path.child(names[index]))
+            if field.rules.isImmutable, old != nil { findings.immutable(place, member, was: was) }
+            if field.rules.isRequired,
+                member == nil || member == "" || member == [] || member == .null
+            {
                 findings.required(place)
             } else if let member {
-                field.validate(member, old: old[field.name], at: place, &findings)
+                field.rules.validate(member, old: was, at: place, &findings)
             }
         }
         for (names, isRequired) in unions {
@@ -85,24 +114,35 @@ final class SchemaType: Sendable {
     }
 
     /// The paths of the fields that are set and that Keelson does not act on.
-    func inertFields(in value: JSON, at path: String) -> [String] {
-        guard hasInertFields else { return [] }
-        return (value.objectValue?.members ?? []).flatMap { member -> [String] in
-            guard let index = position(of: member.name),
-                fields[index].isInert || fields[index].element?.hasInertFields == true
-            else { return [] }
-            let field: FieldRules = fields[index]
-            guard field.neutral != member.value else { return [] }
-            if field.isInert { return [path.child(member.name)] }
-            guard let element = field.element, element.hasInertFields else { return [] }
-            let place: String = path.child(member.name)
-            guard let items = member.value.arrayValue else {
-                return element.inertFields(in: member.value, at: place)
-            }
-            return items.indices.flatMap {
-                element.inertFields(in: items[$0], at: "\(place)[\($0)]")
+    func inertFields(in value: JSON) -> [String] {
+        guard hasInertFields, case .object(let object) = value else { return [] }
+        var paths: [String] = []
+        for member in object.members {
+            guard let index = position(of: member.name) else { continue }
+            let field: CompiledField = fields[index]
+            if field.rules.isInert {
+                if field.rules.neutral != member.value { paths.append(member.name) }
+            } else if let element = field.rules.element, element.hasInertFields {
+                for path in element.inertFields(in: member.value) {
+                    paths.append("\(member.name).\(path)")
+                }
+                for (place, item) in (member.value.arrayValue ?? []).enumerated() {
+                    for path in element.inertFields(in: item) {
+                        paths.append("\(member.name)[\(place)].\(path)")
+                    }
+                }
             }
         }
+        return paths
+    }
+}
+
+extension UInt64 {
+    /// Clears the lowest bit that is set, and returns its index.
+    fileprivate mutating func popLowestBit() -> Int? {
+        guard self != 0 else { return nil }
+        defer { self &= self &- 1 }
+        return trailingZeroBitCount
     }
 }
 
@@ -190,8 +230,9 @@ extension Findings {
     }
 
     mutating func union(_ path: String, _ value: JSON, of names: [String], isRequired: Bool) {
+        let count: Int = names.count { value[$0] != nil }
+        guard count > 1 || count == 0 && isRequired else { return }
         let given: [String] = names.filter { value[$0] != nil }
-        guard given.count > 1 || given.isEmpty && isRequired else { return }
         let list: String = names.map { "`\($0)`" }.joined(separator: ", ")
         if given.isEmpty { return required(path, "must specify one of: \(list)") }
         forbidden(path.child(given[1]), "may not specify more than one of: \(list)")
