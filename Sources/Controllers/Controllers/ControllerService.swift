@@ -50,6 +50,7 @@ package struct ControllerService: Sendable {
                 Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? []),
                 watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
+            await loop.dropManagedFields()
             await loop.showRefusals(inStatusOf: Self.kindsWithConditions)
             let autoscaler: AutoscalerController = AutoscalerController(
                 client, instance: instance, clockwork: clockwork, log: log,

@@ -24,6 +24,10 @@ public actor ControllerLoop {
     }
 
     private let planners: [any Planner]
+    /// The indices of the planners that read each kind, for the kinds seen so far.
+    private var readers: [GroupVersionKind: [Int]] = [:]
+    /// False for planners that never read `managedFields`, which are half of an object's memory.
+    private var keepsManagedFields: Bool = true
     let kinds: [GroupVersionKind]
     var client: ObjectClient
     let clockwork: Clockwork
@@ -80,12 +84,16 @@ public actor ControllerLoop {
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
+    /// Call it before `run`.
+    package func dropManagedFields() { keepsManagedFields = false }
+
     /// Runs until the task is cancelled.
     public func run() async {
         await withDiscardingTaskGroup { group in
             for kind in kinds {
-                let informer = Informer(client, kind, clockwork: clockwork, log: log)
-                group.addTask { await informer.run { await self.learn($0, kind) } }
+                var informer = Informer(client, kind, clockwork: clockwork, log: log)
+                informer.keepsManagedFields = keepsManagedFields
+                group.addTask { [informer] in await informer.run { await self.learn($0, kind) } }
             }
             for await _ in wakes {
                 for watch in custom.takeNew() { group.addTask { await self.follow(watch) } }
@@ -163,10 +171,15 @@ extension ControllerLoop {
         // Nothing can be done about what cannot be read.
         guard !object.name.isEmpty else { return }
         let kind: GroupVersionKind = object.kind
-        for (index, planner) in planners.enumerated() {
-            let reads = type(of: planner).reads
-            guard reads.isEmpty || reads.contains(kind) else { continue }
-            for key in planner.keys(affectedBy: object, in: observed) {
+        let indices: [Int] =
+            readers[kind]
+            ?? planners.indices.filter {
+                let reads = type(of: planners[$0]).reads
+                return reads.isEmpty || reads.contains(kind)
+            }
+        readers[kind] = indices
+        for index in indices {
+            for key in planners[index].keys(affectedBy: object, in: observed) {
                 queue.add(Work(planner: index, key: key))
             }
         }
@@ -196,7 +209,8 @@ extension ControllerLoop {
         observed.refused = refused[work] ?? []
         heedClock()
         let plan = planner.plan(work.key, in: observed, at: clockwork.wall())
-        let performer = PlanPerformer(client.asManager(type(of: planner).name))
+        var performer = PlanPerformer(client.asManager(type(of: planner).name))
+        performer.usesBindings = planner is SchedulerPlanner
         do throws(APIFailure) {
             for stage in plan.stages {
                 guard try await perform(stage, for: work, performer) else { return }

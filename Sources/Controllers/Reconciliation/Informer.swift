@@ -25,6 +25,7 @@ package struct Informer: Sendable {
     private let clockwork: Clockwork
     private let log: Logger
     private let isServed: @Sendable () async -> Bool
+    var keepsManagedFields: Bool = true
 
     /// Watches a kind; those that a field selector selects, as in `spec.nodeName=n1`.
     /// - Parameter isServed: asked before each list and watch; a no ends it.
@@ -53,7 +54,7 @@ package struct Informer: Sendable {
                     start = version
                 } else {
                     let list = try await client.list(kind, fieldSelector: fieldSelector)
-                    await tell(.list(list.objects, resourceVersion: list.resourceVersion))
+                    await tell(.list(list.objects.map(trimmed), resourceVersion: list.resourceVersion))
                     version = list.resourceVersion
                     start = list.resourceVersion
                 }
@@ -84,8 +85,18 @@ package struct Informer: Sendable {
         defer { watch.close() }
         while let event = try await watch.next() {
             version = max(version ?? 0, event.resourceVersion)
-            await tell(.event(event))
+            switch event {
+            case .added(let object): await tell(.event(.added(trimmed(object))))
+            case .modified(let object): await tell(.event(.modified(trimmed(object))))
+            case .deleted, .bookmark: await tell(.event(event))
+            }
         }
+    }
+
+    private func trimmed(_ object: JSON) -> JSON {
+        var object = object
+        if !keepsManagedFields { object["metadata"]?["managedFields"] = nil }
+        return object
     }
 }
 

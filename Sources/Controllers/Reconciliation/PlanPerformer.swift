@@ -5,6 +5,8 @@ package import ResourceModel
 /// Does through the API what plans say.
 package struct PlanPerformer: Sendable {
     private let client: ObjectClient
+    /// Posts a Binding instead of a patch. Other planners' roles may allow the patch alone.
+    var usesBindings: Bool = false
 
     /// Writes through a client.
     package init(_ client: ObjectClient) {
@@ -45,6 +47,15 @@ package struct PlanPerformer: Sendable {
                 "spec": ["replicas": .integer(Int64(count))],
             ]
             return action.sign(answer: try await client.patch(reference.address, patch))
+        case .bind(let reference, let uid, let node) where usesBindings:
+            var address = reference.address
+            address.subresource = "binding"
+            let binding: JSON = [
+                "apiVersion": "v1", "kind": "Binding",
+                "metadata": ["name": .string(address.name), "uid": .string(uid)],
+                "target": ["kind": "Node", "name": .string(node)],
+            ]
+            return action.sign(answer: try await client.create(binding, at: address))
         case .bind(let reference, let uid, let node):
             let patch: JSON = [
                 "metadata": ["uid": .string(uid)], "spec": ["nodeName": .string(node)],

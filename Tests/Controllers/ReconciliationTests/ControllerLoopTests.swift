@@ -192,21 +192,21 @@ import Testing
     }
 
     @Test func `a pod that cannot be bound keeps no others waiting`() async {
-        api.refuse { $0 == "PATCH default/a" ? .internalError("no") : nil }
+        api.refuse { $0 == "POST default/a" ? .internalError("no") : nil }
         putPods()
         await run(loop(SchedulerPlanner())) {
             await clock.sleepers(1, until: 5)
             clock.advance(to: 5)
             await api.writes(2)
         }
-        #expect(api.writes.prefix(2) == ["PATCH default/a", "PATCH default/b"])
+        #expect(api.writes.prefix(2) == ["POST default/a", "POST default/b"])
     }
 
     // As when the store was away for a moment.
     @Test func `nor does it keep one waiting that was refused once`() async {
         let left = Noted(1)
         api.refuse { line in
-            if line == "PATCH default/a" { return .internalError("no") }
+            if line == "POST default/a" { return .internalError("no") }
             return left.withLock { left in
                 left -= 1
                 return left < 0 ? nil : .internalError("no")
@@ -220,7 +220,7 @@ import Testing
             }
             await api.writes(4)
         }
-        let pods = ["PATCH default/a", "PATCH default/b"]
+        let pods = ["POST default/a", "POST default/b"]
         #expect(api.writes.prefix(4) == ArraySlice(pods + pods))
     }
 

@@ -29,7 +29,10 @@ package struct GarbageCollector: Planner {
                 .flatMap { observed[$0].object(uid: owner.uid)?.reference }
         }
         let dependents = observed.dependents(of: object).map(\.reference)
-        return [object.reference] + owners + dependents
+        // Most objects have no owner, and nothing to be done about them.
+        let isConcerned =
+            object.isTerminating || !object.owners.isEmpty || object.kind == .customResourceDefinition
+        return (isConcerned ? [object.reference] : []) + owners + dependents
     }
 
     /// What becomes of an object because of its owners and dependents.

@@ -147,13 +147,4 @@ struct NodeState {
     func reluctance(for pod: SchedulingPod) -> Int {
         traits.taints.count { $0.effect == "PreferNoSchedule" && !pod.tolerates($0) }
     }
-
-    /// The percentages of CPU and of memory that would stay free, added up.
-    func freeShare(with pod: SchedulingPod) -> Int64 {
-        func share(_ have: Int64, _ need: Int64) -> Int64 {
-            have > need && need >= 0 ? Int64(Double(have - need) * 100 / Double(have)) : 0
-        }
-        return share(traits.allocatable.cpu, load.scored.cpu &+ pod.scored.cpu)
-            + share(traits.allocatable.memory, load.scored.memory &+ pod.scored.memory)
-    }
 }

@@ -8,7 +8,11 @@ struct Placement {
     }
 
     /// Ordered by name, which decides among equals.
-    var nodes: [NodeState]
+    private(set) var nodes: [NodeState]
+    /// At the same places.
+    private var rooms: [NodeRoom]
+    /// Whether any pod on a node has an affinity term.
+    private var hasTerms: Bool
     let namespaces: ObjectCache
     /// No pod on a node has a lower priority.
     private(set) var priorityMin = Int.max
@@ -16,8 +20,16 @@ struct Placement {
     init(_ observed: Observed) {
         let loads: [String: NodeLoad] = observed[.pod].scheduling.loads
         nodes = observed[.node].scheduling.nodes.map { NodeState($0, loads[$0.name] ?? .empty) }
+        rooms = nodes.map(NodeRoom.init)
+        hasTerms = nodes.contains { !$0.terms.isEmpty }
         namespaces = observed[.coreNamespace]
         priorityMin = nodes.reduce(.max) { min($0, $1.load.priorityMin) }
+    }
+
+    mutating func add(_ pod: SchedulingPod, at place: Int) {
+        nodes[place].add(pod)
+        rooms[place] = NodeRoom(nodes[place])
+        hasTerms = hasTerms || !pod.terms.isEmpty
     }
 
     /// The node that suits a pod and its volumes best, which from then on runs it.
@@ -28,11 +40,19 @@ struct Placement {
         if let obstacle = claims.obstacle {
             return .nowhere(why: "0/\(nodes.count) nodes are available: \(obstacle).")
         }
-        let topology = PodTopology(for: pod, among: nodes, namespaces: namespaces)
+        let isRelated: Bool =
+            hasTerms || !pod.terms.isEmpty || pod.pod.json["spec"]["topologySpreadConstraints"] != nil
+        let topology = PodTopology(for: pod, among: isRelated ? nodes : [], namespaces: namespaces)
+        let isConstrained: Bool = !claims.isEmpty || !topology.isEmpty
+        if !isConstrained, !pod.choosesNodes, pod.ports.isEmpty, pod.requests.others.isEmpty,
+            let best = bestByRoom(for: pod)
+        {
+            add(pod, at: best)
+            return .node(nodes[best].node.name)
+        }
         var reasons: [String: Int] = [:]
         var feasible: [Int] = []
         feasible.reserveCapacity(nodes.count)
-        let isConstrained: Bool = !claims.isEmpty || !topology.isEmpty
         for place in nodes.indices {
             let state: NodeState = nodes[place]
             var problems = state.problems(for: pod)
@@ -48,14 +68,35 @@ struct Placement {
             let list = reasons.map { "\($0.value) \($0.key)" }.sorted().joined(separator: ", ")
             return .nowhere(why: "0/\(nodes.count) nodes are available: \(list).")
         }
-        nodes[best].add(pod)
+        add(pod, at: best)
         return .node(nodes[best].node.name)
+    }
+
+    /// The choice of `best`, for a pod that asks for nothing but CPU and memory.
+    private func bestByRoom(for pod: SchedulingPod) -> Int? {
+        let (cpu, memory): (Int64, Int64) = (pod.requests.cpu, pod.requests.memory)
+        let scored: (cpu: Int64, memory: Int64) = pod.scored
+        var best: (place: Int, reluctance: Int, score: Int64, pods: Int) = (-1, .max, 0, 0)
+        for place in rooms.indices {
+            let room: NodeRoom = rooms[place]
+            guard room.fits(cpu: cpu, memory: memory),
+                room.isOpen || nodes[place].problems(for: pod).isEmpty
+            else { continue }
+            let reluctance: Int = room.isOpen ? 0 : nodes[place].reluctance(for: pod)
+            let score: Int64 = room.freeShare(with: scored)
+            let isBetter: Bool =
+                reluctance != best.reluctance
+                ? reluctance < best.reluctance
+                : score != best.score ? score > best.score : room.podCount < best.pods
+            if isBetter { best = (place, reluctance, score, room.podCount) }
+        }
+        return best.place < 0 ? nil : best.place
     }
 
     /// The fewest PreferNoSchedule taints, then the highest score, then the fewest pods. As in
     /// Kubernetes, each kind of preference counts twice as much as free resources.
     private func best(of feasible: [Int], for pod: SchedulingPod, _ topology: PodTopology) -> Int? {
-        var scores = feasible.map { nodes[$0].freeShare(with: pod) }
+        var scores = feasible.map { rooms[$0].freeShare(with: pod.scored) }
         let preferences: [(Resource) -> Int64] = [
             { NodeChoice.preference(for: $0, of: pod.pod) }, topology.affinityScore,
             topology.spreadScore,

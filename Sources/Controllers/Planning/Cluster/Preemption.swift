@@ -30,7 +30,7 @@ extension Placement {
             }
         }
         guard let best else { return nil }
-        nodes[best.place].add(pod)
+        add(pod, at: best.place)
         return Preemption(node: nodes[best.place].node.name, victims: best.victims.map(\.pod))
     }
 

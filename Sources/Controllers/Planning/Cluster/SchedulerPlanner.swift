@@ -29,21 +29,18 @@ package struct SchedulerPlanner: Planner {
     package func plan(
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
-        // The sort is stable, and the cache lists by key.
-        let inOrder: [Pod] = observed[.pod].pods(on: nil).filter(isWaiting)
-            .map { (pod: $0, priority: $0.priority, creation: $0.creation) }
-            .sorted { ($1.priority, $0.creation) < ($0.priority, $1.creation) }.map { $0.pod }
+        let inOrder: [WaitingPod] = observed[.pod].scheduling.waiting
         guard !inOrder.isEmpty else { return Plan() }
         // A plan ends with the first write that is refused: such pods come behind all others.
-        let isRefused = { (pod: Pod) in
-            !observed.refused.isDisjoint(with: [pod.reference] + pod.claims)
+        let isRefused = { (entry: WaitingPod) in
+            !observed.refused.isDisjoint(with: [entry.pod.reference] + entry.pod.claims)
         }
         let waiting = observed.refused.isEmpty
             ? inOrder : inOrder.filter { !isRefused($0) } + inOrder.filter(isRefused)
         var placement = Placement(observed)
         var plan = Plan()
         var answers = 0
-        for pod in waiting {
+        for pod in waiting.lazy.map(\.pod) {
             if answers == Self.answersMax {
                 plan.append(.requeue(afterSeconds: 0))
                 break
@@ -87,13 +84,6 @@ package struct SchedulerPlanner: Planner {
             .normal, "Scheduled", "Successfully assigned \(pod.key) to \(node)", about: pod,
             by: Self.name)
         return true
-    }
-
-    private func isWaiting(_ pod: Pod) -> Bool {
-        guard pod.nodeName == nil, pod.isActive else { return false }
-        let scheduler = pod.json["spec"]["schedulerName"].stringValue ?? Self.name
-        let gates = pod.json["spec"]["schedulingGates"].arrayValue ?? []
-        return scheduler == Self.name && gates.isEmpty
     }
 
     /// Says so in the pod's status, once.

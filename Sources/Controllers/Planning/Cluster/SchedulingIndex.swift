@@ -7,6 +7,8 @@ struct SchedulingIndex: Sendable {
     private(set) var nodes: [SchedulingNode] = []
     /// The pods that have not finished, by node name, each list ordered by key.
     private(set) var loads: [String: NodeLoad] = [:]
+    /// The pods that are this scheduler's to place, in the order in which they are tried.
+    private(set) var waiting: [WaitingPod] = []
 
     /// - Parameters:
     ///   - old: nil for an object that was added.
@@ -16,6 +18,12 @@ struct SchedulingIndex: Sendable {
         switch object.json["kind"].stringValue {
         case "Node": setNode(new, named: object.name)
         case "Pod":
+            if let old = old.flatMap(WaitingPod.init) {
+                waiting.remove(at: waiting.firstPlace { !$0.precedes(old) })
+            }
+            if let new = new.flatMap(WaitingPod.init) {
+                waiting.insert(new, at: waiting.firstPlace { !$0.precedes(new) })
+            }
             let (from, to): (String?, String?) = (Self.host(of: old), Self.host(of: new))
             if let from, from != to { setPod(nil, at: object.key, on: from) }
             if let to { setPod(new, at: object.key, on: to) }
@@ -40,6 +48,25 @@ struct SchedulingIndex: Sendable {
         if let pod { pods.insert(SchedulingPod(Pod(pod), isPlaced: true), at: place) }
         loads[node] = pods.isEmpty ? nil : NodeLoad(pods)
     }
+}
+
+/// A pod without a node. A reference, so that a long queue shifts little memory.
+final class WaitingPod: Sendable {
+    let pod: Pod
+    private let rank: (urgency: Int, creation: WallTime, key: ObjectKey)
+
+    fileprivate init?(_ object: Resource) {
+        let pod: Pod = Pod(object)
+        let spec: JSON? = pod.json["spec"]
+        guard pod.nodeName == nil, pod.isActive, pod.json["kind"] == "Pod",
+            spec["schedulingGates"][0] == nil,
+            spec["schedulerName"].stringValue ?? SchedulerPlanner.name == SchedulerPlanner.name
+        else { return nil }
+        (self.pod, rank) = (pod, (~pod.priority, pod.creation, pod.key))
+    }
+
+    /// By priority, then by age.
+    fileprivate func precedes(_ other: WaitingPod) -> Bool { rank < other.rank }
 }
 
 extension Array {

@@ -30,10 +30,7 @@ package struct EndpointSlicePlanner: Planner {
         case .endpointSlice:
             guard let name = object.labels[Self.serviceLabel].stringValue else { return [] }
             return [ObjectReference(.service, object.namespace, name)]
-        default:
-            return observed[.service].inNamespace(object.namespace).filter { service in
-                Self.selector(of: service)?.matches(object.labels) ?? false
-            }.map(\.reference)
+        default: return observed[.service].selectors.services(selecting: object)
         }
     }
 

@@ -23,6 +23,7 @@ public struct ObjectCache: Sendable {
     /// Pods alone; those without a node are under the empty name.
     private var keysByNode: KeyIndex<String> = KeyIndex()
     private(set) var scheduling: SchedulingIndex = SchedulingIndex()
+    private(set) var selectors: ServiceSelectorIndex = ServiceSelectorIndex()
 
     private struct Label: Hashable {
         var namespace: String
@@ -80,6 +81,7 @@ public struct ObjectCache: Sendable {
     private mutating func put(_ object: Resource) -> Change {
         let old = unlist(object.key)
         scheduling.replace(old, with: object)
+        selectors.replace(old, with: object)
         if let node = Self.node(of: object) { keysByNode.insert(object.key, under: node) }
         objects[object.key] = object
         keyByUID[object.uid] = object.key
@@ -92,6 +94,7 @@ public struct ObjectCache: Sendable {
     private mutating func remove(_ key: ObjectKey) -> Resource? {
         let old: Resource? = unlist(key)
         scheduling.replace(old, with: nil)
+        selectors.replace(old, with: nil)
         return old
     }
 
@@ -172,9 +175,9 @@ extension ObjectCache {
 
     /// Keys among which are all that a selector selects.
     private func candidates(for selector: LabelSelector, in namespace: String) -> Set<ObjectKey> {
-        let wanted = selector.requirements.first { $0.relation == .equals && $0.values.count == 1 }
-        guard let wanted else { return keysByNamespace[namespace] }
-        return keysByLabel[Label(namespace: namespace, name: wanted.key, value: wanted.values[0])]
+        selector.requirements.filter { $0.relation == .equals && $0.values.count == 1 }
+            .map { keysByLabel[Label(namespace: namespace, name: $0.key, value: $0.values[0])] }
+            .min { $0.count < $1.count } ?? keysByNamespace[namespace]
     }
 
     private func list(_ keys: [ObjectKey]) -> [Resource] { keys.compactMap { objects[$0] } }

@@ -162,7 +162,7 @@ extension FakeAPI: APITransport {
             if let failure = state.isRefusing(line) { return refusal(failure) }
         }
         let group = GroupName(place.resource, group: "")
-        if method == "POST" {
+        if method == "POST", place.name == nil {
             let name = body["metadata"]["name"].stringValue ?? ""
             let path = place.path + name
             if state.objects[path] != nil { return refusal(.alreadyExists(group, name)) }
@@ -178,6 +178,11 @@ extension FakeAPI: APITransport {
         switch method {
         case "DELETE": remove(place.path, place.resource, &state)
         case "PUT": return Pipe(200, store(body, place.path, place.resource, &state).encoded)
+        case "POST":
+            // A Binding.
+            let bound = merged(old, ["spec": ["nodeName": body["target"]["name"] ?? .null]])
+            _ = store(bound, place.path, place.resource, &state)
+            return Pipe(201, APIFailure.success().encoded)
         case "PATCH":
             let merged = merged(old, body)
             return Pipe(200, store(merged, place.path, place.resource, &state).encoded)
