@@ -13,32 +13,42 @@ enum ExternalStore {
         "data-dir", "name", "log-level", "log-outputs", "log-format", "h", "help",
     ]
 
-    /// Takes its flags out of the arguments; nil without `--store-endpoints`.
-    static func settings(taking arguments: inout [String]) throws -> RemoteSettings? {
+    /// Takes its flags out of the arguments.
+    /// - Returns: no settings without `--store-endpoints`. The certificates are also for the store
+    ///   of `--store-overrides`.
+    static func settings(taking arguments: inout [String]) throws -> (
+        RemoteSettings?, ClientTLSFiles?
+    ) {
         let list: [String] = try OwnFlags.takeList("store-endpoints", from: &arguments)
-        guard !list.isEmpty else { return nil }
-        var settings: RemoteSettings = RemoteSettings(
-            endpoints: try list.map { try EtcdEndpoint($0) })
-        settings.checksProgress = true
         let values: [String: String]
-        (values, arguments) = try OwnFlags.take(Array(files.joined()), from: arguments)
+        // Beside the embedded store, etcd's names are those of the member's own files.
+        let names: [String] =
+            list.isEmpty ? files.flatMap { [$0[0], $0[2]] } : Array(files.joined())
+        (values, arguments) = try OwnFlags.take(names, from: arguments)
         let paths: [String?] = files.map { names in names.compactMap { values[$0] }.first }
         guard (paths[1] == nil) == (paths[2] == nil) else {
             throw FlagError("--cert and --key must be given together")
         }
+        var tls: ClientTLSFiles?
         if !values.isEmpty {
             guard !list.contains(where: { $0.hasPrefix("http://") }) else {
                 throw FlagError("certificates are given, but --store-endpoints has an http:// URL")
             }
-            var tls: ClientTLSFiles = ClientTLSFiles()
-            (tls.trustedAuthorities, tls.certificate, tls.key) = (paths[0], paths[1], paths[2])
+            var files: ClientTLSFiles = ClientTLSFiles()
+            (files.trustedAuthorities, files.certificate, files.key) = (
+                paths[0], paths[1], paths[2]
+            )
             // Reads the files now, so that a wrong one is named at once.
             _ = try TLSContext(
                 client: paths[1].map { TLSContext.Identity(certificate: $0, key: paths[2] ?? "") },
                 authorities: paths[0])
-            settings.tls = tls
+            tls = files
         }
-        return settings
+        guard !list.isEmpty else { return (nil, tls) }
+        var settings: RemoteSettings = RemoteSettings(
+            endpoints: try list.map { try EtcdEndpoint($0) })
+        (settings.checksProgress, settings.tls) = (true, tls)
+        return (settings, tls)
     }
 
     static let backupAdvice: String = "back up the external store with: etcdctl snapshot save"

@@ -63,7 +63,6 @@ struct ServerCommand: ParsableCommand {
         var hooks = ClusterHooks()
         hooks.audit = try given.security.openAuditLog(log).map { QueuedAudit($0, log: log) }
         hooks.encryptionKey = given.security.encryption.writeKeyID ?? ""
-        hooks.failingJobs = { FailingJobs.current() }
         let keys: BackupKeys = try given.backupKeys(log)
         let options = try await signals.interruptible {
             var options = given
@@ -142,7 +141,16 @@ struct ServerCommand: ParsableCommand {
         }
         let (api, machine) = (options.api, options.machine)
         let address: NodeAddress = options.nodeAddress(log)
+        let overrides: StoreOverrides = try await signals.interruptible {
+            try await StoreOverrides(
+                given: options.overrides.endpoints, tls: options.overrides.tls, main: store
+            ) { EncryptingClient($0, options.security.encryption) }
+        }
+        if options.overrides.tls != nil, options.external == nil, !(overrides.store is SplitStore) {
+            log.warning("--cacert, --cert and --key have no effect without another store")
+        }
         var hooks: ClusterHooks = hooks
+        hooks.failingJobs = { FailingJobs.current() + overrides.problems }
         hooks.staleAddresses = { address.problems }
         if api.host == "0.0.0.0" { hooks.outerAddress = { options.outerAddress(address) } }
         hooks.volumes = { call, transport throws(APIFailure) in
@@ -154,7 +162,7 @@ struct ServerCommand: ParsableCommand {
         var surroundings: Surroundings = Self.surroundings
         surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
-            settings: api, store: store, surroundings: surroundings, podStreams: pods,
+            settings: api, store: overrides.store, surroundings: surroundings, podStreams: pods,
             hooks: hooks, added: kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let plane = ControlPlane(
             machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
@@ -170,6 +178,7 @@ struct ServerCommand: ParsableCommand {
             }
             group.addTask { await options.exitWhenSuperseded(store, log) }
             group.addTask { await address.run() }
+            group.addTask { await overrides.run() }
             group.addTask { await options.publishPeerURL(hooks.administration) }
             group.addTask { await options.peerIdentity?.keepRenewed(log) }
             group.addTask { await options.security.reencrypt(store, log) }

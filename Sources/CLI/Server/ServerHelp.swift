@@ -92,6 +92,8 @@ enum ServerHelp {
                                        a server joins)
           --store-endpoints URLS       Use this etcd cluster instead of the embedded store,
                                        with --cacert, --cert and --key as for etcdctl
+          --store-overrides TEXT       Keep Events in a store of their own: '/events#URL;URL', with
+                                       the same certificates, or none. The cluster remembers it
           All other flags of "keelson store --help" apply as well.
 
         Example:

@@ -7,6 +7,7 @@ internal import NIOCore
 internal import PodModel
 internal import ServiceModel
 internal import StoreCommands
+internal import Transport
 
 /// The flags of `keelson server`.
 struct ServerOptions: Sendable {
@@ -16,6 +17,8 @@ struct ServerOptions: Sendable {
     let security: SecurityFlags
     /// Nil for the embedded store.
     let external: RemoteSettings?
+    /// The endpoints of `--store-overrides`, and the certificates for other stores.
+    let overrides: (endpoints: [String]?, tls: ClientTLSFiles?)
     let join: JoinClient?
     /// Whether flags configure the store's peers, instead of `PeerIdentity`.
     let hasPeerFlags: Bool
@@ -45,7 +48,9 @@ struct ServerOptions: Sendable {
         }
         var api: APIServerSettings = APIServerSettings()
         let security: SecurityFlags = try SecurityFlags(taking: &arguments, &api)
-        let external: RemoteSettings? = try ExternalStore.settings(taking: &arguments)
+        let (external, tls): (RemoteSettings?, ClientTLSFiles?) = try ExternalStore.settings(
+            taking: &arguments)
+        overrides = (try StoreOverrides.endpoints(taking: &arguments), tls)
         let join: JoinClient? = try JoinFlags.client(taking: &arguments)
         var machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(

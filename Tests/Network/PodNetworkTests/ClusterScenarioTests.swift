@@ -13,7 +13,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
-        "identity", "node-powers", "harness-checks", "recovery", "volumes",
+        "identity", "node-powers", "harness-checks", "recovery", "volumes", "store-overrides",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -139,6 +139,9 @@ final class HistoryService: Sendable {
         async throws(APIFailure) -> HistoryScope
     {
         try Self.check(namespace, name)
+        if resource.kind.resource == "events", !resource.isCustom, store.client is SplitStore {
+            throw .badRequest("Events have no history, since they are in a store of their own")
+        }
         var scope: HistoryScope = HistoryScope()
         try await scope.add(
             resource, namespace: namespace, name: name,

@@ -6,6 +6,8 @@ extension Bootstrap {
     /// Moves events that an earlier release stored under events.k8s.io to the v1 Events. Each keeps
     /// its lease, and moves in one transaction; several servers may do this at once.
     func migrateEvents() async throws(APIFailure) {
+        // Events do not move to another store: they expire where they are.
+        guard !(store.client is SplitStore) else { return }
         let old: RegistryKeys = RegistryKeys(
             group: "events.k8s.io", resource: "events", isNamespaced: true)
         var found: [KeyValue] = []

@@ -74,7 +74,9 @@ final class APIService: Sendable {
             external: external, settledNetwork: settledNetwork, added: added)
         committer = ObjectCommitter(
             admission: admission, registry: registry, store: store, writeQueues: writeQueues,
-            loop: loop, eventLeases: eventLeases, surroundings: surroundings, log: log)
+            loop: loop, eventLeases: eventLeases,
+            split: (store.client as? SplitStore).map { [eventLeases] in ($0, eventLeases.leases(in: $0.events)) },
+            surroundings: surroundings, log: log)
         observer = WriteObserver(
             admission: admission, registry: registry, store: store, caches: caches,
             wakeHousekeeper: wakeHousekeeper)

@@ -98,9 +98,11 @@ struct APIServerParts: Sendable {
             group.addTask { await service.cluster.followAddress() }
             group.addTask { await service.cluster.probeOtherServers() }
             if !isComplete { group.addTask { await service.bootstrap.keepPreparingDefaults() } }
-            let compaction = HistoryCompaction(
-                client: service.store.client, clock: service.surroundings.clock, log: service.log)
-            group.addTask { await compaction.run() }
+            for case let client? in [service.store.client, service.committer.split?.store.events] {
+                let compaction = HistoryCompaction(
+                    client: client, clock: service.surroundings.clock, log: service.log)
+                group.addTask { await compaction.run() }
+            }
             group.addTask { await service.history.past.run() }
             for keys in service.bootstrap.watchedByHousekeeper {
                 let watch = DefinitionWatch(

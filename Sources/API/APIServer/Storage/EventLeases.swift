@@ -19,6 +19,14 @@ actor EventLeases {
         self.now = now
     }
 
+    /// The same for another store.
+    nonisolated func leases(in store: any KeyValueClient) -> EventLeases {
+        EventLeases(client: store, ttlSeconds: ttlSeconds, now: now)
+    }
+
+    /// The store may have lost the lease, as one that was replaced by an empty one.
+    func forget() { current = nil }
+
     /// A lease with at least the time to live left.
     func lease() async throws(APIFailure) -> LeaseID {
         let time = now()

@@ -15,6 +15,8 @@ struct ObjectCommitter: Sendable {
     let writeQueues: WriteQueues
     let loop: any EventLoop
     let eventLeases: EventLeases
+    /// Nil unless Events have a store of their own.
+    let split: (store: SplitStore, leases: EventLeases)?
     let surroundings: Surroundings
     let log: Logger
     let openNamespaces: OpenNamespaces = OpenNamespaces()
@@ -84,7 +86,14 @@ struct ObjectCommitter: Sendable {
     func lease(for resource: ServedResource) async throws(APIFailure) -> LeaseID {
         // Whoever defines events of their own wants to keep them.
         guard resource.kind.resource == "events", !resource.isCustom else { return .zero }
-        return try await eventLeases.lease()
+        guard let split else { return try await eventLeases.lease() }
+        do {
+            _ = try split.store.availableEvents()
+        } catch {
+            await split.leases.forget()
+            throw APIFailure(error)
+        }
+        return try await split.leases.lease()
     }
 
     /// Stores an object if the quotas of its namespace have room for it.
