@@ -145,19 +145,14 @@ package struct PodNetworkHost: Sendable {
 
     /// False after, for instance, a firewall reload has flushed the ruleset.
     package func hasRules() -> Bool {
-        let chain: String? = try? HostCommand.run(["nft", "list chain \(Ruleset.table) services"])
-        return chain?.contains("vmap") ?? false
+        // Fails unless the chain has a first rule. To list it, nft 1.0 reads all elements of all maps.
+        let trial: String = "insert rule \(Ruleset.table) services index 0 counter"
+        return (try? HostCommand.run(["nft", "--check", trial])) != nil
     }
 
-    package func install(_ rules: Ruleset, replacing old: Ruleset?) throws(HostNetworkError) {
-        guard rules != old else { return }
-        do {
-            try HostCommand.run(["nft", "-f", "-"], input: rules.script(replacing: old))
-        } catch {
-            // The kernel may not have what `old` says.
-            guard old != nil else { throw error }
-            try HostCommand.run(["nft", "-f", "-"], input: rules.script(replacing: nil))
-        }
+    /// Applies a script in one transaction.
+    package func install(_ script: String) throws(HostNetworkError) {
+        if !script.isEmpty { try HostCommand.run(["nft", "-f", "-"], input: script) }
     }
 
     /// Deletes the conntrack entries that would keep UDP clients on an endpoint that left, or

@@ -42,6 +42,11 @@ package final class DNSServer: Sendable {
         self.zone.withLock { $0 = zone }
     }
 
+    /// Changes the zone in place, without a copy. Can be called from any thread.
+    package func change(_ body: (inout Zone) throws -> Void) rethrows {
+        try zone.withLock { try body(&$0) }
+    }
+
     /// Forwards to these servers from now on. Can be called from any thread.
     package func forward(to upstreams: [SocketAddress]) {
         forwarder.use(upstreams)

@@ -29,8 +29,12 @@ actor PodNetworkAgent {
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
 
-    /// Nil until Services and EndpointSlices have been listed.
-    private var services: [ServiceKey: ServiceRecord]?
+    private let rules: RuleInstaller
+    /// Whether Services and EndpointSlices have been listed.
+    private var knowsServices: Bool = false
+    /// Those that need chains of their own. Of the others, only the changes since the last sync.
+    private var services: [ServiceKey: ServiceRecord] = [:]
+    private var changes: [ServiceKey: ServiceRecord?] = [:]
     private var healthCheckPorts: [ServiceKey: UInt16] = [:]
     private var subnet: IPv4Range?
     private var isolation: PodIsolation?
@@ -41,11 +45,8 @@ actor PodNetworkAgent {
 
     /// What the machine has been given; nil where that is unknown.
     private var prepared: NodeNetwork?
-    private var installed: ServiceRules?
     private var routed: [IPv4Range: IPv4Address]?
     private var relays: [ServiceKey: ServiceRecord] = [:]
-    /// When endpoints left the rules, for the last minute.
-    private var retired: [IPv4Address: MonotonicInstant] = [:]
     private var isCheckDue: Bool = false
     private var reported: Set<String> = []
 
@@ -54,6 +55,7 @@ actor PodNetworkAgent {
     ) {
         self.settings = settings
         host = PodNetworkHost(nodeDirectory: settings.nodeDirectory)
+        rules = RuleInstaller(host: host, clockwork: clockwork)
         self.proxy = proxy
         names = DNSSupervisor(settings, clockwork: clockwork, log: log)
         self.clockwork = clockwork
@@ -65,8 +67,18 @@ actor PodNetworkAgent {
 
     var bridgeAddress: IPv4Address? { prepared?.gateway }
 
-    func serve(_ services: [ServiceKey: ServiceRecord], healthCheckPorts: [ServiceKey: UInt16]) {
-        self.services = services
+    /// - Parameter changed: nil for a Service that is gone.
+    func serve(_ changed: [ServiceKey: ServiceRecord?], healthCheckPorts: [ServiceKey: UInt16]) {
+        let own: [ServiceRecord.Form] = [
+            .virtual(settings.network.apiAddress), .virtual(settings.network.dnsAddress),
+        ]
+        for (key, record) in changed {
+            let isShared: Bool =
+                record.map { EndpointMaps.suffice(for: $0) && !own.contains($0.form) } ?? true
+            services[key] = isShared ? nil : record
+            changes.updateValue(isShared ? record : nil, forKey: key)
+        }
+        knowsServices = true
         self.healthCheckPorts = healthCheckPorts
         wake.yield()
     }
@@ -136,10 +148,10 @@ actor PodNetworkAgent {
     /// Waits until no rule leads to an endpoint and its connections have ended.
     func drain(_ address: IPv4Address, until deadline: MonotonicInstant) async {
         func hasTime() -> Bool { clockwork.monotonic() < deadline && !Task.isCancelled }
-        while installed?.endpoints.contains(address) == true, hasTime() {
+        while await rules.leads(to: address), hasTime() {
             await clockwork.pause(milliseconds: 10)
         }
-        guard let left = retired[address] else { return }
+        guard let left = await rules.retired[address] else { return }
         await clockwork.wait(min(deadline, left.adding(milliseconds: Self.settleMilliseconds)))
         while hasTime(),
             (try? await HostCommand.offload { [host] in host.hasConnections(to: address) }) == true
@@ -184,11 +196,11 @@ actor PodNetworkAgent {
     }
 
     private func sync() async throws {
-        guard let subnet, let services, knowsPolicies else { return }
+        guard let subnet, knowsServices, knowsPolicies else { return }
         let host: PodNetworkHost = host
-        if isCheckDue, installed != nil, try await !HostCommand.offload({ host.hasRules() }) {
+        if isCheckDue, try await rules.findsRulesRemoved() {
             log.warning("the nftables rules were removed by another program; restoring them")
-            (prepared, installed) = (nil, nil)
+            prepared = nil
         }
         isCheckDue = false
         let address: IPv4Address = settings.nodeAddress()
@@ -209,9 +221,11 @@ actor PodNetworkAgent {
         }
         var isolation: PodIsolation? = self.isolation
         isolation?.gateways = Set(peers.keys.map { $0.address(at: 1) })
-        try await install(
-            ServiceRules(
-                records(services, node), on: node, isolation: isolation, reserved: reserved))
+        let services: [ServiceKey: ServiceRecord] = services
+        try await rules.install(
+            RuleInstaller.Inputs(
+                services: records(services, node), node: node, isolation: isolation,
+                reserved: reserved), changes: exchange(&changes, with: [:]))
         do throws(HostFailure) {
             try await names.publish(on: node.gateway)
         } catch {
@@ -230,20 +244,6 @@ actor PodNetworkAgent {
             }
             routed = peers
         }
-    }
-
-    private func install(_ rules: ServiceRules) async throws {
-        let old: ServiceRules? = installed
-        if old?.ruleset != rules.ruleset {
-            try await HostCommand.offload { [host] in
-                try host.install(rules.ruleset, replacing: old?.ruleset ?? host.installedRules())
-                host.resetFlows(from: old?.udpFlows ?? [], to: rules.udpFlows)
-            }
-        }
-        let now: MonotonicInstant = clockwork.monotonic()
-        retired = retired.filter { now < $0.value.adding(milliseconds: 60_000) }
-        for address in old?.endpoints.subtracting(rules.endpoints) ?? [] { retired[address] = now }
-        installed = rules
     }
 
     /// The Services, with the API and DNS addresses led to this machine's own servers.

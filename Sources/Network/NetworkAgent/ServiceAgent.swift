@@ -23,6 +23,9 @@ package actor ServiceAgent {
     private var slices = ObjectCache()
     /// What the proxy and the zone have.
     private var served: [ServiceKey: ServiceRecord] = [:]
+    /// What `podNetwork` has yet to be told; nil for a Service that is gone.
+    private var untold: [ServiceKey: ServiceRecord?] = [:]
+    /// Only where `names` has none.
     private var zone: Zone?
     private var proxy: TrafficProxy?
 
@@ -178,9 +181,11 @@ package actor ServiceAgent {
                 domain: domain, serverAddress: network.dnsAddress,
                 reverseRanges: network.mode == .pod ? [network.pods, network.services] : [.local])
         else { return }
-        self.zone = zone
-        guard network.mode == .loopback else { return }
-        names = DNSServer(loop: loop, zone: zone, upstreams: upstreams())
+        if network.mode == .loopback {
+            names = DNSServer(loop: loop, zone: zone, upstreams: upstreams())
+        } else {
+            self.zone = zone
+        }
     }
 
     /// The file changes with the network that the machine is on.
@@ -228,8 +233,8 @@ package actor ServiceAgent {
 
     private func serve(_ keys: Set<ServiceKey>) async {
         for key in keys.sorted() { await serve(key) }
-        if let zone { names?.serve(zone) }
-        await podNetwork?.serve(served, healthCheckPorts: healthCheckPorts)
+        let changed: [ServiceKey: ServiceRecord?] = exchange(&untold, with: [:])
+        await podNetwork?.serve(changed, healthCheckPorts: healthCheckPorts)
     }
 
     private func serve(_ key: ServiceKey) async {
@@ -238,15 +243,18 @@ package actor ServiceAgent {
         healthCheckPorts[key] = service?.healthCheckPort
         guard record != served[key] else { return }
         served[key] = record
+        untold.updateValue(record, forKey: key)
         await podNetwork?.names.set(record, for: key)
         let proxy: TrafficProxy? = podNetwork == nil ? proxy : nil
         do {
             guard let record else {
                 zone?.remove(key)
+                names?.change { $0.remove(key) }
                 try await proxy?.remove(key).get()
                 return
             }
             try zone?.replace(record)
+            try names?.change { try $0.replace(record) }
             // Pods are given the API server's own address, so they do without this one.
             let isOptional: Bool = record.form == .virtual(settings.network.apiAddress)
             for problem in try await proxy?.update(record).get() ?? [] {

@@ -1,6 +1,6 @@
 package import ServiceModel
 
-/// Computes a node's nftables rules from its Services.
+/// Computes a node's nftables rules from those of its Services for which `EndpointMaps` do not suffice.
 ///
 /// Two verdict maps lead from a destination to the chain of a Service port, which picks an
 /// endpoint and translates the destination. Rules hold only numbers and addresses: no name or
@@ -19,7 +19,7 @@ package struct ServiceRules: Sendable {
     package private(set) var endpoints: Set<IPv4Address> = []
     package private(set) var udpFlows: Set<UDPFlow> = []
 
-    private struct Backend: Hashable {
+    struct Backend: Hashable {
         var address: IPv4Address
         var port: UInt16
         var group: String
@@ -27,7 +27,7 @@ package struct ServiceRules: Sendable {
 
     /// The mark that kube-proxy uses too, so that other software leaves it alone.
     private static let masqueradeMark: String = "0x4000"
-    private static let destination: String = "ip daddr . meta l4proto . th dport"
+    static let destination: String = "ip daddr . meta l4proto . th dport"
 
     private let node: NodeNetwork
     private let reserved: [IPv4Address: ReservedPorts]
@@ -59,15 +59,7 @@ package struct ServiceRules: Sendable {
         let exposure: ServiceExposure = service.exposure
         let proto: String = port.protocol.rawValue.lowercased()
         let name: String = "\(ip)-\(proto)-\(port.number)"
-        var seen: Set<Backend> = []
-        let all: [Backend] = service.endpoints.compactMap { endpoint in
-            guard let number = endpoint.ports[port.name], !endpoint.address.isLoopback else {
-                return nil
-            }
-            let backend: Backend = Backend(
-                address: endpoint.address, port: number, group: endpoint.group)
-            return seen.insert(backend).inserted ? backend : nil
-        }
+        let all: [Backend] = service.backends(of: port)
         let local: [Backend] = all.filter { node.isLocal($0.address) }
         let inside: String? = addBalancer(
             "service-\(name)", exposure.isInternalLocal ? local : all, service, port)
@@ -108,6 +100,11 @@ package struct ServiceRules: Sendable {
         }
     }
 
+    private var marking: String {
+        let source: String = node.filtersBridge ? "ip saddr != \(node.cluster.pods) " : ""
+        return "\(source)meta mark set meta mark | \(Self.masqueradeMark)"
+    }
+
     private mutating func claim(_ destination: String, _ chain: String) {
         if addresses[destination] == nil { addresses[destination] = "goto \(chain)" }
     }
@@ -128,8 +125,7 @@ package struct ServiceRules: Sendable {
         endpoints.formUnion(weighted.map(\.backend.address))
         if port.protocol == .udp { noteFlows(to: weighted.map(\.backend), port: port.number) }
         let proto: String = "meta l4proto \(port.protocol.rawValue.lowercased())"
-        let source: String = node.filtersBridge ? "ip saddr != \(node.cluster.pods) " : ""
-        var rules: [String] = ["\(source)meta mark set meta mark | \(Self.masqueradeMark)"]
+        var rules: [String] = [marking]
         var choices: [String] = []
         var total: Int = 0
         for (backend, weight) in weighted {
@@ -176,6 +172,7 @@ package struct ServiceRules: Sendable {
         let pods: IPv4Range = node.cluster.pods
         let mark: String = Self.masqueradeMark
         let key: String = "type ipv4_addr . inet_proto . inet_service : verdict"
+        EndpointMaps.declare(in: &ruleset, marking: marking)
         ruleset.collections["service-ips"] = Self.map(key, addresses)
         ruleset.collections["no-endpoints"] = Self.map(key, filtered)
         ruleset.collections["node-ports"] = Self.map(
@@ -184,7 +181,7 @@ package struct ServiceRules: Sendable {
             keyword: "set", declaration: "type ipv4_addr . ipv4_addr",
             elements: endpoints.filter(node.subnet.contains).sorted().map { "\($0) . \($0)" })
         ruleset.chains["services"] = Ruleset.Chain(rules: [
-            "\(Self.destination) vmap @service-ips",
+            "\(Self.destination) vmap @service-ips", "\(Self.destination) vmap @cluster-ips",
             "ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @node-ports",
         ])
         ruleset.chains["refuse"] = Ruleset.Chain(rules: [
@@ -213,6 +210,7 @@ package struct ServiceRules: Sendable {
             hook: "type nat hook postrouting priority 100",
             rules: [
                 "ct status dnat ip saddr . ip daddr @hairpins masquerade",
+                "ct status dnat ip saddr . ip daddr @shared-hairpins masquerade",
                 "meta mark & \(mark) != 0 \(marked)masquerade fully-random",
                 "ip saddr \(node.subnet) ip daddr != \(pods) ip daddr != 224.0.0.0/3 "
                     + "masquerade fully-random",
@@ -223,5 +221,20 @@ package struct ServiceRules: Sendable {
         Ruleset.Collection(
             keyword: "map", declaration: type,
             elements: verdicts.map { "\($0.key) : \($0.value)" }.sorted())
+    }
+}
+
+extension ServiceRecord {
+    /// The distinct endpoints of a port, except those on loopback.
+    func backends(of port: ServicePort) -> [ServiceRules.Backend] {
+        var seen: Set<ServiceRules.Backend> = []
+        return endpoints.compactMap { endpoint in
+            guard let number = endpoint.ports[port.name], !endpoint.address.isLoopback else {
+                return nil
+            }
+            let backend: ServiceRules.Backend = ServiceRules.Backend(
+                address: endpoint.address, port: number, group: endpoint.group)
+            return seen.insert(backend).inserted ? backend : nil
+        }
     }
 }

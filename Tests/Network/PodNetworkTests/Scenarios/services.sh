@@ -140,9 +140,37 @@ eventually says "^$WEB\$" ask +time=1 web.default.svc.cluster.local
 must says 10.244.0.203 nft list sets ip
 must says "^$chosen\$" reached
 
+step "a plain ClusterIP Service moves from its own chains to the shared maps"
+patch '{"type": "ClusterIP", "sessionAffinity": "None", "externalIPs": null, "loadBalancerSourceRanges": null,
+    "ports": [{"name": "tcp", "port": 80}, {"name": "udp", "port": 80, "protocol": "UDP"}]}'
+eventually not says "service-$WEB" nft list table ip keelson
+endpoints 10.244.0.201 10.244.0.202 10.244.0.203
+eventually says '^a b c$' reached
+must says '^[abc] 10.244.0.1$' $CURL "http://$WEB"
+endpoints 10.244.0.201
+eventually says '^a$' reached
+must says '^a 10.244.0.203$' on c $CURL "http://$WEB"
+must says '^a ' on a $CURL "http://$WEB"
+must says '^a ' on c $PEER udp "$WEB" 80 4001
+endpoints 10.244.0.202
+eventually says '^b ' on c $PEER udp "$WEB" 80 4001
+endpoints
+eventually says 'Couldn.t connect|refused' on c $CURL "http://$WEB"
+endpoints 10.244.0.202
+eventually says '^b$' reached
+crash_server
+must says '^b$' reached
+eventually says 'no server' k down
+up
+endpoints 10.244.0.201
+eventually says '^a$' reached
+must not says '10.244.0.202 \. 8080' nft list table ip keelson
+
 step "a flushed ruleset comes back"
-nft flush ruleset
-eventually on c $CURL --max-time 1 "http://$WEB"
+for flush in ruleset 'table ip keelson'; do
+    nft flush $flush
+    eventually on c $CURL --max-time 1 "http://$WEB"
+done
 
 step "a deleted Service leaves no rule"
 must k delete service web
