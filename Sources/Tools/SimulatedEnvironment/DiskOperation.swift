@@ -2,14 +2,6 @@
 package enum DiskOperation: String, CaseIterable, Sendable {
     case createDirectory, list, open, rename, remove, removeDirectory, syncDirectory
     case read, write, preallocate, truncate, sync, lock
-
-    /// Whether the call is about names rather than the bytes of a file.
-    package var concernsNames: Bool {
-        switch self {
-        case .createDirectory, .list, .open, .rename, .remove, .removeDirectory: true
-        case .syncDirectory, .read, .write, .preallocate, .truncate, .sync, .lock: false
-        }
-    }
 }
 
 /// What was asked of a disk in some period, for the time that it would have taken.

@@ -9,8 +9,6 @@ struct SparseBytes {
     static let pageBytes = 4_096
     static let sectorBytes = 512
     static let sectorsPerPage = pageBytes / sectorBytes
-    /// The dirty mask of a page of which every sector is concerned.
-    static let wholePage = UInt8.max
 
     /// Empty where a page holds zeros only; what lies behind the last page is zero as well.
     private var pages: [Bytes] = []

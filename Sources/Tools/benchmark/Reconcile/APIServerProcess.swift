@@ -16,10 +16,7 @@ final class APIServerProcess {
     private static let patienceSeconds: Int64 = 30
 
     /// Starts it and waits until it is ready.
-    /// - Parameter flags: what it runs.
-    init(
-        executable: String, folder: String, flags: [String] = ["--roles", "store,api"]
-    ) throws {
+    init(executable: String, folder: String, flags: [String]) throws {
         let disk = PosixDisk()
         try disk.createDirectory(folder)
         let tokenFile = try disk.open(folder + "/tokens", .new)

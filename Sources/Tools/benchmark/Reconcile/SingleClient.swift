@@ -9,7 +9,6 @@ final class SingleClient: LoadPattern {
     struct Answer {
         var status: Int
         var body: Bytes
-        var byteCount: Int
         /// From sending to the last byte.
         var nanoseconds: Int64
     }
@@ -18,11 +17,9 @@ final class SingleClient: LoadPattern {
 
     private let driver: LoadDriver
     private var isOver = false
-    private var keepsBody = false
     private var body: Bytes = []
 
-    /// Connects, with TLS if there is `security`.
-    init(port: Int, security: LoadSecurity? = nil) throws {
+    init(port: Int, security: LoadSecurity) throws {
         driver = try LoadDriver(clients: 1, ports: [port], security: security)
         driver.pattern = self
     }
@@ -35,8 +32,8 @@ final class SingleClient: LoadPattern {
     /// Makes an HTTP call.
     /// - Throws: if there is no answer, or one of a status below 200 or above 299.
     @discardableResult
-    func call(_ call: HTTPCall, _ content: Bytes = [], keepsBody: Bool = true) throws -> Answer {
-        let answer = try exchange(content, keepsBody: keepsBody) { driver.submit(0, call) }
+    func call(_ call: HTTPCall, _ content: Bytes = []) throws -> Answer {
+        let answer = try exchange(content) { driver.submit(0, call) }
         guard (200...299).contains(answer.status) else {
             throw LoadFailure.connection(
                 "\(call.method) \(call.path): status \(answer.status): "
@@ -45,11 +42,8 @@ final class SingleClient: LoadPattern {
         return answer
     }
 
-    private func exchange(
-        _ content: Bytes, keepsBody: Bool, _ submit: () -> Void
-    ) throws -> Answer {
+    private func exchange(_ content: Bytes, _ submit: () -> Void) throws -> Answer {
         isOver = false
-        self.keepsBody = keepsBody
         body = []
         driver.edit(0) { $0.body = content }
         let start = nanoseconds()
@@ -59,10 +53,7 @@ final class SingleClient: LoadPattern {
             throw LoadFailure.connection(
                 driver.firstMessage ?? driver.failure ?? "no answer in time")
         }
-        let stream = driver.streams[0]
-        return Answer(
-            status: stream.status, body: body, byteCount: stream.receivedBytes,
-            nanoseconds: driver.readTime - start)
+        return Answer(status: driver.streams[0].status, body: body, nanoseconds: driver.readTime - start)
     }
 
     func finished(_ client: Int) {
@@ -70,8 +61,6 @@ final class SingleClient: LoadPattern {
     }
 
     func received(_ client: Int, _ bytes: UnsafeRawBufferPointer) {
-        // What an error says is always of interest, and short.
-        guard keepsBody || driver.streams[client].status > 299 else { return }
         unsafe body.append(contentsOf: bytes)
     }
 }
