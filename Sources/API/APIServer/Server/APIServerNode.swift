@@ -27,6 +27,9 @@ package struct APIServerNode: Sendable {
     /// Seconds that requests under way have to finish when the server stops.
     private static let graceSeconds: Int64 = 3
 
+    /// Enough for 5,000 nodes whose watches have an HTTP/1.1 connection each.
+    private static let connectionsMax: Int = 100_000
+
     /// Prepares a server.
     /// - Parameter podStreams: leads to the pods, for their logs.
     package init(
@@ -140,7 +143,7 @@ package struct APIServerNode: Sendable {
             limits.continuationsMax = RequestInlet.headBytesMax >> 14 + 8
             return try Listener(
                 loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: files,
-                limits: limits)
+                limits: limits, connectionsMax: Self.connectionsMax)
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
         let port = try await listener.bind(host: host, port: settings.port).get()

@@ -43,6 +43,8 @@ final class ResourceCache {
     /// The number of the first event in the window, counted since the beginning.
     private(set) var firstNumber = 0
     private var sessions: [ObjectIdentifier: WatchSession] = [:]
+    /// Those that wait for a bookmark.
+    private var awaitingProgress: [ObjectIdentifier: WatchSession] = [:]
     private var index: WatchIndex = WatchIndex()
     private let fanOut: WatchFanOut = WatchFanOut()
     private var waiting: [Waiter] = []
@@ -143,8 +145,9 @@ final class ResourceCache {
         waiting.remove(at: index).done.fail(CacheBehind())
     }
 
-    /// Asks the store how far it is; watchers are told once it has answered.
-    func askForProgress() {
+    /// Asks the store how far it is; the watcher is told once it has answered.
+    func askForProgress(for session: WatchSession) {
+        awaitingProgress[ObjectIdentifier(session)] = session
         guard !isAskedForProgress else { return }
         isAskedForProgress = true
         requestProgress()
@@ -159,6 +162,7 @@ final class ResourceCache {
     /// Lets a watcher go.
     func remove(_ session: WatchSession) {
         sessions[ObjectIdentifier(session)] = nil
+        awaitingProgress[ObjectIdentifier(session)] = nil
         index.remove(session)
     }
 
@@ -240,7 +244,9 @@ extension ResourceCache {
         } else {
             fanOut.flush()
             isAskedForProgress = false
-            for session in sessions.values { session.progressed() }
+            for (key, session) in awaitingProgress where session.progressed() {
+                awaitingProgress[key] = nil
+            }
         }
         tellWaiting()
     }

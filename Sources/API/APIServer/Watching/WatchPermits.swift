@@ -16,7 +16,8 @@ final class WatchPermits: Sendable {
         deinit { permits.budget.withLock { $0.release(1, of: client) } }
     }
 
-    private let budget: Mutex<SharedBudget> = Mutex(SharedBudget(capacity: 20_000))
+    /// 5,000 nodes have a dozen each.
+    private let budget: Mutex<SharedBudget> = Mutex(SharedBudget(capacity: 100_000))
 
     /// Nil if the client has its share.
     func permit(for client: SharedBudget.Client) -> Permit? {

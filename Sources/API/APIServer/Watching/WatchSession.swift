@@ -47,8 +47,6 @@ final class WatchSession: StreamReceiver {
     private var isOver = false
     private var timeout: Scheduled<Void>?
     private var bookmark: Scheduled<Void>?
-    /// Whether it is to be told as soon as the store has said how far it is.
-    private var isBookmarkDue = false
 
     init(
         stream: HTTPStream, wish: Wish, cache: ResourceCache, loop: any EventLoop, start: Start
@@ -202,18 +200,18 @@ final class WatchSession: StreamReceiver {
         let interval = TimeAmount.milliseconds(wish.bookmarkMilliseconds)
         bookmark = loop.assumeIsolated().scheduleTask(in: interval) {
             guard !self.isOver else { return }
-            self.isBookmarkDue = true
             // Where nothing happens to the resource, its cache does not know how far the store is.
-            self.cache.askForProgress()
+            self.cache.askForProgress(for: self)
             self.scheduleBookmark()
         }
     }
 
     /// The cache knows how far the store is.
-    func progressed() {
+    /// - Returns: whether the bookmark was sent.
+    func progressed() -> Bool {
         let isCurrent = isIdle || next == cache.nextNumber && initial.isEmpty && history.isEmpty
-        guard isBookmarkDue, isCurrent, cache.revision >= after, stream.isWritable else { return }
-        isBookmarkDue = false
+        guard isCurrent, cache.revision >= after, stream.isWritable else { return false }
         stream.send(wish.view.bookmark(cache.revision, endsInitial: false))
+        return true
     }
 }
