@@ -29,8 +29,10 @@ package struct NodeLifecyclePlanner: Planner {
         switch object.kind {
         case .node: return [object.reference]
         case .leaseResource:
-            return object.namespace == Self.leaseNamespace
-                ? [ObjectReference(.node, "", object.name)] : []
+            // A quiet node is planned again when its last heartbeat would have expired.
+            let reference = ObjectReference(.node, "", object.name)
+            let isQuiet = observed.object(reference).map(isQuiet) ?? false
+            return object.namespace == Self.leaseNamespace && !isQuiet ? [reference] : []
         default:
             guard let name = Pod(object).nodeName else { return [] }
             let reference = ObjectReference(.node, "", name)
