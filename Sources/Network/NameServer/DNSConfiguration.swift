@@ -2,7 +2,7 @@ internal import FoundationEssentials
 package import ServiceModel
 
 /// What a node agent tells its DNS process, as a file: one line of settings, then one line for each
-/// Service. Lines that did not change are neither encoded nor decoded again.
+/// Service. Changes are appended, and a Service's last line counts.
 package struct DNSConfiguration: Sendable {
     package static let fileName: String = "zone.jsonl"
 
@@ -25,8 +25,10 @@ package struct DNSConfiguration: Sendable {
     }
 
     private var lines: [ServiceKey: [UInt8]] = [:]
-    /// Counts the changes that DNS can see. The endpoints behind a ClusterIP are none.
-    package private(set) var revision: Int = 0
+    /// The lines of the changes that the file lacks. The endpoints behind a ClusterIP are none.
+    package private(set) var unwritten: [UInt8] = []
+    /// Those of the file and of `unwritten`.
+    private var lineCount: Int = 0
 
     package init() {}
 
@@ -35,11 +37,19 @@ package struct DNSConfiguration: Sendable {
         let line: [UInt8]? = service.map { Self.line(DNSEntry($0)) }
         guard line != lines[key] else { return }
         lines[key] = line
-        revision += 1
+        unwritten += line ?? Self.line(DNSEntry(removing: key))
+        lineCount += 1
     }
 
-    package func contents(_ settings: Settings) -> [UInt8] {
-        Self.line(settings) + lines.values.joined()
+    /// Whether the file should be written anew, since most of its lines are outdated.
+    package var isBloated: Bool { lineCount > 2 * lines.count + 100 }
+
+    package mutating func takeUnwritten() -> [UInt8] { exchange(&unwritten, with: []) }
+
+    /// The whole file, which includes what was unwritten.
+    package mutating func takeContents(_ settings: Settings) -> [UInt8] {
+        (unwritten, lineCount) = ([], lines.count)
+        return lines.values.reduce(into: Self.line(settings)) { $0 += $1 }
     }
 
     private static func line(_ value: some Encodable) -> [UInt8] {
@@ -70,6 +80,11 @@ struct DNSEntry: Codable {
     var externalName: String?
     var ports: [Port]
     var hosts: [Host] = []
+    var isRemoved: Bool?
+
+    init(removing key: ServiceKey) {
+        (namespace, name, ports, isRemoved) = (key.namespace, key.name, [], true)
+    }
 
     init(_ service: ServiceRecord) {
         namespace = service.namespace

@@ -22,9 +22,11 @@ package struct DNSMain {
 
     private let settings: DNSConfiguration.Settings
     private let server: DNSServer
-    private var zone: Zone
-    /// The lines that the zone was made from.
-    private var served: [[UInt8]: ServiceKey] = [:]
+    private let emptyZone: Zone
+    /// The file that is followed. While it is open, no other can have its inode.
+    private var file: (descriptor: Int32, inode: ino_t) = (-1, 0)
+    /// What was read behind its last whole line.
+    private var rest: [UInt8] = []
 
     private struct Failure: Error, CustomStringConvertible {
         let description: String
@@ -54,7 +56,7 @@ package struct DNSMain {
         _ = ftruncate(lock, 0)
         let changes: Int32 = inotify_init1(Int32(O_CLOEXEC | O_NONBLOCK))
         let isWatching: Bool =
-            unsafe inotify_add_watch(changes, ".", UInt32(IN_MOVED_TO | IN_DELETE)) >= 0
+            unsafe inotify_add_watch(changes, ".", UInt32(IN_MOVED_TO | IN_DELETE | IN_MODIFY)) >= 0
         var process: DNSMain = try DNSMain()
         guard try process.reload() else { return }
         _ = try process.server.bind(host: process.settings.host, port: process.settings.port).wait()
@@ -71,46 +73,68 @@ package struct DNSMain {
     }
 
     private init() throws {
-        guard let first = Self.lines()?.first else {
+        let contents: Data? = FileManager.default.contents(atPath: DNSConfiguration.fileName)
+        guard let first = contents?.prefix(while: { $0 != UInt8(ascii: "\n") }) else {
             throw Failure(description: "\(DNSConfiguration.fileName) is missing")
         }
         settings = try JSONDecoder().decode(DNSConfiguration.Settings.self, from: Data(first))
         guard let address = IPv4Address(settings.serverAddress),
             let domain = DNSName("cluster.local")
         else { throw Failure(description: "invalid address \(settings.serverAddress)") }
-        zone = try Zone(
+        emptyZone = try Zone(
             domain: domain, serverAddress: address,
             reverseRanges: settings.reverseRanges.compactMap { IPv4Range(cidr: $0) })
-        server = DNSServer(loop: MultiThreadedEventLoopGroup(numberOfThreads: 1).next(), zone: zone)
+        server = DNSServer(
+            loop: MultiThreadedEventLoopGroup(numberOfThreads: 1).next(), zone: emptyZone)
     }
 
-    private static func lines() -> [[UInt8]]? {
-        guard let data = FileManager.default.contents(atPath: DNSConfiguration.fileName) else {
-            return nil
+    /// The whole lines that the file has gained.
+    private mutating func newLines() -> ArraySlice<ArraySlice<UInt8>> {
+        var piece: [UInt8] = [UInt8](repeating: 0, count: 16 << 10)
+        while case let count = unsafe read(file.descriptor, &piece, 16 << 10), count > 0 {
+            rest += piece[..<count]
         }
-        return [UInt8](data).split(separator: UInt8(ascii: "\n")).map { [UInt8]($0) }
+        let lines: [ArraySlice<UInt8>] = rest.split(
+            separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        rest = Array(lines[lines.count - 1])
+        return lines.dropLast()
     }
 
     /// - Returns: false if the process should exit.
     private mutating func reload() throws -> Bool {
         let decoder: JSONDecoder = JSONDecoder()
-        guard let lines = Self.lines(), let first = lines.first,
-            try decoder.decode(DNSConfiguration.Settings.self, from: Data(first)) == settings
-        else { return false }
-        let wanted: Set<[UInt8]> = Set(lines.dropFirst())
-        for (line, key) in served where !wanted.contains(line) {
-            zone.remove(key)
-            served[line] = nil
+        let latest: Int32 = unsafe open(DNSConfiguration.fileName, O_RDONLY | O_CLOEXEC)
+        var status: stat = stat()
+        guard latest >= 0, unsafe fstat(latest, &status) == 0 else { return false }
+        let isNew: Bool = file.descriptor < 0 || status.st_ino != file.inode
+        close(isNew ? file.descriptor : latest)
+        if isNew { (file, rest) = ((latest, status.st_ino), []) }
+        var lines: ArraySlice<ArraySlice<UInt8>> = newLines()
+        if isNew {
+            guard let first = lines.popFirst(),
+                try decoder.decode(DNSConfiguration.Settings.self, from: Data(first)) == settings
+            else { return false }
         }
-        for line in wanted where served[line] == nil {
-            let service: ServiceRecord = try decoder.decode(DNSEntry.self, from: Data(line)).record
-            // The node agent logs a Service whose name DNS cannot hold.
-            try? zone.replace(service)
-            served[line] = service.key
+        let entries: [DNSEntry] = try lines.map {
+            try decoder.decode(DNSEntry.self, from: Data($0))
         }
-        server.serve(zone)
+        func apply(to zone: inout Zone) {
+            for entry in entries {
+                let service: ServiceRecord = entry.record
+                zone.remove(service.key)
+                // The node agent logs a Service whose name DNS cannot hold.
+                if entry.isRemoved != true { try? zone.replace(service) }
+            }
+        }
+        if isNew {
+            var zone: Zone = emptyZone
+            apply(to: &zone)
+            server.serve(zone)
+        } else {
+            server.change(apply)
+        }
         server.forward(
-            to: DNSServer.upstreams(inFile: settings.resolvConf, except: zone.serverAddress))
+            to: DNSServer.upstreams(inFile: settings.resolvConf, except: emptyZone.serverAddress))
         return true
     }
 }

@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import Glibc
 internal import HostSystem
 internal import Logging
 internal import NameServer
@@ -16,8 +17,10 @@ actor DNSSupervisor {
     private let clockwork: Clockwork
     private let log: Logger
     private var configuration: DNSConfiguration = DNSConfiguration()
-    /// What the file says; nil until Services are listed and the bridge is up.
-    private var written: (revision: Int, host: IPv4Address)?
+    /// The address that the file names; nil until Services are listed and the bridge is up.
+    private var written: IPv4Address?
+    /// False after a failed write, which may have left half a line.
+    private var isWhole: Bool = false
     private var child: Int32?
     /// Starts since a process was last seen listening.
     private var starts: Int = 0
@@ -36,15 +39,23 @@ actor DNSSupervisor {
     /// Hands the changes to the process. The first call waits until that listens, for ten seconds
     /// at most, so that the first pods find it.
     func publish(on host: IPv4Address) async throws(HostFailure) {
-        let isFirst: Bool = written?.host != host
-        guard isFirst || written?.revision != configuration.revision else { return }
+        let isFirst: Bool = written != host
+        let path: String = directory + "/" + DNSConfiguration.fileName
+        if !isFirst, isWhole, !configuration.isBloated {
+            guard !configuration.unwritten.isEmpty else { return }
+            isWhole = false
+            let file: Descriptor = try HostFiles.open(path, O_WRONLY | O_APPEND)
+            try HostFiles.write(configuration.takeUnwritten(), to: file.number, path: path)
+            isWhole = true
+            return withExtendedLifetime(file) {}
+        }
+        isWhole = false
         let header: DNSConfiguration.Settings = DNSConfiguration.Settings(
             host: host, port: Int(Self.port), network: settings.network,
             resolvConf: URL(filePath: settings.resolvConf).path(percentEncoded: false))
         try HostFiles.makeFolder(directory)
-        try HostFiles.replace(
-            directory + "/" + DNSConfiguration.fileName, with: configuration.contents(header))
-        written = (configuration.revision, host)
+        try HostFiles.replace(path, with: configuration.takeContents(header))
+        (written, isWhole) = (host, true)
         guard isFirst else { return }
         // A process of the binary that this one has replaced.
         if let process = GatewayProcess.holder(directory: directory),

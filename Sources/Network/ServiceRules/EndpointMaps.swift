@@ -4,8 +4,10 @@ package import ServiceModel
 /// adds and deletes a few elements, so it costs the same however many Services there are. With a
 /// chain for each, `nft` and the kernel would walk all chains in every transaction.
 ///
-/// The map `cluster-ips` leads from a destination with N endpoints to the chain `pick-N`. That goes
-/// to one of `slot-0` to `slot-N-1`, whose map has that endpoint of every destination.
+/// A destination with N endpoints is in the sets `cluster-ips` and `size-N`, which lead to the chain
+/// `pick-N`. That goes to one of `slot-0` to `slot-N-1`, whose map has that endpoint of every
+/// destination. A verdict map would save the search for N, but the kernel validates all of it
+/// whenever it gains an element.
 package struct EndpointMaps: Sendable {
     /// What a transaction has to do for the changes since the last one.
     package struct Update: Sendable {
@@ -121,7 +123,9 @@ package struct EndpointMaps: Sendable {
     ) -> [Element] {
         guard !backends.isEmpty else { return [] }
         let key: String = "\(address) . \(port.protocol.rawValue.lowercased()) . \(port.number)"
-        return [Element(map: "cluster-ips", key: key, value: "goto pick-\(backends.count)")]
+        return [
+            Element(map: "cluster-ips", key: key), Element(map: "size-\(backends.count)", key: key),
+        ]
             + backends.enumerated().map {
                 Element(map: "endpoints-\($0)", key: key, value: "\($1.address) . \($1.port)")
             }
@@ -139,11 +143,16 @@ package struct EndpointMaps: Sendable {
     /// - Parameter marking: the rule that marks a packet for masquerading.
     static func declare(in ruleset: inout Ruleset, marking: String) {
         let key: String = "type ipv4_addr . inet_proto . inet_service"
-        ruleset.collections["cluster-ips"] = Ruleset.Collection(
-            keyword: "map", declaration: "\(key) : verdict", elements: [])
+        let set: Ruleset.Collection = Ruleset.Collection(
+            keyword: "set", declaration: key, elements: [])
+        ruleset.collections["cluster-ips"] = set
+        ruleset.chains["shared"] = Ruleset.Chain(
+            rules: [marking]
+                + (1...slots).map { "\(ServiceRules.destination) @size-\($0) goto pick-\($0)" })
         ruleset.collections["shared-hairpins"] = Ruleset.Collection(
             keyword: "set", declaration: "type ipv4_addr . ipv4_addr", elements: [])
         for slot in 0..<slots {
+            ruleset.collections["size-\(slot + 1)"] = set
             ruleset.collections["endpoints-\(slot)"] = Ruleset.Collection(
                 keyword: "map", declaration: "\(key) : ipv4_addr . inet_service", elements: [])
             ruleset.chains["slot-\(slot)"] = Ruleset.Chain(rules: [
@@ -153,7 +162,7 @@ package struct EndpointMaps: Sendable {
             let choices: String = (0...slot).map { "\($0) : goto slot-\($0)" }.joined(
                 separator: ", ")
             ruleset.chains["pick-\(slot + 1)"] = Ruleset.Chain(rules: [
-                marking, "numgen random mod \(slot + 1) vmap { \(choices) }",
+                "numgen random mod \(slot + 1) vmap { \(choices) }"
             ])
         }
     }

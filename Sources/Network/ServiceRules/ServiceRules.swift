@@ -181,7 +181,7 @@ package struct ServiceRules: Sendable {
             keyword: "set", declaration: "type ipv4_addr . ipv4_addr",
             elements: endpoints.filter(node.subnet.contains).sorted().map { "\($0) . \($0)" })
         ruleset.chains["services"] = Ruleset.Chain(rules: [
-            "\(Self.destination) vmap @service-ips", "\(Self.destination) vmap @cluster-ips",
+            "\(Self.destination) vmap @service-ips", "\(Self.destination) @cluster-ips goto shared",
             "ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @node-ports",
         ])
         ruleset.chains["refuse"] = Ruleset.Chain(rules: [

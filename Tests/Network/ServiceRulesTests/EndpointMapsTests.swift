@@ -41,9 +41,9 @@ import Testing
         maps.set(record, for: record.key)
         #expect(
             maps.takeUpdate(on: node, isEmptied: false).script == """
-                delete element ip keelson cluster-ips { 10.96.0.20 . udp . 80 }
-                add element ip keelson cluster-ips { 10.96.0.20 . udp . 80 : goto pick-2 }
+                delete element ip keelson size-1 { 10.96.0.20 . udp . 80 }
                 add element ip keelson endpoints-1 { 10.96.0.20 . udp . 80 : 10.244.1.3 . 8080 }
+                add element ip keelson size-2 { 10.96.0.20 . udp . 80 }
 
                 """)
         maps.set(nil, for: record.key)

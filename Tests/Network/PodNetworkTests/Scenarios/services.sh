@@ -108,6 +108,16 @@ eventually says "^$WEB\$" ask web.default.svc.cluster.local
 eventually says '^10.96.0.1$' ask +tcp kubernetes.default.svc.cluster.local
 must says '^web.default.svc.cluster.local.$' ask -x "$WEB"
 eventually says '^198.51.100.7$' ask www.example.test
+# Changes are appended to the zone's file, until so many make the node write it anew.
+for number in $(seq 130); do
+    echo "--- {apiVersion: v1, kind: Service, metadata: {name: alias$number, labels: {many: many}}, spec: {type: ExternalName, externalName: www.example.test}}"
+done > "$T/aliases.yaml"
+must k create -f "$T/aliases.yaml"
+eventually says '^198.51.100.7$' ask alias130.default.svc.cluster.local
+must k delete services -l many=many
+for number in 1 50 99 130; do eventually says NXDOMAIN ask +noshort "alias$number.default.svc.cluster.local"; done
+eventually not says '"alias1"' cat "$DATA/node/dns/zone.jsonl"
+must says "^$WEB\$" ask web.default.svc.cluster.local
 
 step "the API from a pod"
 eventually k get configmap kube-root-ca.crt
