@@ -50,9 +50,7 @@ package final class SplitStore: KeyValueClient {
 
     func availableEvents() throws(KeyValueFailure) -> any KeyValueClient {
         // A full store must still allow reads and deletions.
-        if let problem, problem.isOutage {
-            throw .unavailable("the store of Events is unavailable")
-        }
+        if problem?.isOutage == true { throw .unavailable("the store of Events does not respond") }
         return events
     }
 

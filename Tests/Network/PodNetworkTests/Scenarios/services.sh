@@ -115,7 +115,7 @@ done > "$T/aliases.yaml"
 must k create -f "$T/aliases.yaml"
 eventually says '^198.51.100.7$' ask alias130.default.svc.cluster.local
 must k delete services -l many=many
-for number in 1 50 99 130; do eventually says NXDOMAIN ask +noshort "alias$number.default.svc.cluster.local"; done
+for number in 1 50 99 130; do eventually says NXDOMAIN ask +noshort +comments "alias$number.default.svc.cluster.local"; done
 eventually not says '"alias1"' cat "$DATA/node/dns/zone.jsonl"
 must says "^$WEB\$" ask web.default.svc.cluster.local
 

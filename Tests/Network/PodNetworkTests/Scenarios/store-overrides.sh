@@ -17,26 +17,29 @@ second() { etcdctl --endpoints $STORE get --prefix "$@"; }
 first() { k get --raw "/keelson/v1/history/objects?resource=$1"; }
 FIRST=(s1 server --api-listen 10.9.0.1:6443 --roles "store,api,controllers")
 
+use_machines
 step "only Events can be moved"
 for text in "/pods#$STORE" "$STORE" '/events#' "/events#$STORE,/pods#$STORE"; do
     must fails_with 'expected /events#URL' k server --store-overrides "$text"
 done
 
-use_machines
 export ETCD_ELECTION_TIMEOUT=3000
 plug s1 0 1
 plug s2 0 2
 start_store
+at_exit 'kill -9 $EVENTS'
 start "${FIRST[@]}" --store-overrides "/events#$STORE"
 tenant shop
 eventually event shop one
 start s2 $(invitation server) --roles store,api,controllers
 
 step "both servers keep Events there, with a lease, and nothing else"
-k get events -n shop --watch --server https://10.9.0.2:6443 > "$T/watched" &
+"$KEELSON" get events -n shop --watch --server https://10.9.0.2:6443 > "$T/watched" &
+WATCH=$!
 eventually event shop two --server https://10.9.0.2:6443
 eventually event shop three
 eventually says '^3$' grep -c Tried "$T/watched"
+kill $WATCH
 must says event/one as_tenant shop k get events -o name
 must says 'event.*/two' k get events.events.k8s.io -n shop -o name
 must says /registry/core/events/shop/two second --keys-only /
@@ -48,7 +51,9 @@ must first configmaps
 step "the rules of the namespace hold across both stores"
 must fails_with 'already exists' event shop one
 must fails_with 'not found' event missing one
-must k create quota events -n shop --hard count/events=4
+must k apply -f - <<END
+{apiVersion: v1, kind: ResourceQuota, metadata: {name: events, namespace: shop}, spec: {hard: {count/events: 4}}}
+END
 eventually event shop four
 must fails_with 'exceeded quota' event shop five
 must k delete namespace shop
@@ -58,7 +63,7 @@ must fails_with 'not found' event shop late
 step "without that store, status says so and the controllers go on"
 kill -9 $EVENTS
 eventually fails_with 'Events cannot be stored' k status
-must fails_with 'store of Events is unavailable' event default lost
+eventually fails_with 'store of Events does not respond' event default lost
 must k create deployment web --image none --replicas 20
 eventually says '^20$' field deployment/web .status.replicas
 start_store
