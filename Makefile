@@ -447,7 +447,7 @@ benchmark-operator: ## Measures the example operator beside one written with kop
 	/usr/bin/python3 Sources/Tools/websites/Benchmark/compare.py --keelson .build/release/keelson \
 	    --websites .build/release/websites --kopf $(TOOLS)/kopf $(OBJECTS)
 
-NODES ?= 100 1000
+NODES ?= 1000 5000
 benchmark-fairness: $(if $(KEELSON),,keelson) ## Measures one user's latency while another floods the API
 	/usr/bin/python3 -B Sources/Tools/benchmark/Scale/fairness.py --keelson '$(PROGRAM)'
 

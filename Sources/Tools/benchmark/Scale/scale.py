@@ -151,7 +151,10 @@ class Simulation:
                 await asyncio.sleep(0.2)
         for first in range(0, self.nodes, 20):
             await asyncio.gather(*map(self.register, range(first, min(first + 20, self.nodes))))
-        await asyncio.sleep(3)
+        await asyncio.sleep(10)
+        spent = cpu_seconds(servers)
+        await asyncio.sleep(10)
+        idle = (cpu_seconds(servers) - spent) / 10
         self.latencies.clear()
         began, spent = time.monotonic(), cpu_seconds(servers)
         self.tasks += [asyncio.create_task(self.create_pods(first)) for first in range(CREATORS)]
@@ -164,7 +167,8 @@ class Simulation:
             raise RuntimeError("no pod was scheduled")
         return (f"{self.running} of {self.pods} | {self.bound / (self.last_bound - began):.0f} | "
                 f"{sorted(self.latencies)[len(self.latencies) * 99 // 100] * 1e3:.0f} | "
-                f"{peak_mebibytes(servers):.0f} | {(cpu_seconds(servers) - spent) * 1e3 / self.running:.2f}")
+                f"{peak_mebibytes(servers):.0f} | {(cpu_seconds(servers) - spent) * 1e3 / self.running:.2f} | "
+                f"{idle:.0%}")
 
 
 def cpu_seconds(servers):
@@ -237,15 +241,19 @@ def main():
     parser.add_argument("--keelson", type=os.path.abspath, required=True)
     parser.add_argument("--tools", type=os.path.abspath, help="where `make tools` put Kubernetes and etcd")
     parser.add_argument("--pods", type=int, default=30, help="for each node")
-    parser.add_argument("--seconds", type=int, default=900, help="after which a run is cut short")
+    parser.add_argument("--seconds", type=int, default=1800, help="after which a run is cut short")
+    parser.add_argument("--peer-nodes-max", type=int, default=1000, help="the largest run of Kubernetes")
     parser.add_argument("--only", choices=["keelson", "kubernetes"])
     parser.add_argument("nodes", type=int, nargs="+")
     options = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    print("| system | nodes | pods running | scheduled/s | API p99, ms | peak memory, MiB | CPU for each pod, ms |")
-    print("|---|---|---|---|---|---|---|")
+    print("| system | nodes | pods running | scheduled/s | API p99, ms | peak memory, MiB | CPU for each pod, ms "
+          "| CPU of the nodes alone |")
+    print("|---|---|---|---|---|---|---|---|")
     for system in [keelson] + ([kubernetes] if options.tools else []):
         for nodes in options.nodes if options.only in (None, system.__name__) else []:
+            if system is kubernetes and nodes > options.peer_nodes_max:
+                continue
             print(f"| {system.__name__} | {nodes} | {measure(system, nodes, options)} |", flush=True)
 
 
