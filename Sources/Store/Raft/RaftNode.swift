@@ -216,7 +216,4 @@ extension RaftNode {
         let progress = leadership.progress[position]
         return (progress.matchIndex, progress.nextIndex)
     }
-
-    /// As leader, the member that leadership is being passed to.
-    package var transferTarget: PeerID? { leadership.transfer?.target }
 }

@@ -3,8 +3,7 @@ package import Primitives
 package import Raft
 package import StoreModel
 
-/// What the service around the member wants to know at any time, read in place: `inspection`
-/// would copy the whole member.
+/// What the service around the member wants to know at any time, read in place.
 extension MemberService {
     /// Which member this is.
     package var id: PeerID { member.id }

@@ -43,9 +43,6 @@ package final class MemberService {
         self.delegate = delegate
     }
 
-    /// The member, for inspection.
-    package var inspection: Member { member }
-
     /// Reads the member in place. Through `member` itself the compiler copies the whole state
     /// machine for each computed property.
     @inline(__always)

@@ -118,14 +118,12 @@ final class APIRouter: StreamRouter {
     /// Answers without asking anybody.
     func refuse(_ stream: HTTPStream, _ failure: APIFailure) {
         let answer = Answer(failure)
-        stream.start(
+        stream.respond(
             status: answer.status,
             headers: answer.headers + [
                 ("content-type", answer.contentType),
                 ("content-length", String(answer.body.count)),
-            ])
-        stream.send(answer.body)
-        stream.finish()
+            ], body: answer.body)
     }
 
     /// Lets no more requests in; the line ends behind those that wait.
