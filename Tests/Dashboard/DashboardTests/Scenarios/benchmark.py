@@ -100,4 +100,5 @@ with Dashboard() as dashboard, chromium() as browser, opened(browser, dashboard)
         ends.set()
     changes.result()
     assert "pod-000000" not in page.inner_text("tbody"), "the table has not followed the changes"
-    assert all(last <= 1.2 * early for early, last in zip(readings[1], readings[-1])), "memory has grown"
+    # The count of DOM nodes alternates between two levels, so single readings cannot be compared.
+    assert all(max(series[-4:]) <= 1.2 * max(series[:4]) for series in zip(*readings)), "memory has grown"
