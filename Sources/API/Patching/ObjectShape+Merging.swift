@@ -123,8 +123,9 @@ extension ObjectShape {
 
     /// An object without the fields that were owned and are kept by nobody.
     ///
-    /// An item or an entry of a map goes with all below it, whoever set that (defaults, usually);
-    /// an object that is left empty goes too, unless somebody owns it.
+    /// An item or an entry of a map goes with all below it, whoever set that (defaults, usually).
+    /// So does a named field in which nothing is kept: to own a part of it is to own the field
+    /// (structured-merge-diff's `EnsureNamedFieldsAreMembers`).
     package func removing(_ owned: FieldSet, keeping kept: FieldSet, from object: JSON) -> JSON {
         owned.isEmpty ? object : removing(owned, keeping: kept, from: object, schema)
     }
@@ -159,10 +160,8 @@ extension ObjectShape {
         guard let own = owned[element] else { return value }
         let others = kept[element]
         let isKept = others?.isMember == true || !isItem && others != nil
-        if own.isMember, !isKept { return nil }
+        if own.isMember || !isItem, !isKept { return nil }
         guard !own.below.isEmpty else { return value }
-        let rest = removing(own.below, keeping: others?.below ?? FieldSet(), from: value, schema)
-        let isEmptied = rest != value && (rest == .emptyObject || rest == .array([]))
-        return isEmptied && !isItem && !isKept ? nil : rest
+        return removing(own.below, keeping: others?.below ?? FieldSet(), from: value, schema)
     }
 }

@@ -104,7 +104,7 @@ package struct Ownership: Sendable {
         var result = shape.merged(configuration, over: before)
         var others = managed
         others.entries.removeAll { $0.manager.isSame(as: manager) }
-        result = shape.removing(last, keeping: others.all.union(mine), from: result)
+        result = shape.removing(last, keeping: others.all.union(mine).union(unowned), from: result)
         let difference = shape.difference(from: before, to: result)
         if !isForced {
             let conflicts = conflicts(managed, difference.changed, with: manager)

@@ -188,15 +188,23 @@ import Testing
                 + #""args":["3"]}]},"metadata":{}}"#)
     }
 
-    @Test func `an object that its owner leaves empty goes`() throws {
+    @Test func `a block that its owner drops goes with its defaults, unless another one owns a part`() throws {
         let first = try apply(#"{"spec":{"replicas":1,"strategy":{"type":"Recreate"}}}"#, nil)
         let second = try apply(#"{"spec":{"replicas":1}}"#, first)
         #expect(plain(second) == #"{"spec":{"replicas":1},"metadata":{}}"#)
-        // A default beside what was applied, which nobody owns, stays.
         var defaulted = first
         defaulted["spec"]["strategy"]["surge"] = 1
         let third = try apply(#"{"spec":{"replicas":1}}"#, defaulted)
-        #expect(third["spec"]["strategy"] == ["surge": 1])
+        #expect(third["spec"]["strategy"] == nil)
+        let emptied = try apply(#"{"spec":{"strategy":{}}}"#, defaulted)
+        #expect(emptied["spec"]["strategy"] == ["surge": 1])
+        let shared = try apply(#"{"spec":{"strategy":{"surge":1}}}"#, defaulted, helm)
+        #expect(try apply("{}", shared)["spec"] == ["strategy": ["surge": 1]])
+    }
+
+    @Test func `dropping all labels keeps the rest of the metadata`() throws {
+        let first = try apply(#"{"metadata":{"name":"x","labels":{"a":"1"}}}"#, nil)
+        #expect(plain(try apply(#"{"metadata":{"name":"x"}}"#, first)) == #"{"metadata":{"name":"x"}}"#)
     }
 
     @Test func `malformed configurations are refused`() throws {
