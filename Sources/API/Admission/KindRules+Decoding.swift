@@ -211,13 +211,11 @@ private struct Decoding {
                 throw WrongType(path: place.path, problem: error.description)
             }
         case (.time(let isMicro), .string(let text)):
-            guard let problem = Timestamp.problem(text) else {
-                if !isMicro, let seconds = Timestamp.seconds(text) {
-                    value = .string(Timestamp.text(seconds: seconds))
-                }
-                return
+            guard let canonical = Timestamp.canonical(text, isMicro: isMicro) else {
+                throw WrongType(path: place.path, problem: Timestamp.problem(text) ?? "")
             }
-            throw WrongType(path: place.path, problem: problem)
+            value = .string(canonical)
+            return
         case (.bytes, .string(let text)):
             guard let offset = Base64.firstWrongByte(text) else { return }
             throw WrongType(

@@ -2,8 +2,12 @@ internal import Primitives
 
 /// RFC 3339 times, as the API writes them: UTC, with whole seconds or with microseconds.
 public enum Timestamp {
+    /// The years 0 to 9999. RFC 3339 has no others, so a time beyond them is written as their end.
+    private static let range: ClosedRange<Int64> = -62_167_219_200...253_402_300_799
+
     /// Whole seconds, as in `2026-11-25T03:00:00Z`.
     public static func text(seconds: Int64) -> String {
+        let seconds = min(max(seconds, range.lowerBound), range.upperBound)
         let (day, second) = seconds.quotientAndRemainderFloored(dividingBy: 86_400)
         let (year, month, dayOfMonth) = GregorianCalendar.date(daysSince1970: day)
         return "\(padded(year, 4))-\(padded(month, 2))-\(padded(dayOfMonth, 2))"
@@ -21,6 +25,14 @@ public enum Timestamp {
     public static func seconds(_ text: String) -> Int64? {
         // The wording of the error is for those who ask for it.
         try? parse(text).microseconds.quotientAndRemainderFloored(dividingBy: 1_000_000).0
+    }
+
+    /// A time as Go writes a `Time` or a `MicroTime`; nil if it is no time. Go reads a `MicroTime`
+    /// only with six decimals.
+    package static func canonical(_ given: String, isMicro: Bool) -> String? {
+        guard isMicro else { return seconds(given).map { text(seconds: $0) } }
+        // The wording of the error is for those who ask for it.
+        return (try? parse(given)).map { text(microseconds: $0.microseconds) }
     }
 
     /// Why a text is no time, as Go says it; nil if it is one.

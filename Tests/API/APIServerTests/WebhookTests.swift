@@ -210,9 +210,21 @@ import Testing
             for query in ["", "?resourceVersion=0"] {
                 try await server.poll(other + query) { $0["items"][0]["spec"] == ["length": 3] }
             }
+            // A write without a change moves an object to a new storage version.
+            definition["spec"]["versions"]?.withItems {
+                ($0[0]["storage"], $0[1]["storage"]) = (false, true)
+            }
+            try await server.create(stored, "c", ["spec": ["size": 4]])
+            _ = try await server.merge(
+                CustomResourceTests.definitions + "/widgets.example.com",
+                ["spec": definition["spec"] ?? [:]])
+            _ = try await server.merge(other + "/c", [:])
             hooks.stop()
-            let list = try await server.send("GET", stored).json["items"].arrayValue
-            #expect(list?.map { $0["spec"] } == [["size": 3], ["size": 2]])
+            #expect(try await server.send("GET", other + "/c").json["spec"] == ["length": 4])
+            for (name, size) in [("a", 3), ("b", 2)] as [(String, JSON)] {
+                #expect(
+                    try await server.send("GET", "\(stored)/\(name)").json["spec"]["size"] == size)
+            }
             let failed = try await server.send("GET", other + "/a")
             #expect(
                 failed.message.contains("conversion webhook for example.com/v1, Kind=Widget failed")

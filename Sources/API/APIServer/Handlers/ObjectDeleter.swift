@@ -108,7 +108,7 @@ struct ObjectDeleter: Sendable {
                     // Unless a request has had it converted, it is still in its stored version.
                     marked["apiVersion"] = StoredObject(object.bytes)?.value(at: "apiVersion")
                 }
-                let next = VersionedObject(marked, revision: object.revision)
+                let next = VersionedObject(resource.stored(marked), revision: object.revision)
                 if options.isDryRun { return .marked(next) }
                 outcome = try await store.write(next, to: key, expecting: object.revision)
                 if case .done(let revision) = outcome {

@@ -165,7 +165,7 @@ struct ObjectWriter: Sendable {
         try await validation.validate(object, old: nil, call, isDryRun: options.isDryRun)
         let name = object["metadata"]["name"].stringValue ?? ""
         let key = call.resource.keys.key(namespace: call.address.namespace, name: name)
-        let stored = VersionedObject(stored(object, call.resource))
+        let stored = VersionedObject(call.resource.stored(object))
         switch try await committer.commit(
             stored, object, old: nil, to: key, call, given: conditions, isDryRun: options.isDryRun)
         {
@@ -181,7 +181,8 @@ struct ObjectWriter: Sendable {
     private static let generationsMax = 8
 
     /// Changes an object, again for as long as others come in between. Without a change nothing
-    /// is written, unless the store lacks a later default.
+    /// is written, unless the store lacks a later default or has another version than the storage
+    /// version.
     func modify(
         _ call: ResourceCall, _ options: WriteOptions, _ part: ObjectAdmission.Part, isApply: Bool,
         _ change: (JSON?) throws(APIFailure) -> JSON
@@ -228,8 +229,10 @@ struct ObjectWriter: Sendable {
             defer { allocator.writeQueues.release(ticket) }
             let others = try await allocator.giveAddress(to: &object, old: old, call, part)
             try await validation.validate(object, old: old, call, isDryRun: options.isDryRun)
-            guard Self.differs(object, from: bare) else { return (present, false) }
-            let next = VersionedObject(stored(object, call.resource), revision: present.revision)
+            if !Self.differs(object, from: bare), try await isInStorageVersion(present, call) {
+                return (present, false)
+            }
+            let next = VersionedObject(call.resource.stored(object), revision: present.revision)
             let outcome: ObjectStore.Outcome?
             if Deletion.isDue(object), !options.isDryRun {
                 outcome = try await call.store.delete(call.key, expecting: present.revision)
@@ -281,13 +284,16 @@ struct ObjectWriter: Sendable {
         return plain(object) != plain(old)
     }
 
-    /// The object in the version in which it is stored.
-    private func stored(_ object: JSON, _ resource: ServedResource) -> JSON {
-        // `ConvertingClient` does it for these.
-        guard resource.conversion == nil else { return object }
-        var object = object
-        object["apiVersion"] = .string(resource.storedAPIVersion)
-        return object
+    /// Storage migrations write each object back as it is, and then drop the old version.
+    private func isInStorageVersion(
+        _ present: VersionedObject, _ call: ResourceCall
+    ) async throws(APIFailure) -> Bool {
+        guard call.resource.isCustom else { return true }
+        var stored: VersionedObject? = present
+        // The request's own view of the store has converted it.
+        if call.resource.conversion != nil { stored = try await committer.store.object(call.key) }
+        let version: JSON? = stored.flatMap { StoredObject($0.bytes)?.value(at: "apiVersion") }
+        return version == .string(call.resource.storedAPIVersion)
     }
 
     /// Completes what only this server can know of an object, and checks it.

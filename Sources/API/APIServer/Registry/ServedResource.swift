@@ -85,6 +85,15 @@ struct ServedResource: Sendable {
             resource: kind.resource, isNamespaced: kind.isNamespaced, conversion: conversion)
     }
 
+    /// An object in the version in which it is stored.
+    func stored(_ object: JSON) -> JSON {
+        // `ConvertingClient` does it for these.
+        guard conversion == nil else { return object }
+        var object = object
+        object["apiVersion"] = .string(storedAPIVersion)
+        return object
+    }
+
     /// As stored objects of it begin.
     var storedAPIVersion: String {
         kind.group.isEmpty ? storageVersion : "\(kind.group)/\(storageVersion)"

@@ -74,6 +74,7 @@ struct VersionedObject: Sendable, Equatable {
     /// - Throws: if the store has no JSON there.
     func parsed(apiVersion: String) throws(JSONError) -> JSON {
         var object = try JSON(parsing: bytes)
+        for (path, value) in MicroTimes.repairs(of: bytes) { object.setValue(value, at: path) }
         if apiVersion == AutoscalerVersions.olderVersion {
             object = AutoscalerVersions.older(object)
         } else if apiVersion == EventVersions.groupedVersion, object["kind"] == "Event" {
@@ -89,7 +90,7 @@ struct VersionedObject: Sendable, Equatable {
     func write(apiVersion: String, to output: inout Bytes) {
         let isConverted: Bool =
             apiVersion == AutoscalerVersions.olderVersion
-            || apiVersion == EventVersions.groupedVersion
+            || apiVersion == EventVersions.groupedVersion || !MicroTimes.repairs(of: bytes).isEmpty
         guard !isConverted, let parts = Parts(bytes) else {
             // It is converted, or was written in another order. What is no JSON is shown empty:
             // otherwise the list around it would be none either.
