@@ -72,6 +72,28 @@ package struct PodSecurity: Sendable, Equatable {
         return found.isEmpty ? nil : "PodSecurity \(title): \(found.joined(separator: ", "))"
     }
 
+    /// Sets what the level requires of a new pod, wherever the pod does not say otherwise.
+    package func setDefaults(in pod: inout JSON) {
+        guard level == .restricted, var spec = pod["spec"], spec.objectValue != nil else { return }
+        func set(_ path: String, to value: JSON, in owner: inout JSON) {
+            let path: String = "securityContext." + path
+            if owner.value(at: path) == nil { owner.setValue(value, at: path) }
+        }
+        set("runAsNonRoot", to: true, in: &spec)
+        set("seccompProfile", to: ["type": "RuntimeDefault"], in: &spec)
+        for list in ["initContainers", "containers"] {
+            spec[list]?.withItems { containers in
+                // A privileged one is refused for that, not for a conflict with these.
+                for index in containers.indices
+                where containers[index]["securityContext"]["privileged"] != true {
+                    set("allowPrivilegeEscalation", to: false, in: &containers[index])
+                    set("capabilities.drop", to: ["ALL"], in: &containers[index])
+                }
+            }
+        }
+        pod["spec"] = spec
+    }
+
     /// Of the changes that a pod allows, only new containers and images are checked again.
     package static func isSignificant(_ pod: JSON, old: JSON) -> Bool {
         ["initContainers", "containers", "ephemeralContainers"].contains { list in

@@ -6,6 +6,9 @@ package struct KindExtension: Sendable {
     /// What the spec of a pod, or of an object of these kinds, asks of a node that Pod Security
     /// forbids from `baseline` on.
     package var hostAccess: @Sendable (_ spec: JSON?) -> [Violation] = { _ in [] }
+    /// Whether a controller of these kinds wrote the pod. It gets the settings that its namespace's
+    /// Pod Security level requires.
+    package var isGeneratedPod: @Sendable (_ pod: JSON) -> Bool = { _ in false }
     /// Why a write of such an object takes the permission to create pods; nil if it does not.
     package var needsPodPermission: @Sendable (_ object: JSON, _ old: JSON?) -> String? = { _, _ in
         nil

@@ -8,10 +8,14 @@ package enum ModelAPI {
         .clusterServingRuntime.with(.parts),
     ]
 
+    /// On the pods of a ModelDeployment.
+    package static let revisionLabel: String = "models.keelson.dev/revision"
+
     package static let serverExtension: KindExtension = {
         var added: KindExtension = KindExtension()
         added.kinds = kinds
         added.hostAccess = nodeFileViolations
+        added.isGeneratedPod = { $0["metadata"]["labels"][revisionLabel] != nil }
         added.needsPodPermission = podPermissionReason
         return added
     }()

@@ -6,7 +6,7 @@ import ResourceModel
 /// name says what it is, so that equal ones are made once.
 struct ModelRevision {
     static let deploymentLabel = "models.keelson.dev/deployment"
-    static let revisionLabel = "models.keelson.dev/revision"
+    static let revisionLabel = ModelAPI.revisionLabel
     static let versionAnnotation = "models.keelson.dev/version"
     static let uriAnnotation = "models.keelson.dev/uri"
     static let sha256Annotation = "models.keelson.dev/sha256"

@@ -4,16 +4,32 @@ internal import Planning
 internal import ResourceModel
 
 /// After an automatic promotion the old revision stays, without replicas, as `status.fallback`.
-/// A version may fail only when it has run for a while, or when its first requests come.
+/// A version may fail only when it has run for a while, or when its first requests come. Until
+/// traffic has cleared it, the fallback also stays through later rollouts.
 extension ModelRollout {
     var fallbackName: String? { fallback["revision"].stringValue }
 
-    /// Called before the promotion of the candidate.
-    mutating func keepFallback() {
+    /// What the gateways count under. A trial against an uncleared revision has an ID of its own, so
+    /// that nothing which that revision has excused counts once the fallback takes its place.
+    static func trialID(progress: JSON?, fallback: JSON?) -> String? {
+        guard fallback != nil else { return progress["id"].stringValue }
+        guard progress["percent"] != nil else { return fallback["id"].stringValue }
+        return progress["id"].stringValue.map { $0 + "-uncleared" }
+    }
+
+    /// The fallback of the candidate, if it is promoted now.
+    func nextFallback(of candidate: String) -> JSON? {
         let seconds: Int = deployment.integer("spec.rollout.fallbackSeconds") ?? 600
-        guard seconds > 0, let stable, let id = progress["id"] else { return }
-        fallback = [
-            "id": id, "revision": .string(stable), "startTime": progress["startTime"] ?? now.json,
+        let isCleared: Bool = trialReport.map { RolloutAnalysis.clearsStable($0, margins) } ?? false
+        let kept: String? = isCleared ? nil : fallbackName
+        // Against the same revision the counting goes on.
+        let id: String? = Self.trialID(progress: progress, fallback: kept == nil ? fallback : nil)
+        guard seconds > 0, !preparesStable, let id, let revision = kept ?? stable,
+            revision != candidate
+        else { return nil }
+        return [
+            "id": .string(id), "revision": .string(revision),
+            "startTime": progress["startTime"] ?? now.json,
             "endTime": now.adding(seconds: Int64(seconds)).json,
         ]
     }
@@ -21,8 +37,7 @@ extension ModelRollout {
     /// Goes back to the fallback if the promoted revision fails, or gives the fallback up.
     mutating func watchPromoted() {
         guard let previous = fallbackName, revisions[previous] != nil, let name = stable,
-            name == targetName, let id = fallback["id"],
-            deployment.integer("spec.rollout.fallbackSeconds") != 0
+            let id = fallback["id"], deployment.integer("spec.rollout.fallbackSeconds") != 0
         else {
             fallback = nil
             return
@@ -35,20 +50,27 @@ extension ModelRollout {
         if left > 0, let first = ends.first, !ends.contains(where: { $0 == nil }) {
             trouble = first
         }
-        if let trouble {
+        if let trouble, name == targetName {
             progress = ["id": id, "revision": .string(name)]
             progress["startTime"] = fallback["startTime"]
             (stable, fallback) = (previous, nil)
             return block(name, for: previous, because: trouble)
         }
+        if let reason = trouble?.message
+            ?? trialReport.flatMap({ RolloutAnalysis.doubtOfStable($0, margins) })
+        {
+            (stable, fallback) = (previous, nil)
+            return tell(
+                .warning, "RolledBack", "Revision \(name): \(reason); \(previous) takes its place")
+        }
         let isNeeded: Bool = report.map { RolloutAnalysis.needsReplays($0, margins) } ?? false
-        guard left > 0 || isNeeded || report.map({ RolloutAnalysis.isCleared($0, margins) }) != true
-        else {
+        let isCleared: Bool = report.map { RolloutAnalysis.isCleared($0, margins) } ?? false
+        if isCleared, !isNeeded, left <= 0 || name != targetName {
             fallback = nil
             return
         }
         // It is started to answer the requests that the promoted revision has failed.
-        scale(previous, to: isNeeded && !scaling.isStopped ? 1 : 0)
+        if previous != targetName { scale(previous, to: isNeeded && !scaling.isStopped ? 1 : 0) }
         if left > 0 { plan.append(.requeue(afterSeconds: left)) }
     }
 }

@@ -73,12 +73,13 @@ extension ModelRollout {
             settings["queueSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
         }
         addServingSettings(to: &settings)
-        if let id = progress["id"], progress["percent"] != nil {
+        let id: JSON? = Self.trialID(progress: progress, fallback: fallback).map(JSON.string)
+        if let id, progress["percent"] != nil {
             settings["trial"] = [
                 "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable ?? ""),
                 "shadows": .bool(progress["phase"] == "Shadowing"),
             ]
-        } else if let stable, let id = fallback["id"], let previous = fallback["revision"] {
+        } else if let stable, let id, let previous = fallback["revision"] {
             settings["trial"] = ["id": id, "candidate": .string(stable), "stable": previous]
         } else {
             return settings

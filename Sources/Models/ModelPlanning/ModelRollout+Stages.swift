@@ -84,7 +84,7 @@ extension ModelRollout {
         followDeadline(of: present)
         let isReady: Bool = present.isReady && present.replicas == wanted
         if isReady, isForced || scaling.isStopped && stage.phase != "Paused" {
-            return promote(name)
+            return promote(name, fallback: isForced ? nil : nextFallback(of: name))
         }
         let isEntered: Bool =
             progress["phase"].stringValue == stage.phase
@@ -118,7 +118,10 @@ extension ModelRollout {
     }
 
     var trialReport: TrialReport? {
-        load.trial?.id == progress["id"].stringValue ? load.trial : nil
+        let isCurrent: Bool =
+            progress["percent"] != nil
+            && load.trial?.id == Self.trialID(progress: progress, fallback: fallback)
+        return isCurrent ? load.trial : nil
     }
 
     private var candidateRequests: Int { trialReport?.main.telling ?? 0 }
@@ -159,8 +162,7 @@ extension ModelRollout {
         else { return }
         guard !isLast else {
             guard scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 else { return }
-            if !preparesStable { keepFallback() }
-            return promote(name)
+            return promote(name, fallback: nextFallback(of: name))
         }
         // The next stage is entered even if it has the same share.
         progress["step"] = JSON(count: index + 1)

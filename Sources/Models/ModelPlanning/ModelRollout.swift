@@ -72,7 +72,7 @@ struct ModelRollout {
         fallback = status["fallback"]
         load = GatewayContract.total(
             of: observed[.leaseResource].owned(by: deployment.uid),
-            trial: (status["rollout"] ?? status["fallback"])["id"].stringValue, at: now)
+            trial: Self.trialID(progress: progress, fallback: fallback), at: now)
         scaling = ModelScaling(deployment, load: load, at: now)
         target = Self.revision(of: deployment, version: nil, among: revisions, in: observed)
         if let version = deployment.stableVersion, case .success = target,
@@ -147,7 +147,7 @@ struct ModelRollout {
             objection(to: name) == nil, !hasWebhook,
             load.trial.map({ RolloutAnalysis.allowsNextStep($0, margins) }) != false
         else { return }
-        promote(name)
+        promote(name, fallback: nextFallback(of: name))
     }
 
     /// There is no other revision that could serve.
@@ -170,9 +170,9 @@ struct ModelRollout {
         }
     }
 
-    mutating func promote(_ name: String) {
+    mutating func promote(_ name: String, fallback: JSON? = nil) {
         traffic = [name: 100]
-        stable = name
+        (stable, self.fallback) = (name, fallback)
         (failure, progress, isBlocked) = (nil, nil, false)
         tell(.normal, "Promoted", "Revision \(name) serves all requests")
     }

@@ -106,6 +106,20 @@ package enum RolloutAnalysis {
         clears(trial.main, margins) && allowsNextStep(trial, margins)
     }
 
+    /// Whether the stable revision's own record in a trial clears it.
+    package static func clearsStable(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
+        var own: Evidence = Evidence()
+        (own.requests, own.failures) = (trial.main.stableRequests, trial.main.stableFailures)
+        return clears(own, margins)
+    }
+
+    /// Why a stable revision that was never cleared is no baseline; nil if nothing speaks against it.
+    package static func doubtOfStable(_ trial: TrialReport, _ margins: RolloutMargins) -> String? {
+        let failures: Int = trial.evidence.reduce(0) { $0 &+ $1.stableFailures &+ $1.excused }
+        guard failures >= errorsMin, !clearsStable(trial, margins) else { return nil }
+        return "\(failures) requests failed before it was cleared"
+    }
+
     /// Whether no failure stands against the candidate that its successes do not outweigh.
     package static func allowsNextStep(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
         trial.evidence.allSatisfy { $0.atWorst.blamed == 0 || clears($0, margins) }

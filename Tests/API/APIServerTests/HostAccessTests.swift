@@ -40,6 +40,28 @@ import Testing
         ]
     }
 
+    @Test func `a model's pod gets what restricted requires, unless it says otherwise`()
+        async throws
+    {
+        try await TestServer.run { server in
+            for level in ["baseline", "restricted"] {
+                let labels: JSON = ["pod-security.kubernetes.io/enforce": .string(level)]
+                try await server.create(
+                    "/api/v1/namespaces", level, ["metadata": ["labels": labels]])
+            }
+            var pod = Self.pod(["initContainers": [["name": "i", "image": "i:1"]]])
+            let path = Self.collection(pod, in: "restricted")
+            #expect(try await server.post(path, "a", pod).status == 403)
+            pod["metadata"]["labels"][ModelAPI.revisionLabel] = "m-1"
+            let made = try await server.post(path, "a", pod)
+            #expect(made.status == 201, "\(made.text)")
+            let plain = try await server.post(Self.collection(pod, in: "baseline"), "a", pod)
+            #expect(plain.status == 201 && !plain.text.contains("runAsNonRoot"))
+            pod["spec"]["securityContext"]["runAsNonRoot"] = false
+            #expect(try await server.post(path, "a", pod).message.contains("runAsNonRoot=false"))
+        }
+    }
+
     @Test(arguments: ["baseline", "restricted"])
     func `a level refuses or warns of host images and file models`(_ level: String) async throws {
         try await TestServer.run { server in

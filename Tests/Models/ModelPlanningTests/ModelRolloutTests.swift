@@ -76,12 +76,18 @@ import Testing
             }.sorted()
         }
 
-        mutating func report(requests: Int = 0, errors: Int = 0, inFlight: Double = 0) throws {
+        mutating func report(
+            requests: Int = 0, errors: Int = 0, inFlight: Double = 0,
+            stable: (requests: Int, errors: Int) = (0, 0)
+        ) throws {
             var report = RouteReport()
             (report.inFlight, report.lastActive) = (inFlight, loop.cluster.now.seconds)
             report.trial = GatewayContract.route(of: service)?.trial.map { TrialReport(id: $0.id) }
             for index in 0..<requests {
                 report.trial?.candidate.record(isError: index < errors, microseconds: 1_000)
+            }
+            for index in 0..<stable.requests {
+                report.trial?.stable.record(isError: index < stable.errors, microseconds: 1_000)
             }
             let lease = try #require(
                 GatewayContract.lease(report, of: service, on: "n", at: loop.cluster.now))
@@ -181,6 +187,53 @@ import Testing
         #expect(cluster["fallback"] != nil)
         try cluster.report(requests: 27, errors: errors)
         #expect(cluster.state == state && cluster["fallback"] == nil)
+    }
+
+    @Test(arguments: [0, 60])
+    func `the last cleared revision stays the fallback through uncleared ones`(pause: Int) throws {
+        var cluster = try Cluster([:], versions: ["1", "2", "3", "4"])
+        for version in ["2", "3", "4"] {
+            cluster.set("spec.model.version", .string(version))
+            cluster.pass(seconds: pause)
+        }
+        cluster.pass(seconds: 60)
+        #expect(cluster.state == ["1 0% 0", "4 100% 1"])
+        try cluster.report(requests: 20, errors: 20)
+        #expect(cluster.state == ["1 100% 1", "4 0% 0"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a revision that traffic has cleared replaces the fallback`(duringTrial: Bool) throws {
+        var cluster = try Cluster([:])
+        cluster.set("spec.model.version", "2")
+        cluster.pass(seconds: 60)
+        if !duringTrial { try cluster.report(requests: 27) }
+        cluster.set("spec.model.version", "3")
+        if duringTrial { try cluster.report(stable: (27, 0)) }
+        cluster.pass(seconds: 60)
+        #expect(cluster.state == ["2 0% 0", "3 100% 1"])
+    }
+
+    @Test func `an uncleared revision does not excuse its successor`() throws {
+        var cluster = try Cluster(["rollout": ["verifySeconds": 100]])
+        cluster.set("spec.model.version", "2")
+        cluster.pass(seconds: 120)
+        cluster.set("spec.model.version", "3")
+        let id = GatewayContract.route(of: cluster.service)?.trial?.id
+        try cluster.report(requests: 30, errors: 30, stable: (30, 30))
+        #expect(cluster.state == ["1 0% 1", "3 100% 1"])
+        #expect(GatewayContract.route(of: cluster.service)?.trial?.id != id)
+        try cluster.report(requests: 6, errors: 6)
+        #expect(cluster.state == ["1 100% 1", "3 0% 0"])
+    }
+
+    @Test func `going back to the fallback does not make the uncleared revision one`() throws {
+        var cluster = try Cluster([:])
+        for version in ["2", "1"] {
+            cluster.set("spec.model.version", .string(version))
+            cluster.pass(seconds: 60)
+        }
+        #expect(cluster.state == ["1 100% 1"] && cluster["fallback"] == nil)
     }
 
     @Test func `replicas follow the load, down to zero and up again`() throws {

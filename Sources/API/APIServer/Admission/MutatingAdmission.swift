@@ -6,6 +6,7 @@ internal import StoreModel
 /// The stage that changes an object before it is validated.
 struct MutatingAdmission: Sendable {
     let external: AdmissionHooks
+    let added: KindExtension
 
     /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
     func mutated(
@@ -74,6 +75,10 @@ struct MutatingAdmission: Sendable {
     ) async throws(APIFailure) {
         guard var pod = request.object else { return }
         ranges.setDefaults(in: &pod)
+        // Here and not in its template, whose change would restart the pods that run.
+        if request.oldObject == nil, added.isGeneratedPod(pod) {
+            PodSecurity("enforce", namespace: request.namespaceObject).setDefaults(in: &pod)
+        }
         request.object = pod
         try await completePod(&request, call)
         try PodPriority.admit(&request, classes: external.admission.objects(.priorityClasses))

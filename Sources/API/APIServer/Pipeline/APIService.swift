@@ -69,7 +69,7 @@ final class APIService: Sendable {
         external = AdmissionHooks(
             admission: admission, store: store, registry: registry, decoder: decoder,
             authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
-        let mutation: MutatingAdmission = MutatingAdmission(external: external)
+        let mutation: MutatingAdmission = MutatingAdmission(external: external, added: added)
         let validation: ValidatingAdmission = ValidatingAdmission(
             external: external, settledNetwork: settledNetwork, added: added)
         committer = ObjectCommitter(
