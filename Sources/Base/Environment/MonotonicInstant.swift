@@ -1,4 +1,7 @@
-/// A reading of a clock that never goes back, in nanoseconds from an arbitrary start.
+public import Primitives
+
+/// A reading of a clock that never goes back, in nanoseconds from an arbitrary start. Its
+/// arithmetic saturates.
 @frozen
 public struct MonotonicInstant: Hashable, Comparable, Sendable {
     /// Nanoseconds since the clock's start.
@@ -19,18 +22,18 @@ public struct MonotonicInstant: Hashable, Comparable, Sendable {
     /// The instant `milliseconds` later.
     @inlinable
     public func adding(milliseconds: Int64) -> Self {
-        Self(nanoseconds: nanoseconds + milliseconds * 1_000_000)
+        Self(nanoseconds: nanoseconds.saturatingAdding(milliseconds.saturatingMultiplied(by: 1_000_000)))
     }
 
     /// The instant `seconds` later.
     @inlinable
     public func adding(seconds: Int64) -> Self {
-        adding(milliseconds: seconds * 1_000)
+        adding(milliseconds: seconds.saturatingMultiplied(by: 1_000))
     }
 
     /// Nanoseconds from `earlier` to this instant.
     @inlinable
     public func nanoseconds(since earlier: Self) -> Int64 {
-        nanoseconds - earlier.nanoseconds
+        nanoseconds.saturatingSubtracting(earlier.nanoseconds)
     }
 }

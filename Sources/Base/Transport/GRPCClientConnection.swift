@@ -101,7 +101,7 @@ package final class GRPCClientConnection: ChannelInboundHandler {
             ("user-agent", "keelson"),
         ]
         if let timeout {
-            headers.append(("grpc-timeout", "\(max(1, timeout.nanoseconds / 1_000_000))m"))
+            headers.append(("grpc-timeout", GRPCTimeout.text(timeout)))
             call.expire(after: timeout, on: context.eventLoop)
         }
         call.id = session.request(.text(headers + metadata), hasBody: true)

@@ -8,6 +8,15 @@ struct GRPCTimeout {
 
     let amount: TimeAmount
 
+    /// A header's value, in the finest unit in which it has at most eight digits.
+    static func text(_ amount: TimeAmount) -> String {
+        let milliseconds: Int64 = max(1, amount.nanoseconds / 1_000_000)
+        let units: [(milliseconds: Int64, name: String)] = [(1, "m"), (1_000, "S"), (60_000, "M")]
+        let unit: (milliseconds: Int64, name: String) =
+            units.first { milliseconds / $0.milliseconds < 99_999_999 } ?? (3_600_000, "H")
+        return "\((milliseconds + unit.milliseconds - 1) / unit.milliseconds)\(unit.name)"
+    }
+
     /// Reads a header's value.
     init(_ text: String) throws(GRPCTimeoutError) {
         guard text.utf8.count >= 2 else { throw .tooShort(text) }

@@ -1,3 +1,4 @@
+internal import Primitives
 public import ResourceModel
 
 /// Decides what is to be done about objects of one kind. Pure: equal inputs give equal plans.
@@ -129,13 +130,12 @@ public struct WallTime: Hashable, Comparable, Sendable {
 
     /// Later by some seconds, and at most as late as can be told.
     public func adding(seconds: Int64) -> WallTime {
-        let (sum, overflow) = self.seconds.addingReportingOverflow(seconds)
-        return WallTime(seconds: overflow ? .max : sum)
+        WallTime(seconds: self.seconds.saturatingAdding(seconds))
     }
 
     /// Seconds from an earlier time to this one.
     public func seconds(since earlier: WallTime) -> Int64 {
-        seconds - earlier.seconds
+        seconds.saturatingSubtracting(earlier.seconds)
     }
 
     /// Orders by time.

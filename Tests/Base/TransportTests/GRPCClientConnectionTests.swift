@@ -13,6 +13,14 @@ import Wire
     /// The answer to a ping.
     private static let pong: Bytes = [0, 0, 8, 6, 1, 0, 0, 0, 0] + Bytes(repeating: 0, count: 8)
 
+    @Test(arguments: [
+        (0, "1m"), (120, "120000m"), (604_800, "604800S"), (2_147_483_647, "35791395M"),
+        (9_000_000_000, "2500000H"),
+    ] as [(Int64, String)])
+    func `a timeout has at most eight digits`(seconds: Int64, text: String) {
+        #expect(GRPCTimeout.text(.seconds(seconds)) == text)
+    }
+
     @Test func `a server that answers no ping is hung up on`() throws {
         let channel = EmbeddedChannel()
         let loop = channel.embeddedEventLoop

@@ -18,6 +18,12 @@ pod host "image: host, $size, command: [sleep, '9999']"
 pod strict "$hello, $size, resizePolicy: [{resourceName: memory, restartPolicy: RestartContainer}]"
 must k wait --for=condition=Ready pod/web pod/host pod/strict --timeout="${PATIENCE}s"
 
+step "a pod with a week of grace is gone when its process ends"
+must kubectl run week --image=localhost/hello:1 --overrides '{"spec": {"nodeName": "a1", "terminationGracePeriodSeconds": 604800}}' \
+    --command -- sh -c 'trap exit TERM; echo started; sleep 9999 & wait'
+eventually says started k logs week
+must k delete pod week --timeout="${PATIENCE}s"
+
 step "exec, attach and port-forward over SPDY"
 spdy() { KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false KUBECTL_PORT_FORWARD_WEBSOCKETS=false kubectl "$@"; }
 head -c 3000000 /dev/urandom > "$T/noise"
