@@ -36,6 +36,8 @@ package struct ContainerEnvironment: Sendable, Equatable {
     /// Names and values; a name occurs once, at the place where it was first set.
     package private(set) var variables: [(name: String, value: String)] = []
     private var places: [String: Int] = [:]
+    /// Of all that was set, also of what was then replaced.
+    private var byteCount: Int = 0
 
     /// Works out the environment of a container of a pod.
     package init(
@@ -46,25 +48,27 @@ package struct ContainerEnvironment: Sendable, Equatable {
             let prefix = source["prefix"].stringValue ?? ""
             for (key, value) in data.sorted(by: { $0.key < $1.key }) {
                 let name = prefix + key
-                if !name.isEmpty && !name.utf8.contains(UInt8(ascii: "=")) { set(name, value) }
+                if !name.isEmpty && !name.utf8.contains(UInt8(ascii: "=")) { try set(name, value) }
             }
         }
         for variable in container["env"].arrayValue ?? [] {
             guard let name = variable["name"].stringValue else { continue }
             let value = variable["value"].stringValue ?? ""
             if !value.isEmpty {
-                let known = self
                 let added = surroundings.nodeVariables
-                set(name, VariableExpansion.expand(value) { known[$0] ?? added[$0] })
+                guard let expanded = VariableExpansion.expand(value, { self[$0] ?? added[$0] }) else {
+                    throw Self.tooLong("the variable \(GoText.quoted(name))")
+                }
+                try set(name, expanded)
             } else if let source = variable["valueFrom"], !source.isNull {
                 let found = try Self.value(from: source, container, pod, surroundings)
-                if let found { set(name, found) }
+                if let found { try set(name, found) }
             } else {
-                set(name, "")
+                try set(name, "")
             }
         }
         let added = surroundings.nodeVariables.sorted { $0.key < $1.key }
-        for (name, value) in added where places[name] == nil { set(name, value) }
+        for (name, value) in added where places[name] == nil { try set(name, value) }
     }
 
     /// The value of a variable.
@@ -74,14 +78,31 @@ package struct ContainerEnvironment: Sendable, Equatable {
     package var settings: [String] { variables.map { "\($0.name)=\($0.value)" } }
 
     /// The program and its arguments with `$(NAME)` replaced.
-    package func expand(_ texts: [String]) -> [String] {
-        texts.map { VariableExpansion.expand($0) { self[$0] } }
+    package func expand(_ texts: [String]) throws(ConfigurationFailure) -> [String] {
+        var total: Int = byteCount
+        return try texts.map { (text) throws(ConfigurationFailure) in
+            guard let expanded = VariableExpansion.expand(text, { self[$0] }) else {
+                throw Self.tooLong(GoText.quoted(String(text.prefix(40))))
+            }
+            total += expanded.utf8.count
+            guard total <= VariableExpansion.totalBytesMax else { throw Self.tooLarge }
+            return expanded
+        }
+    }
+
+    private static let tooLarge: ConfigurationFailure = ConfigurationFailure(
+        "the environment and arguments exceed 6 MiB, the most that a process can be given")
+
+    private static func tooLong(_ what: String) -> ConfigurationFailure {
+        ConfigurationFailure("\(what) expands to more than 128 KiB, the most that a process can be given")
     }
 
     /// Equal if the same names have the same values in the same order.
     package static func == (left: Self, right: Self) -> Bool { left.settings == right.settings }
 
-    private mutating func set(_ name: String, _ value: String) {
+    private mutating func set(_ name: String, _ value: String) throws(ConfigurationFailure) {
+        byteCount += name.utf8.count + value.utf8.count + 2
+        guard byteCount <= VariableExpansion.totalBytesMax else { throw Self.tooLarge }
         if let place = places[name] {
             variables[place].value = value
         } else {

@@ -38,7 +38,7 @@ import Testing
                 "P_K=v", "P_k2=w", "S=own", "A=v-secret-$(NEXT)-svc",
                 "NEXT=v-secret-$(NEXT)-svc!", "EMPTY=", "KEY=w", "PASSWORD=secret", "SERVICE=svc",
             ])
-        #expect(environment.expand(["run", "$(KEY)", "$(NO)"]) == ["run", "w", "$(NO)"])
+        #expect(try environment.expand(["run", "$(KEY)", "$(NO)"]) == ["run", "w", "$(NO)"])
     }
 
     @Test(arguments: [
@@ -105,6 +105,26 @@ import Testing
                 """)
         #expect(PodReferences.configMaps(of: pod) == ["c1", "c2"])
         #expect(PodReferences.secrets(of: pod) == ["s1", "s2"])
+    }
+
+    @Test func `what expands beyond what a process can be given is refused`() throws {
+        func variables(_ values: [String]) -> String {
+            let list = values.enumerated().map { #"{"name": "V\#($0)", "value": "\#($1)"}"# }
+            return #"{"env": [\#(list.joined(separator: ","))]}"#
+        }
+        let seed = String(repeating: "x", count: 1_000)
+        let doubling = [seed] + (0..<40).map { "$(V\($0))$(V\($0))" }
+        var failure = #expect(throws: ConfigurationFailure.self) { try environment(variables(doubling)) }
+        #expect(failure?.description.hasPrefix(#"the variable "V8" expands to more than 128 KiB"#) == true)
+        let copies = Array(repeating: "$(V7)", count: 100)
+        failure = #expect(throws: ConfigurationFailure.self) {
+            try environment(variables(doubling.prefix(8) + copies))
+        }
+        #expect(failure?.description.contains("exceed 6 MiB") == true)
+        let large = try environment(variables(Array(doubling.prefix(8))))
+        #expect(try large.expand(["$(V7)"])[0].utf8.count == 128_000)
+        #expect(throws: ConfigurationFailure.self) { try large.expand(["$(V7)$(V7)"]) }
+        #expect(throws: ConfigurationFailure.self) { try large.expand(copies) }
     }
 
     private func environment(_ container: String) throws -> ContainerEnvironment {

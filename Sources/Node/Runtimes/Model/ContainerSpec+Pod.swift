@@ -43,8 +43,8 @@ extension ContainerSpec {
         _ ground: PodGround
     ) throws(ConfigurationFailure) {
         let name = container["name"].stringValue ?? ""
-        let command = environment.expand(container["command"].strings ?? [])
-        let arguments = environment.expand(container["args"].strings ?? [])
+        let command = try environment.expand(container["command"].strings ?? [])
+        let arguments = try environment.expand(container["args"].strings ?? [])
         self.init(
             sandboxID: ground.sandboxID, name: name, attempt: attempt, command: command,
             log: LogPolicy(path: "\(ground.logFolder)/\(name)/\(attempt).log"))
@@ -128,8 +128,8 @@ extension ContainerSpec {
             guard var source = ground.volumes[name] else {
                 throw ConfigurationFailure("volumeMount \(GoText.quoted(name)) names no volume")
             }
-            let path = mount["subPath"].stringValue
-                ?? mount["subPathExpr"].stringValue.map { environment.expand([$0])[0] } ?? ""
+            let expanded = try environment.expand([mount["subPathExpr"].stringValue ?? ""])[0]
+            let path = mount["subPath"].stringValue ?? expanded
             if !BytePath(path).isLocal {
                 throw ConfigurationFailure("invalid subPath \(GoText.quoted(path))")
             }
