@@ -200,9 +200,19 @@ package struct ServiceRules: Sendable {
             ruleset.chains["filter-\(hook)"] = Ruleset.Chain(
                 hook: "type filter hook \(hook) priority 0", rules: ["jump untranslated"])
         }
+        // The tunnel delivers what it unwraps with whatever source that names, past any policy. So
+        // nothing gets to its port from a pod or through a Service, here or on another node.
+        let tunnel: String = "udp dport \(NodeNetwork.tunnelPort)"
+        let origins: [String] = [
+            "iifname \"\(NodeNetwork.bridge)\"", "ip saddr \(pods)", "ct status dnat",
+        ]
+        ruleset.chains["tunnel-input"] = Ruleset.Chain(
+            hook: "type filter hook input priority 0",
+            rules: (origins + ["ip daddr \(pods)"]).map { "\(tunnel) \($0) drop" })
         ruleset.chains["filter-forward"] = Ruleset.Chain(
             hook: "type filter hook forward priority 0",
-            rules: ["ip saddr \(node.subnet) ct state invalid drop"])
+            rules: ["ip saddr \(node.subnet) ct state invalid drop"]
+                + origins.map { "\(tunnel) ip daddr != \(pods) \($0) drop" })
         // A pod of this node replies through this node anyway, so it may see the client's address.
         let marked: String =
             node.filtersBridge ? "ip daddr != \(node.subnet) " : ""

@@ -59,6 +59,16 @@ done
 eventually says '^ok' k exec on-a1 -- $CURL --max-time 5 \
     --cacert /var/run/secrets/kubernetes.io/serviceaccount/ca.crt https://kubernetes.default/readyz
 
+step "no pod reaches a tunnel's port"
+must on s1 nft 'table ip probe { chain seen { type filter hook input priority 10; udp dport 8472 udp length 9 counter; }; }'
+for node in s1 s2 a1; do
+    for address in 10.9.0.1 "${POD[s1]%.*}.1"; do
+        eventually k exec on-$node -- bash -c "printf x > /dev/udp/$address/8472"
+    done
+done
+must on a1 bash -c 'printf x > /dev/udp/10.9.0.1/8472'
+eventually says 'packets 1 ' on s1 nft list table ip probe
+
 step "logs and exec at any server"
 for n in 1 3; do
     eventually says 'started on a1' at 10.9.0.$n logs on-a1
