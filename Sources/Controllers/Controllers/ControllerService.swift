@@ -40,7 +40,7 @@ package struct ControllerService: Sendable {
     /// Leads, or waits to lead, until something comes from `stop` or it ends: then another process
     /// takes over at once. If the task is cancelled, it has to wait for the lease to run out.
     package func run(until stop: AsyncStream<Void> = AsyncStream { _ in }) async {
-        var settings = LeaderElection.Settings(name: "keelson-controllers", identity: instance)
+        var settings = LeaderElection.Settings(name: Heartbeats.controllersLease.name, identity: instance)
         settings.isAlone = isAlone
         let election = LeaderElection(settings, client: client, clockwork: clockwork, log: log)
         await election.run(until: stop) { leadership in

@@ -14,6 +14,12 @@ import Testing
         var node = Samples.node("n1")
         node["status"]["conditions"] = [["type": "Ready", "status": "True"]]
         try loop.cluster.create(node)
+        // Without a ready node nothing is evicted.
+        var other = Samples.node("n2")
+        other["status"]["conditions"] = [
+            ["type": "Ready", "status": "True", "lastHeartbeatTime": "2999-01-01T00:00:00Z"]
+        ]
+        try loop.cluster.create(other)
         try loop.cluster.create(Samples.pod("p", node: "n1"))
         try loop.cluster.create([
             "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",

@@ -60,7 +60,7 @@ import Testing
         #expect(loop.cluster.all(.replicaSet).count == 2)
         loop.cluster.now = loop.cluster.now.adding(seconds: 100)
         settle(&loop)
-        #expect(loop.cluster.all(.node)[0].json.value(at: "spec.taints").arrayValue?.count == 2)
+        #expect(loop.cluster.all(.node)[0].json.value(at: "spec.taints").arrayValue?.count == 1)
         loop.cluster.delete(web, .foreground)
         settle(&loop)
         #expect(loop.cluster.all(.pod).isEmpty)

@@ -4,7 +4,14 @@ import ResourceModel
 /// their leases is by their own clocks, which may be wrong by minutes: that it has changed counts,
 /// not what it says.
 package struct Heartbeats: Sendable {
+    /// The Lease that the leading controllers renew every two seconds.
+    package static let controllersLease: ObjectKey = ObjectKey("kube-system", "keelson-controllers")
+    /// With its renewals missing for longer, no node's would have come through either.
+    private static let gapSecondsMax: Int64 = 10
+
     private var times: [String: WallTime] = [:]
+    /// The first and the last of the renewals that were seen without such a gap.
+    private var renewals: (first: WallTime, last: WallTime)?
 
     /// Nothing heard yet.
     package init() {}
@@ -12,10 +19,19 @@ package struct Heartbeats: Sendable {
     /// When a node was last heard of; nil if nobody has noted it.
     package subscript(node: String) -> WallTime? { times[node] }
 
+    /// Since when a heartbeat would have been heard; nil if that is not known. Silence before it
+    /// says nothing about a node.
+    package func listeningSince(at now: WallTime) -> WallTime? {
+        renewals.map { now.seconds(since: $0.last) > Self.gapSecondsMax ? now : $0.first }
+    }
+
     /// Takes note of what a change says about a node; most say nothing. One that is seen for the
     /// first time counts as heard of: for how long it has been silent is not known.
     package mutating func note(_ change: ObjectCache.Change, at now: WallTime) {
         switch change {
+        case .added(let object) where Self.isControllersLease(object),
+            .changed(_, let object) where Self.isControllersLease(object):
+            renewals = (listeningSince(at: now) ?? now, now)
         case .added(let object):
             if Self.concernsNode(object) { times[object.name] = now }
         case .changed(let old, let new):
@@ -31,6 +47,11 @@ package struct Heartbeats: Sendable {
     /// Goes with the clock when it is set: that makes nobody silent for longer, or for less.
     package mutating func clockWasSet(bySeconds seconds: Int64) {
         times = times.mapValues { $0.adding(seconds: seconds) }
+        renewals = renewals.map { ($0.first.adding(seconds: seconds), $0.last.adding(seconds: seconds)) }
+    }
+
+    private static func isControllersLease(_ object: Resource) -> Bool {
+        object.kind == .leaseResource && object.key == controllersLease
     }
 
     private static func concernsNode(_ object: Resource) -> Bool {

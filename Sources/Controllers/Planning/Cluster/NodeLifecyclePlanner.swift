@@ -27,7 +27,8 @@ package struct NodeLifecyclePlanner: Planner {
     /// The node itself, or that of a lease or a pod.
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         switch object.kind {
-        case .node: return [object.reference]
+        case .node:
+            return [object.reference] + (Conditions(object).isTrue("Ready") ? [] : [EvictionBrake.key])
         case .leaseResource:
             // A quiet node is planned again when its last heartbeat would have expired.
             let reference = ObjectReference(.node, "", object.name)
@@ -51,6 +52,7 @@ package struct NodeLifecyclePlanner: Planner {
     package func plan(
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
+        if reference == EvictionBrake.key { return EvictionBrake(observed[.node].all).plan(at: now) }
         var plan = Plan()
         let pods = observed[.pod].pods(on: reference.name)
         guard let node = observed.object(reference) else {
@@ -60,12 +62,13 @@ package struct NodeLifecyclePlanner: Planner {
         judgeHeartbeat(of: node, in: observed, at: now, &plan)
         guard plan.isSettled else { return plan }
         let status = Conditions(node)["Ready"]["status"].stringValue
-        setTaints(of: node, isReady: status == "True", isSilent: status == "Unknown", now, &plan)
+        setTaints(of: node, now, &plan)
+        let listening: WallTime? = observed.heartbeats.listeningSince(at: now)
         // A plan ends with the first write that is refused: such pods come behind all others.
         for isRefused in [false, true] {
             let pods = pods.filter { observed.refused.contains($0.reference) == isRefused }
             if status != "True" { markNotReady(pods, at: now, &plan) }
-            for pod in pods { evict(pod, from: node, at: now, &plan) }
+            for pod in pods { evict(pod, from: node, listening, at: now, &plan) }
         }
         return plan
     }
@@ -88,7 +91,8 @@ package struct NodeLifecyclePlanner: Planner {
     ) {
         // What the node wrote counts only where nobody has noted when it came.
         let heartbeat = observed.heartbeats[node.name] ?? writtenHeartbeat(of: node, in: observed)
-        let left = heartbeat.adding(seconds: gracePeriodSeconds).seconds(since: now)
+        let since: WallTime = max(heartbeat, observed.heartbeats.listeningSince(at: now) ?? heartbeat)
+        let left = since.adding(seconds: gracePeriodSeconds).seconds(since: now)
         guard left < 0 else { return plan.append(.requeue(afterSeconds: left + 1)) }
         var conditions = Conditions(node)
         for type in ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"] {
@@ -118,17 +122,23 @@ package struct NodeLifecyclePlanner: Planner {
         return max(renewal ?? node.creation, report ?? node.creation)
     }
 
-    private func setTaints(
-        of node: Resource, isReady: Bool, isSilent: Bool, _ now: WallTime, _ plan: inout Plan
-    ) {
-        let wantedKey = isReady ? nil : isSilent ? Self.unreachable : Self.notReady
+    /// The key of the taints that a node deserves; nil if it is ready.
+    static func taintKey(of node: Resource) -> String? {
+        let status: JSON? = Conditions(node)["Ready"]["status"]
+        return status == "True" ? nil : status == "Unknown" ? unreachable : notReady
+    }
+
+    private func setTaints(of node: Resource, _ now: WallTime, _ plan: inout Plan) {
+        let wantedKey = Self.taintKey(of: node)
         let present = node.json.value(at: "spec.taints").arrayValue ?? []
         let own: Set = [Self.notReady, Self.unreachable]
         var taints = present.filter { taint in
             let key = taint["key"].stringValue ?? ""
             return !own.contains(key) || key == wantedKey
         }
-        for effect in ["NoSchedule", "NoExecute"] where wantedKey != nil {
+        // The brake hands out NoExecute; here it only changes its key.
+        let isEvicting: Bool = present.contains(where: EvictionBrake.evicts)
+        for effect in ["NoSchedule"] + (isEvicting ? ["NoExecute"] : []) where wantedKey != nil {
             let key = JSON.string(wantedKey ?? "")
             if taints.contains(where: { $0["key"] == key && $0["effect"].stringValue == effect }) {
                 continue
@@ -147,14 +157,7 @@ package struct NodeLifecyclePlanner: Planner {
         for index in taints.indices where taints[index]["effect"] == "NoExecute" {
             if WallTime(taints[index]["timeAdded"]) == nil { taints[index]["timeAdded"] = now.json }
         }
-        guard taints != present else { return }
-        plan.append(
-            .patch(
-                node.reference,
-                [
-                    "metadata": ["resourceVersion": .string(node.resourceVersion)],
-                    "spec": ["taints": .array(taints)],
-                ]))
+        if taints != present { plan.setTaints(of: node, to: taints) }
     }
 
     /// Nobody can say that they serve: services must not lead there any more.
@@ -170,11 +173,11 @@ package struct NodeLifecyclePlanner: Planner {
 
     /// Deletes a pod that has been on a node longer than it puts up with the node's taints.
     private func evict(
-        _ pod: Pod, from node: Resource, at now: WallTime, _ plan: inout Plan
+        _ pod: Pod, from node: Resource, _ listening: WallTime?, at now: WallTime, _ plan: inout Plan
     ) {
         guard !pod.isTerminating else { return }
         let taints = node.json.value(at: "spec.taints").arrayValue ?? []
-        let deadlines = taints.compactMap { deadline(of: pod, under: $0, at: now) }
+        let deadlines = taints.compactMap { deadline(of: pod, under: $0, listening, at: now) }
         guard let deadline = deadlines.min() else { return }
         if deadline <= now {
             // A second write of its status in one plan would conflict with that of `markNotReady`.
@@ -193,15 +196,24 @@ package struct NodeLifecyclePlanner: Planner {
     }
 
     /// Until when a pod puts up with a taint; nil if for ever.
-    private func deadline(of pod: Pod, under json: JSON, at now: WallTime) -> WallTime? {
+    private func deadline(
+        of pod: Pod, under json: JSON, _ listening: WallTime?, at now: WallTime
+    ) -> WallTime? {
         let taint = Taint(json)
         guard taint.effect == "NoExecute" else { return nil }
         let tolerations = Toleration.all(of: pod).filter { $0.tolerates(taint) }
         // A pod that came later has its time as well: whoever keeps pods there, as a daemon set
         // does, would make and lose them without a pause.
-        let since = max(WallTime(json["timeAdded"]) ?? now, min(pod.creation, now))
+        var since = max(WallTime(json["timeAdded"]) ?? now, min(pod.creation, now))
+        let isOwn = EvictionBrake.evicts(json)
+        // The node may have come back unheard, and needs the time to say so.
+        if isOwn, let listening {
+            since = max(since, listening)
+            if now.seconds(since: listening) < gracePeriodSeconds, tolerations.allSatisfy({ $0.seconds != nil }) {
+                return listening.adding(seconds: gracePeriodSeconds)
+            }
+        }
         if tolerations.isEmpty {
-            let isOwn = [Self.notReady, Self.unreachable].contains(taint.key)
             return isOwn ? since.adding(seconds: tolerationSeconds) : now
         }
         return tolerations.compactMap(\.seconds).min().map { since.adding(seconds: max(0, $0)) }

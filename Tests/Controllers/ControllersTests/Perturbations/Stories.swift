@@ -191,7 +191,9 @@ extension Story {
                 act: { stage in
                     try await stage.create(lease(renewed: wrong))
                     try await stage.create([
-                        "apiVersion": "v1", "kind": "Node", "metadata": [:],
+                        "apiVersion": "v1", "kind": "Node",
+                        // The story sees no other node, and a cluster that is all down evicts nothing.
+                        "metadata": ["labels": ["node.kubernetes.io/exclude-disruption": ""]],
                         "status": ready(at: wrong),
                     ])
                 },
