@@ -82,4 +82,22 @@ import Testing
             """, in: scratch)
         #expect(answer.exitCode == 0, "\(answer.output)")
     }
+
+    @Test func `make deps keeps the containerd that is there, and lets apt remove nothing`() throws
+    {
+        let scratch = try Scratch()
+        let answer = try Sandbox.run(
+            """
+            mkdir bin
+            tool() { printf '#!/bin/sh\\n%s\\n' "$2" > "bin/$1"; chmod +x "bin/$1"; }
+            tool dpkg-query 'exit 1'
+            tool apt-get "echo \\"\\$*\\" >> $HOME/asked"
+            tool sudo 'exec "$@"'
+            tool containerd true; tool runc true; tool busybox true
+            PATH=$HOME/bin:$PATH make -s -C '\(Programs.root)' deps
+            grep '^install .*--no-remove .* liblmdb-dev ' asked
+            ! grep -E ' (containerd|runc|busybox-static)( |$)' asked || exit 1
+            """, in: scratch)
+        #expect(answer.exitCode == 0, "\(answer.output)")
+    }
 }
