@@ -605,7 +605,7 @@ let cli: [Module] = [
         "EndToEndSupport ResourceModel",
         exclude: [
             "Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a",
-            "Released/959ea89",
+            "Released/959ea89", "Released/a6afa5f",
         ],
         needs: "keelson"),
 ]

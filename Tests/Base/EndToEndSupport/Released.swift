@@ -5,6 +5,7 @@ import Testing
 enum Released: String, CaseIterable {
     case first = "495e27a"
     case second = "959ea89"
+    case third = "a6afa5f"
 
     func path(_ name: String) -> String {
         Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name

@@ -24,6 +24,10 @@ struct ClusterScenarioTests {
         try Scenario.run("released", "959ea89")
     }
 
+    @Test func `a released volume backup restores`() throws {
+        try Scenario.run("released-volumes", "a6afa5f")
+    }
+
     @Test func `a minute of faults loses nothing`() throws {
         try Scenario.run("faults", BuiltPrograms.besideTests("history"))
     }

@@ -26,11 +26,13 @@ import Testing
         try compare(scratch.path + "/restored", with: "clean", of: release, scratch)
     }
 
-    @Test(arguments: [("clean", []), ("middle", ["--to-revision", "204"])])
-    func `a released encrypted archive restores to a revision`(name: String, flags: [String]) throws
+    @Test(arguments: [Released.second, .third], ["clean", "middle"])
+    func `a released encrypted archive restores to a revision`(release: Released, name: String)
+        throws
     {
+        let flags = name == "middle" ? ["--to-revision", "204"] : []
         let scratch = try Scratch()
-        try Released.second.unpack("archive", "expected", into: scratch)
+        try release.unpack("archive", "expected", into: scratch)
         let answer = try ChildProcess.run(
             [
                 Programs.keelson, "snapshot", "restore", scratch.path + "/archive",
@@ -80,7 +82,7 @@ import Testing
         try withStore(directory, with: name, scratch) { expected, etcdctl in
             switch release {
             case .first: try compareHistory(with: expected, etcdctl)
-            case .second: try compareHistoryAndUsers(etcdctl)
+            case .second, .third: try compareHistoryAndUsers(etcdctl)
             }
         }
     }
@@ -125,7 +127,7 @@ import Testing
         #expect(try etcdctl("endpoint", "hashkv").output.contains(", \(hash)"))
     }
 
-    /// The values are those of `959ea89/README.md`.
+    /// The values are those of the README.md of these releases.
     private func compareHistoryAndUsers(_ etcdctl: Etcdctl) throws {
         #expect(try etcdctl("get", "a", "--rev=100").exitCode == 0)
         #expect(try etcdctl("get", "a", "--rev=99").errors.contains("compacted"))

@@ -15,6 +15,13 @@ containers() {
 PROCESSES=$(processes) CONTAINERS=$(containers)
 must test "$(wc -l <<< "$PROCESSES")" = 16
 
+# Suspended, since its deadline stops the servers of a6afa5f once it runs.
+must k create namespace long
+must k apply -n long -f - <<END
+{apiVersion: batch/v1, kind: Job, metadata: {name: long}, spec: {suspend: true, activeDeadlineSeconds: 9999999999,
+ template: {spec: {restartPolicy: Never, containers: [{name: c, image: "localhost/hello:1", command: ["true"]}]}}}}
+END
+
 install_binary "$CURRENT"
 VERSION=$(k --version | sed -n 's/^keelson //p')
 for node in s1 s2 a1; do
@@ -23,6 +30,11 @@ for node in s1 s2 a1; do
     eventually says "^v$VERSION-" field node/$node .status.nodeInfo.kubeletVersion
     serves 1
 done
+
+step "a Job with a deadline of three centuries runs"
+must k patch -n long job/long --type merge -p '{"spec": {"suspend": false}}'
+must k wait -n long job/long --for=condition=Complete --timeout="${PATIENCE}s"
+must k delete namespace long --timeout="${PATIENCE}s"
 
 step "no pod has restarted, and nothing has rolled"
 # Once these are observed, the new controllers have planned each workload.

@@ -25,7 +25,7 @@ import steps_volumes
 from lab import Lab
 from manual import ROOT
 
-PREVIOUS_COMMIT: str = "959ea89"
+PREVIOUS_COMMIT: str = "a6afa5f"
 STEPS: dict[str, Callable[[Lab], None]] = {
     "install": steps_install.install,
     "deployment": steps_pods.deployment,
