@@ -440,8 +440,8 @@ let backup: [Module] = [
     module(
         .backup, "Backups", .library,
         """
-        BackupArchive Environment Kinds MVCC Primitives ResourceModel ServiceModel Storage
-        StoreModel
+        BackupArchive Environment Kinds MVCC Manifests Primitives ResourceModel ServiceModel Storage
+        StoreModel Transport
         """),
     module(
         .backup, "BackupPolicies", .library,
@@ -467,7 +467,7 @@ let backup: [Module] = [
         """
         BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
         MockS3 ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
-        StoreModel
+        StoreModel Transport
         """,
         needs: "keelson"),
     module(

@@ -178,7 +178,7 @@ package struct PolicySeed: Sendable {
         return .string(String(digest.text.prefix(16)))
     }
 
-    private static func object(
+    static func object(
         _ version: String, _ kind: String, _ name: String, _ nowSeconds: Int64
     ) -> JSON {
         [

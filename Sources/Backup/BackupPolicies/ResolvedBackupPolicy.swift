@@ -6,10 +6,10 @@ package import StoreModel
 
 /// The policy together with what its Secret holds.
 package struct ResolvedBackupPolicy: Sendable, Equatable {
-    package let policy: BackupPolicy
+    package private(set) var policy: BackupPolicy
     package let keys: BackupKeys
     /// The Secret's values by key; empty without one.
-    package let secret: [String: String]
+    package private(set) var secret: [String: String]
 
     /// - Parameter secret: the Secret that the policy names; nil if it does not exist.
     package init(_ policy: BackupPolicy, secret object: JSON?) throws(ArchiveError) {
@@ -53,6 +53,22 @@ package struct ResolvedBackupPolicy: Sendable, Equatable {
             policy, secret: try await store.document(BackupSecret.key(name), isLocal: true).value)
     }
 
+    /// The same keys, for the location of a cluster that this one was restored from.
+    package func reading(_ ancestor: ClusterLineage.Ancestor, _ store: any KeyValueClient)
+        async throws -> ResolvedBackupPolicy
+    {
+        var (result, object): (ResolvedBackupPolicy, JSON) = (self, policy.object)
+        object["spec"]["location"] = .string(ancestor.location)
+        result.policy = BackupPolicy(object)
+        if let name = ancestor.secretName,
+            let own = try await store.document(BackupSecret.key(name), isLocal: true).value
+        {
+            object["spec"]["secretName"] = .string(name)
+            result.secret = try ResolvedBackupPolicy(BackupPolicy(object), secret: own).secret
+        }
+        return result
+    }
+
     /// From the Secret; from this process's environment if that says nothing of S3.
     package func s3Configuration() throws(S3Error) -> S3Configuration {
         guard !secret.isEmpty else { return try S3Configuration.fromEnvironment() }
@@ -73,7 +89,27 @@ package enum BackupSecret {
         "AWS_REGION", addressingStyle, authorities,
     ]
 
-    static func key(_ name: String) -> String { "/registry/core/secrets/kube-system/" + name }
+    package static func key(_ name: String) -> String {
+        "/registry/core/secrets/kube-system/" + name
+    }
+
+    /// A Secret with this process's S3 settings; nil if the location needs none, or the policy has
+    /// the same.
+    package static func fromEnvironment(
+        _ name: String, for location: String, unlessIn policy: ResolvedBackupPolicy?,
+        nowSeconds: Int64
+    ) throws -> JSON? {
+        guard isBucketLocation(location) else { return nil }
+        let values: [String: String] = Self.values(of: try S3Configuration.fromEnvironment())
+        guard !values.isEmpty, values != policy?.secret else { return nil }
+        var secret: JSON = PolicySeed.object("v1", "Secret", name, nowSeconds)
+        secret["metadata"]["namespace"] = "kube-system"
+        secret["type"] = "Opaque"
+        for (key, text) in values.sorted(by: <) {
+            secret["data", default: .emptyObject][key] = .string(Base64.encode(Bytes(text.utf8)))
+        }
+        return secret
+    }
 
     /// Empty for a configuration with neither credentials nor an endpoint.
     static func values(of s3: S3Configuration) -> [String: String] {

@@ -28,6 +28,7 @@ package actor BackupSupervisor {
 
     private let node: StoreNode
     private let store: any KeyValueClient
+    private let storeID: @Sendable () throws -> String
     private let member: String
     private let formerMember: String?
     private let drill: Drill
@@ -43,13 +44,16 @@ package actor BackupSupervisor {
 
     /// - Parameters:
     ///   - store: must decrypt what is encrypted at rest.
+    ///   - storeID: the cluster ID of the store, once it runs.
     ///   - formerMember: a name under which this member's older snapshots may be.
     package init(
-        _ node: StoreNode, store: any KeyValueClient, seed: PolicySeed, member: String,
+        _ node: StoreNode, store: any KeyValueClient,
+        storeID: @escaping @Sendable () throws -> String, seed: PolicySeed, member: String,
         formerMember: String?, log: Logger, drill: @escaping Drill
     ) {
         self.node = node
         self.store = store
+        self.storeID = storeID
         self.seed = seed
         self.member = member
         self.formerMember = formerMember
@@ -105,6 +109,7 @@ package actor BackupSupervisor {
     }
 
     private func plant() async throws {
+        try await ClusterLineage.begin(storeID: try storeID(), in: store)
         let overridden: [String] = try await seed.plant(
             in: store, nowSeconds: BackupService.now / 1_000)
         guard !overridden.isEmpty else { return }

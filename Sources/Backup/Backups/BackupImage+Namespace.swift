@@ -12,10 +12,9 @@ extension BackupImage {
         _ namespace: String, to target: String,
         onFault: @escaping @Sendable (BackendError) -> Never
     ) throws -> BackupImage {
-        var move: NamespaceMove = NamespaceMove(source: namespace, target: target)
-        try forEachObject(in: namespace) { _, _, object in
-            if let uid = object["metadata"]["uid"].stringValue { move.rename(uid) }
-        }
+        var move: NamespaceMove = NamespaceMove(
+            references: NamespaceReferences(source: namespace, target: target))
+        try forEachObject(in: namespace) { _, name, object in move.include(object, name) }
         let backend: OverlayBackend = try OverlayBackend(over: nil, onFault: onFault)
         var copy: StateMachine = try StateMachine(limits: StoreLimits(), backend: backend)
         func apply(_ command: Command) throws {
@@ -30,7 +29,7 @@ extension BackupImage {
             if let ttl = ttlSeconds(of: saved.lease), !copy.hasLease(saved.lease) {
                 try apply(.leaseGrant(saved.lease, ttlSeconds: ttl))
             }
-            let value: Bytes = move.copy(object, name).encoded
+            let value: Bytes = try move.copy(object, name).encoded
             try apply(.put(PutRequest(key: Bytes(name.key.utf8), value: value, lease: saved.lease)))
         }
         return BackupImage(summary: summary, store: copy)
@@ -55,11 +54,23 @@ extension BackupImage {
 }
 
 private struct NamespaceMove {
-    let source: String
-    let target: String
+    var references: NamespaceReferences
     var uids: [String: String] = [:]
+    /// `KIND/NAME` of what is copied from within the namespace.
+    var members: Set<String> = []
 
-    mutating func rename(_ uid: String) {
+    private var target: String { references.target }
+
+    private static func member(_ object: JSON) -> String {
+        [object["kind"], object["metadata"]["name"]].compactMap(\.stringValue).joined(
+            separator: "/")
+    }
+
+    mutating func include(_ object: JSON, _ name: ObjectName) {
+        if name.namespace != nil { members.insert(Self.member(object)) }
+        references.names.insert(name.name)
+        if name.kind == "services" { references.services.insert(name.name) }
+        guard let uid = object["metadata"]["uid"].stringValue else { return }
         var digest: Digest = Digest()
         digest.update(Bytes("\(uid)/\(target)".utf8))
         var rest: Substring = digest.text[...]
@@ -70,8 +81,11 @@ private struct NamespaceMove {
     }
 
     /// - Parameter name: the new one.
-    func copy(_ original: JSON, _ name: ObjectName) -> JSON {
-        var object: JSON = original
+    func copy(_ original: JSON, _ name: ObjectName) throws(BackupError) -> JSON {
+        var object: JSON = rewritten(original)
+        if HelmRelease.isRecord(original, name) {
+            object["data"]["release"] = try release(original["data"]["release"] ?? "", name)
+        }
         // Owner references, and the labels by which a Job knows its pods.
         object["metadata"] = object["metadata"].map(renamed)
         if name.kind == "jobs.batch" { object["spec"] = object["spec"].map(renamed) }
@@ -80,13 +94,15 @@ private struct NamespaceMove {
         case "namespaces":
             object["metadata"]["labels"]["kubernetes.io/metadata.name"] = .string(target)
         case "services":
-            // The original keeps its address and its node ports.
+            // The original keeps its addresses and its node ports.
             var spec: JSON = object["spec"] ?? .emptyObject
             if spec["clusterIP"] != "None" {
                 spec["clusterIP"] = nil
                 spec["clusterIPs"] = nil
             }
-            spec["healthCheckNodePort"] = nil
+            for field in ["healthCheckNodePort", "externalIPs", "loadBalancerIP"] {
+                spec[field] = nil
+            }
             spec["ports"] = spec["ports"].arrayValue.map { ports in
                 .array(ports.map { Self.removing("nodePort", from: $0) })
             }
@@ -106,15 +122,43 @@ private struct NamespaceMove {
         case "pods":
             object["spec"]["nodeName"] = nil
             object["status"] = ["phase": "Pending"]
-        case "rolebindings.rbac.authorization.k8s.io":
-            guard var subjects = object["subjects"].arrayValue else { break }
-            for index in subjects.indices where subjects[index]["namespace"] == .string(source) {
-                subjects[index]["namespace"] = .string(target)
-            }
-            object["subjects"] = .array(subjects)
+        case "secrets" where object["type"] == "kubernetes.io/service-account-token":
+            // It would act as the original's account.
+            object["data"]?["token"] = nil
         default: break
         }
         return object
+    }
+
+    private func rewritten(_ original: JSON) -> JSON {
+        var object: JSON = references.rewritten(original)
+        guard original["kind"] == "Secret" else { return object }
+        for member in original["data"].objectValue?.members ?? [] {
+            let text: String? = member.value.stringValue.flatMap(Base64.decode)
+                .flatMap { String(validating: $0, as: UTF8.self) }
+            object["data"][member.name] =
+                text.map {
+                    .string(Base64.encode(references.rewritten(text: $0, field: member.name).utf8))
+                }
+                ?? member.value
+        }
+        return object
+    }
+
+    private func release(_ record: JSON, _ name: ObjectName) throws(BackupError) -> JSON {
+        let copied: JSON? = HelmRelease.copied(record, isSecret: name.kind == "secrets", to: target)
+        {
+            let namespace: String = $0["metadata"]["namespace"].stringValue ?? ""
+            let isCopied: Bool =
+                ["", references.source].contains(namespace) && members.contains(Self.member($0))
+            return isCopied ? rewritten($0) : nil
+        }
+        guard let copied else {
+            throw BackupError(
+                description: "the Helm release \(name.name) cannot be read, and a copy of it would "
+                    + "act on the objects of \(references.source)")
+        }
+        return copied
     }
 
     private static func removing(_ name: String, from value: JSON) -> JSON {

@@ -256,8 +256,26 @@ package struct RestorePlan {
         // They name no owner, but their Service's controller makes them again.
         if object["metadata"]["labels"]["endpoints.kubernetes.io/managed-by"] != nil { return true }
         let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
-        return owners.contains { $0["controller"].boolValue == true }
+        return owners.contains { $0["controller"].boolValue == true && recreates($0, name) }
     }
+
+    /// Whether one of Keelson's controllers makes an object again from its owner. An operator may not
+    /// be able to: it generates a password once.
+    private static func recreates(_ owner: JSON, _ name: ObjectName) -> Bool {
+        let group: String = BytePath(owner["apiVersion"].stringValue ?? "").parent ?? ""
+        if group.hasSuffix(".keelson.dev") { return true }
+        let kind: String = (owner["kind"].stringValue ?? "") + (group.isEmpty ? "" : "." + group)
+        return recreated[kind]?.contains(name.kind) == true
+    }
+
+    /// By the owner's kind.
+    private static let recreated: [String: [String]] = [
+        "Deployment.apps": ["replicasets.apps"], "ReplicaSet.apps": ["pods"],
+        "StatefulSet.apps": ["pods", "controllerrevisions.apps"],
+        "DaemonSet.apps": ["pods", "controllerrevisions.apps"], "CronJob.batch": ["jobs.batch"],
+        "Job.batch": ["pods"], "ReplicationController": ["pods"], "Node": ["pods"],
+        "Service": ["endpoints", "endpointslices.discovery.k8s.io"],
+    ]
 }
 
 extension ObjectName {

@@ -101,25 +101,24 @@ struct ClaimRoutes {
     }
 
     private func backups(_ situation: VolumeSituation) async throws -> [VolumeBackup] {
-        try await VolumeArchive.with(try await service.settings()) {
-            try $0.backups(of: situation.identity)
-        }
+        try await service.locations().backups(of: situation.identity)
     }
 
     /// The backup that a restore would use, once the key is known to open it.
     private func backup(_ situation: VolumeSituation, at seconds: Int64?) async throws
         -> VolumeBackup
     {
-        let all: [VolumeBackup] = try await backups(situation)
-        guard let backup = all.last(atOrBefore: seconds) else {
+        guard
+            let (backup, location) = try await service.locations()
+                .backup(of: situation.identity, atOrBefore: seconds)
+        else {
+            let all: [VolumeBackup] = try await backups(situation)
             throw VolumeError(
                 "claim \(situation.identity.name) has no backup"
                     + (all.first.map { " at or before that time: the oldest is of \($0.time)" }
                         ?? ""))
         }
-        _ = try await VolumeArchive.with(try await service.settings()) {
-            try $0.password(of: situation.identity)
-        }
+        _ = try await VolumeArchive.with(location) { try $0.access(to: situation.identity) }
         return backup
     }
 
@@ -146,7 +145,7 @@ struct ClaimRoutes {
     }
 
     private func backUp(_ situation: VolumeSituation) async throws -> JSON {
-        _ = try await service.settings()
+        _ = try await service.locations()
         guard situation.policy?.backsUpVolumes == true else { throw VolumeError(Self.disabled) }
         return try await submit(VolumeRequest(.backup), situation)
     }
@@ -177,7 +176,7 @@ struct ClaimRoutes {
         let pods: [JSON] = try await service.replaceablePods(of: situation.identity)
         let target: String = try await target(try call.json()["node"].stringValue, situation, pods)
         request.target = target
-        _ = try await service.settings()
+        _ = try await service.locations()
         var result: JSON = ["request": .string(request.id), "node": .string(target)]
         // Not an error: a pod that is pinned to a lost node may be replaced only after the move.
         let node: JSON = try await service.api.call(APIRequest("GET", "/api/v1/nodes/" + target))

@@ -1,5 +1,4 @@
 internal import BackupPolicies
-internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -11,6 +10,8 @@ struct NodeRoutes {
     /// Pruning rewrites the index, so it waits for more to expire.
     private static let pruneSeconds: Int64 = 6 * 3_600
     private static let lastPrune: String = "backup.keelson.dev/last-prune"
+    /// The directory in which `open-source` found the backup, in a restored cluster.
+    private static let sourceDirectory: String = "backup.keelson.dev/source-directory"
 
     private let service: VolumeService
 
@@ -30,12 +31,16 @@ struct NodeRoutes {
         switch (call.method, call.path[2]) {
         case (_, "own"):
             if call.method != "GET" { try checkEnabled(situation) }
-            return try await serve(file, of: situation.identity, call)
+            return try await serve(file, of: situation.identity, in: service.locations().own, call)
         case ("GET", "source"):
             guard let source = try situation.source() else {
                 throw VolumeError("the restore is no longer wanted")
             }
-            return try await serve(file, of: source.claim, call)
+            let locations: VolumeLocations = try await service.locations()
+            let ancestor: VolumeLocation? = locations.ancestors.first {
+                $0.directory == situation.annotation(Self.sourceDirectory)
+            }
+            return try await serve(file, of: source.claim, in: ancestor ?? locations.own, call)
         case ("POST", "order"):
             result = try await order(situation, hasData: try call.json()["hasData"] == true)
         case ("POST", "open"): result = try await open(situation)
@@ -88,17 +93,21 @@ struct NodeRoutes {
 
     private func open(_ situation: VolumeSituation) async throws -> JSON {
         try checkEnabled(situation)
-        let settings: ResolvedBackupPolicy = try await service.settings()
+        let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
-        if !settings.policy.isRemote, try await service.keys(under: "/keelson/servers/").count > 1 {
+        if !own.settings.policy.isRemote,
+            try await service.keys(under: "/keelson/servers/").count > 1
+        {
             throw VolumeError("with several servers, volume backups need an s3:// location")
         }
         let (claim, cluster): (ClaimIdentity, String) = (
             situation.identity, try await service.clusterID()
         )
-        return try await VolumeArchive.with(settings) { archive in
+        return try await VolumeArchive.with(own) { archive in
             [
-                "password": .string(try archive.preparedPassword(of: claim, cluster: cluster)),
+                "password": .string(
+                    try archive.preparedPassword(
+                        of: claim, cluster: cluster, namespaceUID: situation.namespaceUID)),
                 "isInitialized": .bool(try archive.isInitialized(claim)),
                 "backup": .string(try archive.backups(of: claim).last?.name ?? ""),
             ]
@@ -116,30 +125,42 @@ struct NodeRoutes {
             "advice": .string("its directory is missing, and it has no backup. " + empty)
         ]
         guard let policy = situation.policy else { return none }
-        // Such a directory may be one that only another server has.
-        if !policy.isRemote, !policy.backsUpVolumes, situation.request?.target == nil,
-            situation.annotation(VolumeKeys.lastBackup) == nil
-        {
-            guard HostFiles.isFolder(policy.location) else { return none }
-        }
         let (claim, seconds): (ClaimIdentity, Int64?) = (source.claim, source.seconds)
-        let settings: ResolvedBackupPolicy = try await service.settings()
-        let all: [VolumeBackup] = try await VolumeArchive.with(settings) {
-            try $0.backups(of: claim)
+        let (locations, found): (VolumeLocations, (VolumeBackup, VolumeLocation)?)
+        do {
+            locations = try await service.locations()
+            found = try await locations.backup(of: claim, atOrBefore: seconds)
+        } catch is VolumeError
+            where !policy.isRemote && !policy.backsUpVolumes && situation.request?.target == nil
+            && situation.annotation(VolumeKeys.lastBackup) == nil
+        {
+            // Such a directory may be one that only another server has.
+            return none
         }
-        guard let first = all.first else { return none }
-        guard let backup = all.last(atOrBefore: seconds) else {
+        guard let (backup, location) = found else {
+            // What fails now could only have had later ones.
+            guard let first = try? await locations.backups(of: claim).first else { return none }
             throw VolumeError(
                 "it has no backup at or before \(Timestamp.text(seconds: seconds ?? 0)); the oldest "
                     + "is of \(first.time), which keelson volume restore can use. " + empty)
         }
-        let password: String = try await VolumeArchive.with(settings) { try $0.password(of: claim) }
+        let (password, namespaceUID): (String, String?) = try await VolumeArchive.with(location) {
+            try $0.access(to: claim)
+        }
+        guard situation.mayRestore(backup, of: source, namespaceUID: namespaceUID) else {
+            throw VolumeError(
+                "\(VolumeKeys.restoreSource) names a claim of an earlier namespace of this name, "
+                    + "whose data only keelson snapshot apply brings back")
+        }
+        if !locations.ancestors.isEmpty {
+            try await service.annotate(situation, [Self.sourceDirectory: location.directory])
+        }
         return ["password": .string(password), "backup": .string(backup.name)]
     }
 
     /// One file or listing of a repository, in restic's default layout.
     private func serve(
-        _ file: [String], of claim: ClaimIdentity, _ call: VolumeCall
+        _ file: [String], of claim: ClaimIdentity, in location: VolumeLocation, _ call: VolumeCall
     ) async throws -> Bytes {
         let isKind: Bool = ["data", "index", "keys", "snapshots"].contains(file.first ?? "")
         let name: String
@@ -158,9 +179,13 @@ struct NodeRoutes {
             (0...VolumeKeys.fileBytesMax).contains(count ?? 0),
             ["GET", "POST", "DELETE"].contains(call.method)
         else { throw APIFailure.badRequest("invalid method or range") }
-        let found: Bytes? = try await VolumeArchive.with(try await service.settings()) { archive in
+        let found: Bytes? = try await VolumeArchive.with(location) { archive in
             let storage: any VolumeStorage = archive.storage
             switch call.method {
+            case "POST"
+            where try file[0] == "snapshots"
+                && storage.size(of: claim.repository + "/config") == nil:
+                throw VolumeError("the repository has changed during the backup")
             case "POST": try storage.write(name, call.body)
             case "DELETE": try storage.remove(name)
             case _ where call.query("size") != nil:
@@ -186,7 +211,7 @@ struct NodeRoutes {
             throw APIFailure.badRequest("expected the name of a backup")
         }
         backup.milliseconds = VolumeService.nowMilliseconds
-        let hasExpired: Bool = try await VolumeArchive.with(try await service.settings()) {
+        let hasExpired: Bool = try await VolumeArchive.with(try await service.locations().own) {
             [backup] in try $0.commit(backup, of: situation.identity)
         }
         try await service.annotate(

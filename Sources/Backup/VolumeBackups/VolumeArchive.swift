@@ -1,21 +1,23 @@
 internal import BackupArchive
-package import BackupPolicies
+internal import BackupPolicies
 internal import Backups
 internal import Dispatch
 internal import Primitives
 internal import ResourceModel
-package import VolumeProtocol
+internal import VolumeProtocol
 
 /// The volumes in a backup location: a restic repository for each claim, with its own random
 /// password, which is kept encrypted with the cluster's key (docs/formats/volume-backups.md).
-package struct VolumeArchive {
+struct VolumeArchive {
     let storage: any VolumeStorage
-    private let settings: ResolvedBackupPolicy
+    private let location: VolumeLocation
+
+    private var settings: ResolvedBackupPolicy { location.settings }
 
     /// Runs `body` outside the cooperative pool.
     /// - Throws: `VolumeError`, which names the location.
-    package static func with<Value: Sendable>(
-        _ settings: ResolvedBackupPolicy,
+    static func with<Value: Sendable>(
+        _ location: VolumeLocation,
         _ body: @escaping @Sendable (VolumeArchive) throws -> Value
     ) async throws -> Value {
         let result: Result<Value, any Error> = await withCheckedContinuation { continuation in
@@ -24,54 +26,57 @@ package struct VolumeArchive {
                     returning: Result {
                         try body(
                             VolumeArchive(
-                                storage: try openVolumeStorage(settings), settings: settings))
+                                storage: try openVolumeStorage(location), location: location))
                     })
             }
         }
-        return try result.mapError { VolumeError("\(settings.policy.location): \($0)") }.get()
+        return try result.mapError { VolumeError("\(location.settings.policy.location): \($0)") }
+            .get()
     }
 
     /// The oldest first. Needs no key.
-    package func backups(of claim: ClaimIdentity) throws -> [VolumeBackup] {
+    func backups(of claim: ClaimIdentity) throws -> [VolumeBackup] {
         try storage.list(claim.repository + "/backups").compactMap { VolumeBackup(name: $0.name) }
             .sorted { $0.milliseconds < $1.milliseconds }
     }
 
-    /// The password of a claim's repository, for a restore.
-    func password(of claim: ClaimIdentity) throws -> String {
-        guard let password = try record(claim.repository)?.json["password"].stringValue else {
-            throw VolumeError("volumes/claims/\(claim.repository) is missing")
+    /// The password of a claim's repository, for a restore. Earlier releases recorded no namespace.
+    func access(to claim: ClaimIdentity) throws -> (password: String, namespaceUID: String?) {
+        let json: JSON? = try record(claim.repository)?.json
+        guard let password = json["password"].stringValue else {
+            throw VolumeError("\(location.directory)/claims/\(claim.repository) is missing")
         }
-        return password
+        return (password, json["namespaceUID"].stringValue)
     }
 
-    /// The same for a backup: made at the first, and encrypted again after a change of the key.
-    func preparedPassword(of claim: ClaimIdentity, cluster: String) throws -> String {
+    /// The password for a backup: made at the first, and encrypted again after a change of the key.
+    func preparedPassword(of claim: ClaimIdentity, cluster: String, namespaceUID: String) throws
+        -> String
+    {
         let found: (json: JSON, isCurrent: Bool)? = try record(claim.repository)
         if found == nil, try storage.size(of: claim.repository + "/config") != nil {
-            return try password(of: claim)
+            return try access(to: claim).password
         }
         let password: String =
             found?.json["password"].stringValue
             ?? Base64.encode((0..<33).map { _ in UInt8.random(in: 0...255) })
         let wanted: JSON = [
             "claim": .string(claim.description), "cluster": .string(cluster),
-            "password": .string(password),
+            "namespaceUID": .string(namespaceUID), "password": .string(password),
         ]
         if found?.json != wanted || found?.isCurrent != true { try save(wanted, claim.repository) }
         return password
     }
 
-    /// Whether `restic init` has finished. What an interrupted one has left would stop the next.
+    /// Whether `restic init` has finished. What an interrupted one has left would stop the next, and
+    /// so would the files of a backup that began in another repository.
     func isInitialized(_ claim: ClaimIdentity) throws -> Bool {
         let root: String = claim.repository
         guard try storage.size(of: root + "/config") == nil else { return true }
         guard try storage.list(root + "/snapshots").isEmpty else {
-            throw VolumeError("volumes/\(root)/config is missing")
+            throw VolumeError("\(location.directory)/\(root)/config is missing")
         }
-        for key in try storage.list(root + "/keys") {
-            try storage.remove("\(root)/keys/\(key.name)")
-        }
+        for file in try storage.list(root) { try storage.remove("\(root)/\(file.name)") }
         return false
     }
 
@@ -148,7 +153,9 @@ package struct VolumeArchive {
         let name: String = "claims/" + repository
         guard let stored = try storage.read(name, offset: 0, count: nil) else { return nil }
         var content: Bytes = []
-        var reader: PackReader = PackReader(path: "volumes/" + name, keys: settings.keys) {
+        var reader: PackReader = PackReader(
+            path: "\(location.directory)/\(name)", keys: settings.keys
+        ) {
             content += $0
         }
         do {

@@ -114,7 +114,7 @@ package struct VolumeRestores {
         return backup.summary + ", \(HumanDuration.age(backup.time, nowSeconds: now)) old"
     }
 
-    /// From the cluster's location, which is where its nodes will read.
+    /// From the cluster's locations, which is where its nodes will read.
     private func backup(of claim: ClaimIdentity) async throws -> VolumeBackup? {
         guard var policy = try await store.document(BackupPolicy.key).value else { return nil }
         // A Secret that is encrypted at rest cannot be read from here, but the environment may
@@ -124,8 +124,8 @@ package struct VolumeRestores {
             try await (try? ResolvedBackupPolicy.read(from: store))
             ?? ResolvedBackupPolicy(BackupPolicy(policy), secret: nil)
         do {
-            return try await VolumeArchive.with(settings) { try $0.backups(of: claim) }
-                .last(atOrBefore: seconds)
+            return try await VolumeLocations.read(settings, store)
+                .backup(of: claim, atOrBefore: seconds)?.backup
         } catch {
             guard settings.policy.backsUpVolumes else { return nil }
             throw error

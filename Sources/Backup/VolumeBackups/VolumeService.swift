@@ -85,7 +85,7 @@ package struct VolumeService: Sendable {
         let now: Int64 = Self.nowMilliseconds / 1_000
         let live: Set<String> = Set(claims.union(held).map(\.repository))
         let cluster: String = try await clusterID()
-        try await VolumeArchive.with(settings) {
+        try await VolumeArchive.with(try await VolumeLocations.read(settings, store).own) {
             try $0.sweep(cluster: cluster, live: live, nowSeconds: now)
         }
         // `snapshot apply` writes a request just before its claim, so one pass has to go by.
@@ -115,11 +115,11 @@ package struct VolumeService: Sendable {
     }
 
     /// - Throws: if the cluster has no policy.
-    func settings() async throws -> ResolvedBackupPolicy {
+    func locations() async throws -> VolumeLocations {
         guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
             throw VolumeError("the cluster has no backup location: create backuppolicy/default")
         }
-        return settings
+        return try await VolumeLocations.read(settings, store)
     }
 
     func clusterID() async throws -> String {

@@ -40,6 +40,7 @@ struct VolumeSituation: Sendable {
 
     var name: String { volume["metadata"]["name"].stringValue ?? "" }
     var node: String { Self.node(of: volume) ?? "" }
+    var namespaceUID: String { namespace["metadata"]["uid"].stringValue ?? "" }
     var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
 
     func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
@@ -159,6 +160,16 @@ struct VolumeSituation: Sendable {
             throw VolumeError("invalid \(VolumeKeys.restoreTime): expected an RFC 3339 time")
         }
         return Source(claim: source, seconds: seconds)
+    }
+
+    /// A claim's annotation reaches only the backups of its own namespace, not those of an earlier
+    /// one of the same name, which may have been another tenant's.
+    /// - Parameter namespaceUID: that of the backup; where it is unknown, the backup's time decides.
+    func mayRestore(_ backup: VolumeBackup, of source: Source, namespaceUID: String?) -> Bool {
+        guard request?.action != .restore, source.claim != identity else { return true }
+        if let namespaceUID { return namespaceUID == self.namespaceUID }
+        let created: String = namespace["metadata"]["creationTimestamp"].stringValue ?? ""
+        return backup.seconds > Timestamp.seconds(created) ?? .max
     }
 
     func order(hasData: Bool) -> VolumeOrder {

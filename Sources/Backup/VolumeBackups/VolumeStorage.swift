@@ -6,7 +6,7 @@ internal import ObjectStorage
 internal import Primitives
 internal import VolumeProtocol
 
-/// The files under `LOCATION/volumes`. Unlike a `BackupStore` it lists sizes and reads ranges, as
+/// The files of a `VolumeLocation`. Unlike a `BackupStore` it lists sizes and reads ranges, as
 /// restic needs. Every call blocks; for one thread at a time.
 protocol VolumeStorage {
     /// The files below a directory at any depth, with their paths from it.
@@ -19,26 +19,31 @@ protocol VolumeStorage {
     func remove(_ name: String) throws
 }
 
-func openVolumeStorage(_ settings: ResolvedBackupPolicy) throws -> any VolumeStorage {
-    let location: String = settings.policy.location
-    guard settings.policy.isRemote else { return DirectoryVolumes(location: location) }
-    var configuration: S3Configuration = try settings.s3Configuration()
+func openVolumeStorage(_ place: VolumeLocation) throws -> any VolumeStorage {
+    let location: String = place.settings.policy.location
+    guard place.settings.policy.isRemote else {
+        return DirectoryVolumes(location: location, top: place.directory)
+    }
+    var configuration: S3Configuration = try place.settings.s3Configuration()
     configuration.attemptsMax = 4
     configuration.stallTimeout = .seconds(30)
-    return BucketVolumes(root: try S3Location(parsing: location), client: S3Client(configuration))
+    return BucketVolumes(
+        root: try S3Location(parsing: location), top: place.directory,
+        client: S3Client(configuration))
 }
 
 private struct BucketVolumes: VolumeStorage {
     let root: S3Location
+    let top: String
     let client: S3Client
 
     private func place(_ name: String) -> S3Location {
         let slash: String = root.key.isEmpty || BytePath(root.key).hasTrailingSlash ? "" : "/"
-        return S3Location(bucket: root.bucket, key: "\(root.key)\(slash)volumes/\(name)")
+        return S3Location(bucket: root.bucket, key: "\(root.key)\(slash)\(top)/\(name)")
     }
 
     func list(_ directory: String) throws -> [(name: String, bytes: Int)] {
-        let prefix: String = place(directory + "/").key
+        let prefix: String = place(directory.isEmpty ? "" : directory + "/").key
         return try client.list(bucket: root.bucket, prefix: prefix).map {
             (String(decoding: $0.key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self), $0.size)
         }
@@ -67,13 +72,14 @@ private struct BucketVolumes: VolumeStorage {
 
 private struct DirectoryVolumes: VolumeStorage {
     let location: String
+    let top: String
 
     private func path(_ name: String) throws -> String {
         // It may be a disk that is not mounted.
         guard HostFiles.isFolder(location) else {
             throw VolumeError("the directory does not exist")
         }
-        return "\(location)/volumes/\(name)"
+        return "\(location)/\(top)/\(name)"
     }
 
     func list(_ directory: String) throws -> [(name: String, bytes: Int)] {

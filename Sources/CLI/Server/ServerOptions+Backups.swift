@@ -21,7 +21,7 @@ extension ServerOptions {
         seed.isNewCluster = isNewCluster
         let drill: ScheduledDrill = ScheduledDrill(directory: api.dataDirectory + "/drill")
         return BackupSupervisor(
-            node, store: client, seed: seed, member: store.name,
+            node, store: client, storeID: { try storeID() }, seed: seed, member: store.name,
             formerMember: isNamedForNode ? StoreSettings().name : nil, log: log
         ) { try await drill.run($0, location: $1, cluster: $2) }
     }

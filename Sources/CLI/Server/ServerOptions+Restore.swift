@@ -83,6 +83,7 @@ extension ServerOptions {
         let now: Int64 = Int64(Date().timeIntervalSince1970 * 1_000)
         let marker: JSON = [
             "request": .string(restore.text), "restoredTo": .string(ArchiveTime.text(moment)),
+            "location": .string(try restore.directory()),
             "time": .integer(max(now, (file?.restoreTime ?? 0) + 1)),
         ]
         try PrivateFiles.write(
@@ -116,10 +117,13 @@ extension ServerOptions {
             "kept the old store; delete it when all is well", metadata: ["path": "\(aside)"])
     }
 
-    /// Once the store runs and before the API does: forgets the old servers, and notes the restore.
+    /// Once the store runs and before the API does: refuses a store that cannot be served, and takes
+    /// over one that was restored.
     mutating func finishRestore(in client: any KeyValueClient) async throws {
-        guard external == nil, var marker = try marker(), marker["isFinished"] != true else {
-            return
+        if await StockKubernetes.ownsStore(client) { throw LifecycleError(StockKubernetes.problem) }
+        guard external == nil else { return }
+        guard var marker = try marker(), marker["isFinished"] != true else {
+            return try await separateFromOriginal(in: client, marker: nil)
         }
         let servers: [JSON] = Array(try await Self.records("/keelson/servers/", client).values)
         try adoptAddress(among: servers)
@@ -138,8 +142,8 @@ extension ServerOptions {
         func put(_ key: String, _ value: JSON) -> TransactionOperation {
             .put(PutRequest(key: Bytes(key.utf8), value: value.encoded))
         }
-        func delete(_ key: String, upTo end: String = "") -> TransactionOperation {
-            .deleteRange(DeleteRangeRequest(KeyRange(key: Bytes(key.utf8), end: Bytes(end.utf8))))
+        func delete(_ key: String) -> TransactionOperation {
+            .deleteRange(DeleteRangeRequest(KeyRange(key: Bytes(key.utf8))))
         }
         var operations: [TransactionOperation] = names.sorted().map {
             put("/keelson/awaited/" + $0, ["role": agents[$0] == nil ? "server" : "agent"])
@@ -158,11 +162,11 @@ extension ServerOptions {
             policy["status"]["errors"] = nil
             operations.append(put(BackupPolicy.key, policy))
         }
-        // Last, so that a repetition still finds them.
-        operations.append(delete("/keelson/servers/", upTo: "/keelson/servers0"))
         for operation in operations {
             _ = try await client.transaction(TransactionRequest(success: [operation]))
         }
+        // Last, so that a repetition still finds the old servers.
+        try await separateFromOriginal(in: client, marker: marker)
         marker["isFinished"] = true
         try PrivateFiles.write([(markerPath, marker.encodedText + "\n")])
         wasRestored = true

@@ -77,6 +77,8 @@ package struct ModelShelf: Sendable {
         /// When it failed; nil while it is queued or runs.
         var failedAt: Duration?
         var backOff: RestartBackOff
+        /// Of the namespace whose Secret and rules it began with.
+        var namespaceUID: String?
     }
 
     private struct Entry {
@@ -92,6 +94,8 @@ package struct ModelShelf: Sendable {
     private var hashes: [String: String] = [:]
     /// Those of `hashes` that are not on the disk yet.
     private var unsaved: [String: String] = [:]
+    /// By name, for the namespaces whose pods have asked since the start.
+    private var namespaceUIDs: [String: String] = [:]
     private var fetches: [ModelVolume: Fetch] = [:]
     private var queue: [ModelVolume] = []
     private var users: [String: [ModelVolume]] = [:]
@@ -203,7 +207,10 @@ package struct ModelShelf: Sendable {
         let free = bounds.fetchesMax - fetches.values.count(where: \.isRunning)
         let next = Array(queue.prefix(max(0, free)))
         queue.removeFirst(next.count)
-        for volume in next { fetches[volume]?.isRunning = true }
+        for volume in next {
+            fetches[volume]?.isRunning = true
+            fetches[volume]?.namespaceUID = namespaceUIDs[volume.namespace]
+        }
         return next
     }
 
@@ -248,7 +255,7 @@ package struct ModelShelf: Sendable {
         switch result {
         case .success(let model):
             enter(model)
-            give(model, to: volume)
+            give(model, to: volume, namespaceUID: fetch.namespaceUID)
             fetches[volume] = nil
         case .failure(let failure):
             guard failure != .unwanted, isWanted(volume) else { return fetches[volume] = nil }
@@ -262,6 +269,21 @@ package struct ModelShelf: Sendable {
         }
     }
 
+    /// Takes away what an earlier namespace of the same name has fetched for this volume.
+    package mutating func identify(_ volume: ModelVolume, namespaceUID: String) {
+        namespaceUIDs[volume.namespace] = namespaceUID
+        for key in volume.scopedKeys {
+            let owner: String = ModelVolume.ownerKey(key, namespaceUID: namespaceUID)
+            guard let name = hashes[key], hashes[owner] != name else { continue }
+            if hashes.keys.contains(where: { ModelVolume.ownedKey($0) == key }) {
+                hashes[key] = nil
+            } else {
+                // Earlier releases recorded no owner.
+                (hashes[owner], unsaved[owner]) = (name, name)
+            }
+        }
+    }
+
     /// Gives a namespace a model that the node has, without a download, where that reveals nothing.
     /// - Parameters:
     ///   - isConfined: whether the pod may reach less than the node does.
@@ -271,7 +293,7 @@ package struct ModelShelf: Sendable {
         var name: String? = hashes[volume.sourceKey]
         // Earlier releases did not record who fetched a model with a digest.
         if name == nil, let known = sha256(of: volume),
-            !hashes.contains(where: { $0.value == known && ModelVolume.isOwnKey($0.key) })
+            !hashes.contains(where: { $0.value == known && ModelVolume.isOwnKey(ModelVolume.ownedKey($0.key) ?? $0.key) })
                 || volume.sha256 == digest
         {
             name = known
@@ -280,13 +302,17 @@ package struct ModelShelf: Sendable {
             let model = StoredModel(name: name, sizeBytes: entry.sizeBytes),
             !isConfined || model.sha256 == digest
         else { return }
-        give(model, to: volume)
+        give(model, to: volume, namespaceUID: namespaceUIDs[volume.namespace])
     }
 
-    private mutating func give(_ model: StoredModel, to volume: ModelVolume) {
+    private mutating func give(_ model: StoredModel, to volume: ModelVolume, namespaceUID: String?) {
         var pinned: ModelVolume = volume
         pinned.sha256 = model.sha256
-        for key in [volume.ownKey, volume.sourceKey, pinned.ownKey] where hashes[key] != model.name {
+        let owners: [String] = (volume.scopedKeys + [pinned.ownKey]).compactMap { key in
+            namespaceUID.map { ModelVolume.ownerKey(key, namespaceUID: $0) }
+        }
+        for key in owners + [volume.ownKey, volume.sourceKey, pinned.ownKey]
+        where hashes[key] != model.name {
             (hashes[key], unsaved[key]) = (model.name, model.name)
         }
     }

@@ -114,6 +114,7 @@ package actor ModelCache {
     /// Gives the next attempt at a model what it needs from the API.
     package func grant(_ access: ModelAccess, to volume: ModelVolume) {
         accesses[volume] = access
+        if let uid = access.namespaceUID { shelf.identify(volume, namespaceUID: uid) }
         adopt(volume, isConfined: access.isConfined, had: nil)
     }
 
@@ -201,7 +202,11 @@ package actor ModelCache {
     private func saveKeys() {
         keyChanges.continuation.yield()
         do {
-            for (key, name) in shelf.takeUnsaved() { try folder.note(name, from: key) }
+            // Owner keys first: without them, a key would pass for one of an earlier release.
+            let keys: [(key: String, value: String)] = shelf.takeUnsaved().sorted {
+                $0.key.hasPrefix("@") && !$1.key.hasPrefix("@")
+            }
+            for (key, name) in keys { try folder.note(name, from: key) }
         } catch {
             // After a restart it is fetched again.
             log.warning("failed to record a model's URI", metadata: ["reason": "\(error)"])

@@ -15,6 +15,7 @@ package struct ModelAccess: Sendable {
     package var addressFilter: AddressFilter?
     /// Whether the pod must not get what the node has fetched for other namespaces.
     package var isConfined: Bool = false
+    package var namespaceUID: String?
 
     package init() {}
 

@@ -152,6 +152,7 @@ package actor ModelVolumeDriver: VolumeDriver {
                 throw .unavailable(isMissing ? "Secret \(GoText.quoted(volume.secretName)) not found" : error.message)
             }
         }
+        access.namespaceUID = namespace["metadata"]["uid"].stringValue
         try access.confine(to: namespace, reach)
         return access
     }

@@ -9,14 +9,15 @@ extension PodNetworkHost {
     private static let tunnelOverheadBytes: Int = 50
 
     /// Routes the other nodes' subnets to their addresses, and removes routes to nodes that left.
+    /// - Parameter kept: subnets whose routes stay as they are.
     /// - Returns: a warning for each node that cannot be reached.
     package func route(
-        _ peers: [IPv4Range: IPv4Address], from node: NodeNetwork
+        _ peers: [IPv4Range: IPv4Address], keeping kept: Set<IPv4Range>, from node: NodeNetwork
     ) throws(HostNetworkError) -> [String] {
         let proto: String = NodeNetwork.routeProtocol
         let present: [IPv4Range: IPv4Address] = HostListings.gateways(
             in: try HostCommand.run(["ip", "-4", "route", "show", "proto", proto]))
-        for subnet in present.keys where peers[subnet] == nil {
+        for subnet in present.keys where peers[subnet] == nil && !kept.contains(subnet) {
             try HostCommand.run(["ip", "route", "delete", "\(subnet)", "proto", proto])
         }
         let links: [IPv4Range] = HostListings.foreignRoutes(
@@ -36,7 +37,7 @@ extension PodNetworkHost {
             }
         }
         do {
-            try tunnel(to: distant, from: node)
+            try tunnel(to: distant, isKept: kept.contains { present[$0] == $0.first }, from: node)
         } catch {
             warnings.append("no VXLAN tunnel to the pods of nodes on other links: \(error)")
         }
@@ -44,13 +45,13 @@ extension PodNetworkHost {
     }
 
     private func tunnel(
-        to peers: [IPv4Range: IPv4Address], from node: NodeNetwork
+        to peers: [IPv4Range: IPv4Address], isKept: Bool, from node: NodeNetwork
     ) throws(HostNetworkError) {
         let device: String = NodeNetwork.tunnel
         let link: String? = try? HostCommand.run(["ip", "-d", "-o", "link", "show", device])
         let fits: Bool = [("local", "\(node.address)"), ("link/ether", Self.mac(of: node.subnet))]
             .allSatisfy { HostListings.value(of: $0.0, in: link ?? "") == $0.1 }
-        if link != nil, peers.isEmpty || !fits {
+        if link != nil, (peers.isEmpty && !isKept) || !fits {
             try HostCommand.run(["ip", "link", "delete", device])
         }
         guard let first = peers.values.min() else { return }

@@ -41,6 +41,8 @@ actor PodNetworkAgent {
     /// Rules written before that would lift the isolation that the last server left.
     private var knowsPolicies: Bool = false
     private(set) var peers: [IPv4Range: IPv4Address] = [:]
+    /// The subnets of nodes without an address, as after a restore. Routes that exist are kept.
+    private var unaddressed: Set<IPv4Range> = []
     private var reserved: [IPv4Address: ReservedPorts] = [:]
 
     /// What the machine has been given; nil where that is unknown.
@@ -93,6 +95,7 @@ actor PodNetworkAgent {
     func follow(nodes: [Resource]) {
         var own: IPv4Range?
         var others: [IPv4Range: IPv4Address] = [:]
+        var unknown: Set<IPv4Range> = []
         var ports: [IPv4Address: ReservedPorts] = [:]
         for node in nodes {
             guard let range = IPv4Range(cidr: node.json["spec"]["podCIDR"].stringValue ?? "") else {
@@ -116,7 +119,14 @@ actor PodNetworkAgent {
                 !address.isLoopback
             {
                 others[range] = address
+            } else if entry == nil {
+                others[range] = peers[range]
+                unknown.insert(range)
             }
+        }
+        if unknown != unaddressed {
+            (unaddressed, routed) = (unknown, nil)
+            wake.yield()
         }
         // While its Node is deleted and registered again, the node keeps serving its pods.
         let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
@@ -238,11 +248,12 @@ actor PodNetworkAgent {
         await relay(services, node)
         await serveHealthChecks(services, node)
         if routed != peers {
-            let peers: [IPv4Range: IPv4Address] = peers
-            for warning in try await HostCommand.offload({ try host.route(peers, from: node) }) {
-                report(warning)
+            let (peers, kept): ([IPv4Range: IPv4Address], Set<IPv4Range>) = (peers, unaddressed)
+            let warnings: [String] = try await HostCommand.offload {
+                try host.route(peers, keeping: kept, from: node)
             }
-            routed = peers
+            for warning in warnings { report(warning) }
+            routed = kept == unaddressed ? peers : nil
         }
     }
 

@@ -80,6 +80,7 @@ struct BackupJob: Sendable {
     private func withCommands(_ body: (Duration) async throws -> String) async throws -> String {
         let pods: [JSON] = await job.users.pods()
         let timeout: Duration = try pods.map(VolumeUsers.timeout).min() ?? .seconds(60)
+        if pods.contains(where: VolumeUsers.hasCommands) { job.activity.releaseSlot(of: job.name) }
         var begun: [JSON] = []
         var result: Result<String, any Error>
         do {
@@ -163,9 +164,9 @@ private actor Freeze {
         case .beforeReading:
             let all: [ContainerRecord] = try await job.users.containers()
             let running: [ContainerRecord] = all.filter(\.state.isRunning)
-            let journal: String = "\(job.nodeDirectory)/restic/frozen"
+            let journal: String = "\(job.nodeDirectory)/restic/frozen-\(job.name)"
             containers = Set(all.filter { $0.state != .created }.map(\.id))
-            job.activity.noteFreeze(of: containers)
+            job.activity.noteFreeze(of: containers, for: job.name)
             began = .now
             freezer = try await blocking { try Freezer(running, journal: journal) }
             try await blocking(mark)
@@ -188,7 +189,7 @@ private actor Freeze {
 
     private func thaw() {
         freezer?.thaw()
-        if began != nil { job.activity.noteThaw() }
+        if began != nil { job.activity.noteThaw(for: job.name) }
         (freezer, began) = (nil, nil)
     }
 }

@@ -2,15 +2,45 @@ internal import Synchronization
 
 /// What the jobs of a node share with its pod workers.
 final class VolumeActivity: Sendable {
-    private struct State {
-        var texts: [String: String] = [:]
-        var uses: [String: Int] = [:]
-        /// The containers of the last freeze, and its end; nil while it lasts.
-        var frozen: Set<String> = []
-        var thawedAt: ContinuousClock.Instant?
+    private struct Job {
+        let namespace: String
+        let isRestore: Bool
+        var hasSlot: Bool = true
     }
 
+    private struct State {
+        var jobs: [String: Job] = [:]
+        var texts: [String: String] = [:]
+        var uses: [String: Int] = [:]
+        /// By volume, the containers of its last freeze, and the end; nil while it lasts.
+        var freezes: [String: (containers: Set<String>, end: ContinuousClock.Instant?)] = [:]
+    }
+
+    private static let backupSlots: Int = 1
+    private static let restoreSlots: Int = 2
+
     private let state: Mutex<State> = Mutex(State())
+
+    /// Gives a job one of the node's slots. A namespace has one backup at a time even without a
+    /// slot, which bounds its jobs, and keeps two from freezing the same pod.
+    /// - Returns: false if it has to wait.
+    func beginJob(of volume: String, in namespace: String, isRestore: Bool) -> Bool {
+        state.withLock { state in
+            let alike: [Job] = state.jobs.values.filter { $0.isRestore == isRestore }
+            guard
+                alike.count(where: \.hasSlot) < (isRestore ? Self.restoreSlots : Self.backupSlots),
+                state.jobs[volume] == nil,
+                isRestore || !alike.contains(where: { $0.namespace == namespace })
+            else { return false }
+            state.jobs[volume] = Job(namespace: namespace, isRestore: isRestore)
+            return true
+        }
+    }
+
+    /// For a job that is about to wait for a pod, whose tenant decides how long that takes.
+    func releaseSlot(of volume: String) { state.withLock { $0.jobs[volume]?.hasSlot = false } }
+
+    func endJob(of volume: String) { state.withLock { $0.jobs[volume] = nil } }
 
     /// - Returns: whether the text is new.
     @discardableResult
@@ -28,16 +58,20 @@ final class VolumeActivity: Sendable {
     func uses(of volume: String) -> Int { state.withLock { $0.uses[volume] ?? 0 } }
 
     func forget(_ volume: String) {
-        state.withLock { ($0.texts[volume], $0.uses[volume]) = (nil, nil) }
+        state.withLock { ($0.texts[volume], $0.uses[volume], $0.freezes[volume]) = (nil, nil, nil) }
     }
 
-    func noteFreeze(of containers: Set<String>) {
-        state.withLock { ($0.frozen, $0.thawedAt) = (containers, nil) }
+    func noteFreeze(of containers: Set<String>, for volume: String) {
+        state.withLock { $0.freezes[volume] = (containers, nil) }
     }
 
-    func noteThaw() { state.withLock { $0.thawedAt = .now } }
+    func noteThaw(for volume: String) { state.withLock { $0.freezes[volume]?.end = .now } }
 
     func wasFrozen(_ container: String, since start: ContinuousClock.Instant) -> Bool {
-        state.withLock { $0.frozen.contains(container) && $0.thawedAt ?? start >= start }
+        state.withLock { state in
+            state.freezes.values.contains {
+                $0.containers.contains(container) && $0.end ?? start >= start
+            }
+        }
     }
 }

@@ -8,8 +8,8 @@ package import ResourceModel
 package import Runtimes
 internal import VolumeProtocol
 
-/// Asks the server what to do with each volume of this node, and does it: one backup and a few
-/// restores at a time. It also decides whether a pod may use a volume yet.
+/// Asks the server what to do with each volume of this node, and does it. It also decides whether
+/// a pod may use a volume yet.
 package actor VolumeAgent {
     private struct Entry {
         var volume: PersistentVolume
@@ -19,8 +19,6 @@ package actor VolumeAgent {
         var isCleared: Bool = false
         var failures: Int = 0
     }
-
-    private static let restoresMax: Int = 2
 
     package nonisolated let kept: KeptVolumes
     private let expiry: KeptExpiry
@@ -33,8 +31,6 @@ package actor VolumeAgent {
     private let activity: VolumeActivity = VolumeActivity()
     private let wakeups: Wakeups = Wakeups()
     private var entries: [String: Entry] = [:]
-    private var isBackingUp: Bool = false
-    private var restores: Int = 0
 
     package init(
         node: String, directory: String, transport: any APITransport,
@@ -55,7 +51,9 @@ package actor VolumeAgent {
     /// Runs until the task is cancelled.
     /// - Parameter pods: those of this node.
     package func run(eviction: Eviction, pods: @escaping @Sendable () async -> [JSON]) async {
-        Freezer.thaw(journal: directory + "/restic/frozen")
+        for name in HostFiles.names(in: directory + "/restic") where name.hasPrefix("frozen") {
+            Freezer.thaw(journal: "\(directory)/restic/\(name)")
+        }
         // Each restore cleans its own place as well.
         try? await VolumeFolders().remove(directory + "/volumes/.restoring")
         await withDiscardingTaskGroup { group in
@@ -202,12 +200,11 @@ package actor VolumeAgent {
             activity.show(nil, for: job.name)
             return .seconds(order.checkSeconds)
         }
-        guard isRestore ? restores < Self.restoresMax : !isBackingUp else {
+        guard activity.beginJob(of: job.name, in: job.users.namespace, isRestore: isRestore) else {
             if !order.request.isEmpty || isRestore { await job.show("waiting for other volumes") }
             return .seconds(2)
         }
-        if isRestore { restores += 1 } else { isBackingUp = true }
-        defer { if isRestore { restores -= 1 } else { isBackingUp = false } }
+        defer { activity.endJob(of: job.name) }
         var report: JSON = [
             "request": .string(order.request), "action": order.json["action"] ?? "",
         ]

@@ -35,6 +35,7 @@ struct VolumeJob: Sendable {
     /// Has the server hold the volume and delete its pods, and waits until they have ended. The
     /// pods that replace them wait for the hold to end.
     func stopPods() async throws {
+        activity.releaseSlot(of: name)
         await show("stopping its pods")
         let deleted: [JSON] = try await client.post("release")["pods"].arrayValue ?? []
         while true {

@@ -50,6 +50,12 @@ struct VolumeUsers: Sendable {
         return .seconds(seconds)
     }
 
+    static func hasCommands(_ pod: JSON) -> Bool {
+        [VolumeKeys.preCommand, VolumeKeys.postCommand].contains {
+            VolumeKeys.annotation($0, of: pod) != nil
+        }
+    }
+
     /// Runs the command of an annotation in a pod, if it has one and is running.
     func run(_ annotation: String, in pod: JSON) async throws {
         guard let text = VolumeKeys.annotation(annotation, of: pod),

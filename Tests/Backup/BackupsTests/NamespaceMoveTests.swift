@@ -2,6 +2,7 @@ import Primitives
 import ResourceModel
 import StoreModel
 import Testing
+import Transport
 
 @testable import Backups
 
@@ -34,6 +35,94 @@ import Testing
         #expect(owners == [owner["metadata"]["uid"], "node"])
         #expect(service["spec"]?.encodedText == #"{"ports":[{"port":80}]}"#)
         #expect(try object("persistentvolumeclaims/b/c")["spec"]?.encodedText == "{}")
+    }
+
+    @Test(arguments: [
+        (#"{"targetNamespace":"shop","app":"shop"}"#, #"{"targetNamespace":"copy","app":"shop"}"#),
+        (
+            #"{"name":"WATCH_NAMESPACE","value":"shop"}"#,
+            #"{"name":"WATCH_NAMESPACE","value":"copy"}"#
+        ),
+        (#"{"matchNames":["shop","bank"]}"#, #"{"matchNames":["copy","bank"]}"#),
+        (
+            #"["pg://db.shop:5432","a.db.shop.svc.cluster.local"]"#,
+            #"["pg://db.copy:5432","a.db.copy.svc.cluster.local"]"#
+        ),
+        (#"["system:serviceaccount:shop:a"]"#, #"["system:serviceaccount:copy:a"]"#),
+        (
+            #"["www.shop","db.shop.example.org","db.workshop.svc","db.shop-2.svc","tls.shop.svc"]"#,
+            nil
+        ),
+    ])
+    func `a copy names its own namespace`(original: String, copy: String?) throws {
+        let references = NamespaceReferences(
+            source: "shop", target: "copy", names: ["tls.shop.svc"], services: ["db"])
+        #expect(
+            references.rewritten(try JSON(parsing: Bytes(original.utf8))).encodedText == copy
+                ?? original)
+    }
+
+    @Test func `a copy of the namespace default still reaches the API`() {
+        let references = NamespaceReferences(
+            source: "default", target: "copy", services: ["kubernetes"])
+        #expect(
+            references.rewritten("https://kubernetes.default.svc")
+                == "https://kubernetes.default.svc")
+    }
+
+    @Test func `a copy has no token, address or Helm object of the original`() throws {
+        let manifest = """
+            ---
+            {kind: Service, metadata: {name: db, namespace: a}}
+            ---
+            {kind: ClusterRole, metadata: {name: db}}
+            ---
+            {kind: Service, metadata: {name: db, namespace: other}}
+            """
+        let release: JSON = ["namespace": "a", "manifest": .string(manifest), "hooks": ["delete"]]
+        let record = Base64.encode(Base64.encode(try #require(GZIP.packed(release.encoded))).utf8)
+        let folder = TestFolder()
+        var source = try TestSource()
+        for (key, value) in [
+            "services/a/db":
+                #"{"kind":"Service","metadata":{"name":"db"},"spec":{"externalIPs":["10.0.0.1"]}}"#,
+            "secrets/a/token": #"{"kind":"Secret","type":"kubernetes.io/service-account-token","#
+                + #""data":{"token":"YQ==","namespace":"YQ=="}}"#,
+            "secrets/a/sh.helm.release.v1.web.v1":
+                #"{"kind":"Secret","data":{"release":"\#(record)"}}"#,
+        ] {
+            try source.put("/registry/core/" + key, value)
+        }
+        try source.save(folder / "backup")
+        let image = try BackupImage(folder / "backup").moving("a", to: "b") { fatalError("\($0)") }
+        let copies = try image.page(.everything, limit: 3, keysOnly: false).map {
+            try JSON(parsing: $0.value)
+        }
+        let text = try #require(copies[0]["data"]["release"].stringValue.flatMap(Base64.decode))
+        let packed = try #require(Base64.decode(String(decoding: text, as: UTF8.self)))
+        #expect(
+            try JSON(parsing: GZIP.unpack(packed[...], bytesMax: 1_000)) == [
+                "namespace": "b",
+                "manifest": "---\nkind: Service\nmetadata:\n  name: db\n  namespace: b\n",
+            ])
+        #expect(copies[1]["data"] == ["namespace": "Yg=="])
+        #expect(copies[2]["spec"]?.encodedText == "{}")
+    }
+
+    @Test(arguments: [
+        ("apps/v1", "ReplicaSet", "pods", true), ("apps/v1", "Deployment", "secrets", false),
+        ("example.org/v1", "Database", "secrets", false),
+        ("example.org/v1", "ReplicaSet", "pods", false),
+        ("models.keelson.dev/v1", "ModelDeployment", "services", true),
+    ])
+    func `only what Keelson recreates is skipped`(
+        version: String, kind: String, resource: String, isSkipped: Bool
+    ) throws {
+        let name = try #require(ObjectName(key: Bytes("/registry/core/\(resource)/a/b".utf8)))
+        let owner: JSON = [
+            "apiVersion": .string(version), "kind": .string(kind), "controller": true,
+        ]
+        #expect(APIRestore.isSkipped(["metadata": ["ownerReferences": [owner]]], name) == isSkipped)
     }
 
     // A second apply printed "change" with no fields under it.

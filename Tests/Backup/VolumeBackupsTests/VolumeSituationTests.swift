@@ -49,6 +49,38 @@ import VolumeProtocol
         #expect(throws: VolumeError.self) { try situation.source() }
     }
 
+    @Test func `an annotation reaches no earlier namespace of the same name`() throws {
+        var situation = try situation(claim: [VolumeKeys.restoreSource: "shop/old/2"])
+        situation.namespace = [
+            "metadata": ["uid": "new", "creationTimestamp": .string(Timestamp.text(seconds: 5))]
+        ]
+        func allows(_ uid: String?, seconds: Int64) throws -> Bool {
+            let backup = VolumeBackup(
+                milliseconds: seconds * 1_000, snapshot: "", bytes: 0, dataBytes: 0)
+            return situation.mayRestore(
+                backup, of: try #require(try situation.source()), namespaceUID: uid)
+        }
+        #expect(try [allows("new", seconds: 1), allows("old", seconds: 9)] == [true, false])
+        #expect(try [allows(nil, seconds: 9), allows(nil, seconds: 1)] == [true, false])
+        situation.request = VolumeRequest(.restore)
+        situation.request?.source = ClaimIdentity(parsing: "shop/old/2")
+        #expect(try allows("old", seconds: 1))
+    }
+
+    @Test func `each restore writes to a new directory, and remembers where the others are`() {
+        var lineage = ClusterLineage(nil)
+        lineage.fork(as: "b", storeID: "2", location: "/prod", nowSeconds: 10)
+        lineage.fork(as: "c", storeID: "3", location: "/other", nowSeconds: 20)
+        lineage.fork(as: "d", storeID: "4", location: "/other", nowSeconds: 30)
+        lineage.relocateNearest(to: "s3://copy", secretName: "s")
+        #expect(ClusterLineage(lineage.json) == lineage)
+        #expect(lineage.ancestors.map(\.location) == ["s3://copy", "s3://copy", "/prod"])
+        #expect(lineage.ancestors.map(\.untilSeconds) == [30, 20, 10])
+        #expect(
+            ([lineage.id] + lineage.ancestors.map(\.id)).map(ClusterLineage.volumeDirectory)
+                == ["volumes/restored/d", "volumes/restored/c", "volumes/restored/b", "volumes"])
+    }
+
     @Test func `a repository depends on the namespace, not only on the UID`() {
         #expect(
             ClaimIdentity(parsing: "shop/data/1")?.repository

@@ -136,4 +136,28 @@ import Testing
         shelf.adopt(volume, isConfined: isConfined, had: had)
         #expect((shelf.look(at: volume, now: .zero) == .present(model)) == isPresent)
     }
+
+    @Test(arguments: ["", abc], [false, true])
+    func `a later namespace of the same name gets nothing from the cache`(
+        sha256: String, endsLate: Bool
+    ) {
+        let model = StoredModel(sha256: Self.abc, sizeBytes: 3)
+        var volume = ModelVolume(uri: "s3://private/model", sha256: sha256)
+        (volume.namespace, volume.secretName) = ("team", "credentials")
+        var shelf = ModelShelf(ModelShelf.Bounds(bytesMax: 100))
+        shelf.identify(volume, namespaceUID: "first")
+        shelf.use([volume], by: "pod")
+        _ = shelf.look(at: volume, now: .zero)
+        #expect(shelf.begin() == [volume])
+        if endsLate { shelf.identify(volume, namespaceUID: "second") }
+        shelf.finished(volume, .success(model), now: .zero)
+        let saved = shelf.takeUnsaved()
+        for uid in ["first", "second"] {
+            var restarted = ModelShelf(
+                ModelShelf.Bounds(bytesMax: 100), stored: [model], hashes: saved)
+            restarted.identify(volume, namespaceUID: uid)
+            restarted.adopt(volume, isConfined: false, had: nil)
+            #expect((restarted.model(of: volume) != nil) == (uid == "first"))
+        }
+    }
 }

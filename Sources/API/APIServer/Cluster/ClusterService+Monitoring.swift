@@ -18,6 +18,7 @@ struct ClusterProblem: Sendable {
         case jobFailing = "JobFailing"
         case staleAddress = "StaleAddress"
         case awaitedMachine = "AwaitedMachine"
+        case unservedObjects = "UnservedObjects"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
     }
@@ -167,6 +168,9 @@ extension ClusterService {
         // The leader speaks for all servers.
         if status?.leader == status?.id {
             for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }
+        }
+        if await StockKubernetes.hasObjects(in: store.client) {
+            add(.unservedObjects, StockKubernetes.problem)
         }
         for job in cluster.hooks.failingJobs() { add(.jobFailing, job) }
         if settledNetwork.network.mode == .loopback, await nodeCount() > 1 {

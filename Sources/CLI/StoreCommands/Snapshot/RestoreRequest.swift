@@ -1,6 +1,8 @@
 internal import ArgumentParser
 package import BackupArchive
 package import EtcdServer
+internal import FoundationEssentials
+internal import Primitives
 internal import ReplicatedStore
 
 /// `--restore-from` and the flags that choose its moment.
@@ -33,6 +35,12 @@ package struct RestoreRequest: Sendable {
                 description: (error as? CommandFailure)?.message
                     ?? MomentOptions.message(for: error))
         }
+    }
+
+    /// The directory or prefix that it names, or that holds the snapshot that it names. Blocks.
+    package func directory() throws -> String {
+        let path: String = isBucketLocation(location) ? location : URL(filePath: location).path
+        return try BackupOpener.isLocation(location) ? path : BytePath(path).directory
     }
 
     /// Builds a store in the data directory of the settings. Blocks.

@@ -14,7 +14,7 @@ struct SnapshotApplyCommand: ParsableCommand {
         abstract: "Restore objects from a backup into a running store.",
         discussion: """
             KIND/NAME names an object, as in configmaps/a or deployments.apps/web. Without names, \
-            all objects of --namespace are restored, or all with --all; objects that controllers \
+            all objects of --namespace are restored, or all with --all; objects that Keelson's controllers \
             recreate from their owners, Events and Leases are then skipped unless --include-owned \
             is given. Claims and volumes are always restored. Nothing is deleted, and an object \
             that changes during the run is left alone. Exits with 1 if that happens, or if a claim \

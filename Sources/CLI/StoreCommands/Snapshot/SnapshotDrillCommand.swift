@@ -8,13 +8,15 @@ internal import Logging
 internal import Primitives
 internal import ReplicatedStore
 internal import Storage
+internal import VolumeBackups
 
 struct SnapshotDrillCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "drill", abstract: "Rehearse a restore, and report how long it takes.",
         discussion: """
             Restores the newest backup into a scratch directory, starts a member on it that opens \
-            no port, compares its hash with the backup's, and removes the directory.
+            no port, compares its hash with the backup's, and removes the directory. In a \
+            location it also reads a seventh of the volume data, another each day.
 
             keelson snapshot drill /var/lib/keelson/backups
             """)
@@ -66,9 +68,16 @@ struct SnapshotDrillCommand: ParsableCommand {
         }
         await node.stop()
 
-        let expected: UInt32 = try opener.image(of: local).historyHash()
+        let image: BackupImage = try opener.image(of: local)
+        let expected: UInt32 = image.historyHash()
         guard try served.get() == expected else {
             throw CommandFailure(message: "drill failed: the restored member has a different hash")
+        }
+        if try BackupOpener.isLocation(location),
+            let problem = try VolumeCheck(location: location, keys: opener.keys)
+                .share(of: image, day: nowMilliseconds / 86_400_000).problems.first
+        {
+            throw CommandFailure(message: "drill failed: " + problem)
         }
         print(
             "drill passed: revision \(content.revision), \(content.keyCount) keys, hash \(expected)"

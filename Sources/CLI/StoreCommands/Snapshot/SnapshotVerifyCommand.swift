@@ -3,13 +3,14 @@ internal import BackupArchive
 internal import Backups
 internal import Primitives
 internal import Storage
+internal import VolumeBackups
 
 struct SnapshotVerifyCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "verify", abstract: "Verify snapshots, or everything in a backup location.",
         discussion: """
-            In a location, every snapshot and segment is read, and missing segments are named. \
-            Exits with 1 if anything is wrong.
+            In a location, every snapshot, segment and volume backup is read, and missing \
+            segments are named. Exits with 1 if anything is wrong.
 
             keelson snapshot verify before.snapshot
             """)
@@ -81,6 +82,12 @@ private struct Check {
             for window in Timeline(snapshots: snapshots, segments: segments).windows {
                 print(window.line(of: timeline))
             }
+        }
+        let volumes: VolumeCheck.Result = try VolumeCheck(location: location, keys: opener.keys)
+            .all()
+        for problem in volumes.problems { fail(problem) }
+        if volumes.fileCount > 0, volumes.problems.isEmpty {
+            print("\(store.path(of: "volumes")): \(counted(volumes.fileCount, "file")) good")
         }
     }
 

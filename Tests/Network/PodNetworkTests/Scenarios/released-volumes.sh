@@ -1,7 +1,7 @@
 # released-volumes.sh KEELSON COMMIT: the backup location that this release wrote gives its objects and its volume.
 . "$(dirname "$0")/common.sh"
 must tar -C "$T" -xf "$ROOT/Tests/CLI/EndToEndTests/Released/$2/volumes.tar.xz"
-must k up --restore-from "$T/volumes" --backup-dir "$T/volumes" --encryption-key-file "$T/volumes.key" \
+must k up --restore-from "$T/volumes" --encryption-key-file "$T/volumes.key" \
     --node-name fixture --runtime process
 eventually says '^blue$' field configmap/last .data.colour
 eventually says '^Bound$' field pvc/data .status.phase

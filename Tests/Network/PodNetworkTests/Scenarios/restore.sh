@@ -58,4 +58,13 @@ eventually says 'pod/read-s2 .*directory is missing' k status
 must says Pending field pod/read-s2 .status.phase
 must $(k get events | grep -o -m1 'mkdir -p .*')
 eventually says 'files: \.' k logs read-s2
+must k snapshot save "$T/again"
+must grep -aqE '"storeID":"[0-9a-f]+","id":"[0-9a-f]{12}"' "$T/again"
+
+step "the store of a stock Kubernetes is not served as an empty cluster"
+plug stock 0 4
+launch stock store
+eventually on stock $CURL http://127.0.0.1:2379/v3/kv/put -d "{\"key\": \"$(printf /registry/namespaces/kube-system | base64)\"}"
+stop stock
+refused 'stock Kubernetes.*keelson store' stock server
 passed

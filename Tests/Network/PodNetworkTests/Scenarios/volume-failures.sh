@@ -85,7 +85,7 @@ rm "$data/more"
 must k annotate pod/app-0 backup.keelson.dev/timeout-seconds-
 k volume backup data-app-0 > "$T/resumed" 2>&1 &
 command=$!
-eventually test -s "$T/a1/node/restic/frozen"
+eventually test -s "$T/a1/node/restic/frozen-$(volume_of default)"
 stop a1 -KILL
 is_ticking
 eventually not pgrep -x restic

@@ -1,4 +1,5 @@
 # A tenant's volume on an agent is backed up, deleted, brought back, copied and moved to the server.
+# Then a copy of the cluster runs beside it.
 . "$(dirname "$0")/common.sh"
 . "$HERE/volume-helpers.sh"
 # Without this hierarchy of cgroup v1, pods are frozen as on a machine that has only v2.
@@ -27,7 +28,7 @@ step "backup"
 must k annotate -n shop pod/app-0 'backup.keelson.dev/pre-command=touch /data/before' \
     'backup.keelson.dev/post-command=["mv", "/data/before", "/data/after"]'
 # The link keeps the freezer's journal, which names what was frozen.
-mkdir -p "$T/a1/node/restic" && touch "$T/frozen" && ln "$T/frozen" "$T/a1/node/restic/frozen"
+mkdir -p "$T/a1/node/restic" && touch "$T/frozen" && ln "$T/frozen" "$T/a1/node/restic/frozen-$(volume_of shop)"
 as_tenant shop must says 'backed up .*frozen for' k volume backup data-app-0
 must grep '/cgroup.freeze$' "$T/frozen"
 must test -e "$original/after"
@@ -85,4 +86,33 @@ is_restored "$(directory_of shop)"
 must says later k exec -n shop app-0 -- cat /data/later
 eventually test ! -e "$original"
 must says 'only its node' as_agent "$route/own/keys"
+
+step "a copy of the cluster reads the original's backups, changes none, and does not reach its nodes"
+must k apply -f - <<END
+{apiVersion: v1, kind: Pod, metadata: {name: outside}, spec: {nodeName: a1, containers: [{name: c, image: "localhost/hello:1"}]}}
+END
+eventually k exec outside -- true
+must k delete namespace copy
+must k scale statefulset app -n shop --replicas=0
+eventually fails_with NotFound k get pod app-0 -n shop
+must k annotate namespace shop backup.keelson.dev/enabled=false
+must k snapshot save "$T/backups/latest"
+volume=$(volume_of shop)
+originals() { find "$T/backups/volumes" -name restored -prune -o -type f -exec cksum {} + | sort; }
+originals > "$T/originals"
+plug clone 0 9
+start clone server --restore-from "$T/backups/latest" --node-name s1 --runtime containerd --api-listen 10.9.0.9:6443
+in_clone() { KUBECONFIG=$T/clone/kubeconfig k "$@"; }
+must fails_with 'a1" has not connected' in_clone exec outside -- true
+must fails_with 'a1" has not connected' in_clone get --raw /api/v1/namespaces/default/pods/outside:8080/proxy/
+eventually test -e "$T/clone/node/volumes/$volume/later"
+eventually in_clone volume backup data-app-0 -n shop
+must diff "$T/originals" <(originals)
+must not says "$(field node/a1 .spec.podCIDR)" on clone ip route
+
+step "verify names a damaged volume backup"
+must says 'volumes: [0-9]+ files good' k snapshot verify "$T/backups" --encryption-key-file "$T/key"
+pack=$(find "$T/backups/volumes/restored" -path '*/data/*' -type f | head -1)
+echo >> "$pack"
+must fails_with "${pack##*/} is damaged.* claim shop/data-app-0" k snapshot verify "$T/backups" --encryption-key-file "$T/key"
 passed
