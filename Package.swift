@@ -656,6 +656,14 @@ let tools: [Module] = [
         ResourceModel ServiceModel StoreModel Wire
         """),
     module(.tools, "FuzzTests", .tests, "Primitives fuzz"),
+    module(
+        .tools, "SweepTests", .tests,
+        """
+        APIServer AdmissionControl Containerd Controllers Describing FlowControl GatewayModel KServe
+        Kinds Manifests ModelGateway ModelKinds ModelPlanning ModelRouting NameService NetworkAgent
+        Planning PlanningSupport PodModel ResourceModel Runtimes ServiceModel ServiceRules
+        """,
+        exclude: ["samples.yaml"]),
     module(.tools, "TidyTests", .tests),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]

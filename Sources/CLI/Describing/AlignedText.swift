@@ -3,6 +3,8 @@
 package enum AlignedText {
     /// Blanks behind the widest cell of a column.
     private static let gap = 2
+    /// A wider cell does not widen its column: each of the other lines would grow by as much.
+    private static let widthMax = 1_000
 
     private struct Cell {
         var bytes: ArraySlice<UInt8>
@@ -31,7 +33,7 @@ package enum AlignedText {
             for (column, cell) in line.enumerated() {
                 bytes += cell.bytes
                 guard column + 1 < line.count else { break }
-                let blanks = widths[row][column] - cell.width
+                let blanks = max(gap, widths[row][column] - cell.width)
                 bytes += repeatElement(UInt8(ascii: " "), count: blanks)
             }
         }
@@ -51,7 +53,8 @@ package enum AlignedText {
                 var end = start
                 var widest = 0
                 while end < lines.count, widths[end].count > column {
-                    widest = max(widest, lines[end][column].width)
+                    let width = lines[end][column].width
+                    if width <= widthMax { widest = max(widest, width) }
                     end += 1
                 }
                 for row in start..<end { widths[row][column] = widest + gap }

@@ -4,6 +4,7 @@ internal import HostSystem
 internal import Logging
 internal import NetworkAgent
 internal import NodeAgent
+internal import Primitives
 internal import ResourceModel
 internal import Runtimes
 internal import Synchronization
@@ -70,9 +71,7 @@ final class LocalPods: PodStreams {
             of: pod, query.container, isPrevious: query.isPrevious)
         var wanted = LogQuery()
         wanted.tailLines = query.tailLines.map { Int(clamping: $0) }
-        wanted.since = query.sinceSeconds.map {
-            $0.multipliedReportingOverflow(by: 1_000_000_000).0
-        }
+        wanted.since = query.sinceSeconds.map { $0.saturatingMultiplied(by: 1_000_000_000) }
         wanted.hasTimestamps = query.hasTimestamps
         wanted.isFollowing = query.isFollowing
         wanted.bytesMax = query.bytesMax.map { Int(clamping: $0) }

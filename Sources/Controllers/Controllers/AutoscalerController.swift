@@ -92,7 +92,7 @@ actor AutoscalerController {
         do throws(APIFailure) {
             let path: String = try await scalePath(of: autoscaler)
             var scale: JSON = try await client.call(APIRequest("GET", path))
-            let current: Int = Int(scale["spec"]["replicas"].integerValue ?? 0)
+            let current: Int = Int(Int32(clamping: scale["spec"]["replicas"].integerValue ?? 0))
             let source: MetricSource = MetricSource(
                 client: client, namespace: autoscaler.namespace,
                 selector: scale["status"]["selector"].stringValue ?? "")

@@ -63,7 +63,7 @@ package struct ControllerService: Sendable {
         }
     }
 
-    private static let planners: [any Planner] = [
+    static let planners: [any Planner] = [
         DeploymentPlanner(), ReplicaSetPlanner(), StatefulSetPlanner(), DaemonSetPlanner(),
         JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),

@@ -118,7 +118,10 @@ struct ServiceComponent {
             }
         }
         pod = ModelPodTemplate.merge(ModelPodTemplate.merge(base, ["containers": [own]]), pod)
-        pod["containers"] = pod["containers"].map(filled)
+        var room: Int = ModelPodTemplate.expandedBytesMax
+        let containers: JSON? = pod["containers"].map { filled($0, &room) }
+        guard room >= 0 else { throw InvalidService(message: ModelPodTemplate.tooLarge) }
+        pod["containers"] = containers
         labels = ModelPodTemplate.merge(source["labels"], labels)
         annotations = ModelPodTemplate.merge(source["annotations"], annotations)
     }
@@ -166,12 +169,13 @@ struct ServiceComponent {
     }
 
     /// Fills in `{{.Name}}`, `{{.Namespace}}`, `{{.Labels.KEY}}` and `{{.Annotations.KEY}}`.
-    private func filled(_ value: JSON) -> JSON {
-        if let items = value.arrayValue { return .array(items.map(filled)) }
+    /// It stops once the values have used up `room`, in bytes.
+    private func filled(_ value: JSON, _ room: inout Int) -> JSON {
+        if let items = value.arrayValue { return .array(items.map { filled($0, &room) }) }
         guard var rest = value.stringValue?[...] else {
             var result: JSON = value
             for member in value.objectValue?.members ?? [] {
-                result[member.name] = filled(member.value)
+                result[member.name] = filled(member.value, &room)
             }
             return result
         }
@@ -181,12 +185,13 @@ struct ServiceComponent {
             "Annotations": annotations,
         ]
         var text: String = ""
-        while let open = rest.firstRange(of: "{{"),
+        while room >= 0, let open = rest.firstRange(of: "{{"),
             let close = rest[open.upperBound...].firstRange(of: "}}")
         {
             let word: String = rest[open.upperBound..<close.lowerBound].filter { $0 != " " }
             let found: String? =
                 word.first == "." ? words.value(at: String(word.dropFirst())).stringValue : nil
+            room -= found?.utf8.count ?? 0
             text += found.map { rest[..<open.lowerBound] + $0 } ?? rest[..<close.upperBound]
             rest = rest[close.upperBound...]
         }

@@ -4,6 +4,11 @@ package import ResourceModel
 
 /// `spec.template` of a ModelDeployment: a part of a pod, which is merged over the runtime's.
 package enum ModelPodTemplate {
+    /// What a pod's containers may grow to when placeholders are filled in. The API takes less.
+    package static let expandedBytesMax: Int = 4 << 20
+    package static let tooLarge: String =
+        "the containers exceed 4 MiB once their variables and placeholders are filled in"
+
     /// The fields of a pod's spec that a template may have.
     package static let specFields: [Field] = ObjectSchema.named("core.v1.PodSpec").fields
         .filter {
@@ -37,8 +42,12 @@ package enum ModelPodTemplate {
             let (name, value): (String, JSON) = (member.name, member.value)
             if let key = mergeKeys[name], let added = value.arrayValue {
                 var items: [JSON] = result[name].arrayValue ?? []
+                var places: [[UInt8]?: Int] = Dictionary(
+                    zip(items.map { $0[key]?.encoded }, items.indices)
+                ) { first, _ in first }
                 for item in added {
-                    guard let index = items.firstIndex(where: { $0[key] == item[key] }) else {
+                    guard let index = places[item[key]?.encoded] else {
+                        places[item[key]?.encoded] = items.count
                         items.append(item)
                         continue
                     }

@@ -31,6 +31,36 @@ extension ModelRevision {
         }
     }
 
+    /// Each container gets all variables, and each placeholder its value, so a small manifest can ask
+    /// for a huge pod. This counts its bytes before any of it is made.
+    static func checkSize(
+        of deployment: ModelDeployment, _ resolution: ModelResolution
+    ) throws(ModelResolution.Failure) {
+        let words: [String] = [
+            resolution.name, resolution.version, resolution.format, deployment.name,
+        ]
+        let longest: Int = words.map(\.utf8.count).max() ?? 0
+        func expandedBytes(_ value: JSON) -> Int {
+            let bytes: [UInt8] = value.encoded
+            var total: Int = bytes.count
+            for index in bytes.indices.dropLast(3)
+            where bytes[index] == UInt8(ascii: "{") && bytes[index + 2] == UInt8(ascii: ".") {
+                total += bytes[index + 3] == UInt8(ascii: "U") ? resolution.uri.utf8.count : longest
+            }
+            return total
+        }
+        let spec: JSON? = deployment.json["spec"]
+        let containers: [JSON] = resolution.runtime.json["spec"]["containers"].arrayValue ?? []
+        let added: [String] = resolution.runtime.name.isEmpty ? [] : words + [resolution.uri]
+        let total: Int =
+            expandedBytes([.array(containers), spec["args"] ?? .null])
+            + containers.count
+            * expandedBytes([spec["env"] ?? .null, .array(added.map(JSON.string))])
+        guard total > ModelPodTemplate.expandedBytesMax else { return }
+        throw ModelResolution.Failure(
+            reason: "InvalidPredictorSpec", message: ModelPodTemplate.tooLarge)
+    }
+
     /// Puts the runtime's resources under `spec.resources`, which the template has so far.
     ///
     /// In earlier releases those replaced the runtime's. A deployment that has a revision made that

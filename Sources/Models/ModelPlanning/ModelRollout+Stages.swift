@@ -152,7 +152,7 @@ extension ModelRollout {
             return
         }
         // A gateway that was restarted counts from zero again.
-        let start: Int = min(progressNumber("stepStartRequests") ?? 0, candidateRequests)
+        let start: Int = min(progress["stepStartRequests"].count, candidateRequests)
         progress["stepStartRequests"] = JSON(count: start)
         let since: WallTime = WallTime(progress["stepStartTime"]) ?? now
         let left: Int64 = Int64(stage.seconds) - now.seconds(since: since)

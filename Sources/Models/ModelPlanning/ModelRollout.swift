@@ -87,9 +87,10 @@ struct ModelRollout {
         of deployment: ModelDeployment, version: String?, among known: [String: Revision],
         in observed: Observed
     ) -> Result<ModelRevision, ModelResolution.Failure> {
-        do {
+        do throws(ModelResolution.Failure) {
             let resolution: ModelResolution = try ModelResolution(
                 deployment, version: version, in: observed)
+            try ModelRevision.checkSize(of: deployment, resolution)
             return .success(
                 ModelRevision(of: deployment, resolution, existing: known.mapValues(\.json)))
         } catch {

@@ -81,6 +81,9 @@ package struct Evidence: Equatable, Sendable {
     }
 
     static func + (left: Evidence, right: Evidence) -> Evidence {
-        fields.reduce(into: left) { $0[keyPath: $1.1] &+= right[keyPath: $1.1] }
+        // Clamped as the counts of one report are: the judge adds and subtracts them.
+        fields.reduce(into: left) { sum, field in
+            sum[keyPath: field.1] = min(sum[keyPath: field.1] + right[keyPath: field.1], 1 << 52)
+        }
     }
 }

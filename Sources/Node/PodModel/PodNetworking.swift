@@ -43,11 +43,14 @@ package struct ResolverConfiguration: Sendable, Equatable {
         let given: JSON? = spec["dnsConfig"]
         servers += (given["nameservers"].arrayValue ?? []).compactMap(\.stringValue)
         searches += (given["searches"].arrayValue ?? []).compactMap(\.stringValue)
-        for option in given["options"].arrayValue ?? [] {
+        options += (given["options"].arrayValue ?? []).map { option in
             let name: String = option["name"].stringValue ?? ""
-            options.removeAll { $0.prefix { $0 != ":" } == name }
-            options.append(option["value"].stringValue.map { "\(name):\($0)" } ?? name)
+            return option["value"].stringValue.map { "\(name):\($0)" } ?? name
         }
+        // Of options with one name the last counts.
+        var names: Set<Substring> = []
+        options = options.reversed().filter { names.insert($0.prefix { $0 != ":" }).inserted }
+            .reversed()
         // The limits of the C library's resolver.
         servers = Array(Self.words(servers).prefix(3))
         searches = Array(Self.words(searches).prefix(32))

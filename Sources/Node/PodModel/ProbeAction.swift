@@ -43,7 +43,7 @@ package enum ProbeAction: Sendable, Equatable {
                 host: podAddress, port: try Self.port(grpc["port"], of: container),
                 service: grpc["service"].stringValue ?? "")
         } else if let seconds = handler["sleep"]["seconds"].integerValue {
-            self = .pause(seconds: seconds)
+            self = .pause(seconds: Int64(Int32(clamping: seconds)))
         } else {
             throw ConfigurationFailure("missing probe handler")
         }

@@ -77,10 +77,10 @@ package struct ProbeMachine: Sendable, Equatable {
     }
 
     /// Takes an answer; whether the verdict has changed.
-    package mutating func answered(_ isGood: Bool, at now: Duration) -> Bool {
+    package mutating func answered(_ isGood: Bool, times: Int = 1, at now: Duration) -> Bool {
         guard nextAt != nil else { return false }
         nextAt = now + timing.period
-        answersInRow = lastAnswer == isGood ? answersInRow + 1 : 1
+        answersInRow = lastAnswer == isGood ? answersInRow + times : times
         lastAnswer = isGood
         let threshold = isGood ? timing.successThreshold : timing.failureThreshold
         guard answersInRow >= threshold else { return false }

@@ -120,7 +120,7 @@ package enum VolumeContent: Sendable, Equatable {
     private static func files(
         _ projected: JSON, of pod: JSON, _ sources: VolumeSources, _ surroundings: PodSurroundings
     ) throws(ConfigurationFailure) -> [VolumeFile] {
-        var all: [VolumeFile] = []
+        var all: FileList = FileList()
         for source in projected["sources"].arrayValue ?? [] {
             guard let member = source.objectValue?.members.first(where: { !$0.value.isNull })
             else { continue }
@@ -129,14 +129,14 @@ package enum VolumeContent: Sendable, Equatable {
             let name = part["name"].stringValue ?? ""
             switch member.name {
             case "configMap":
-                all += try files(part, sources.configMaps[name], "configmap", name, "config")
-            case "secret": all += try files(part, sources.secrets[name], "secret", name, "secret")
-            case "downwardAPI": all += try files(part, of: pod, surroundings)
+                try all.append(files(part, sources.configMaps[name], "configmap", name, "config"))
+            case "secret": try all.append(files(part, sources.secrets[name], "secret", name, "secret"))
+            case "downwardAPI": try all.append(files(part, of: pod, surroundings))
             case "serviceAccountToken":
                 guard let token = sources.tokens[TokenProjection(part)] else {
                     throw ConfigurationFailure("no ServiceAccount token was issued")
                 }
-                all.append(
+                try all.append(
                     VolumeFile(
                         path: try path(part), bytes: Bytes(token.utf8),
                         mode: mode(part["defaultMode"]) ?? 0o644))
@@ -145,7 +145,7 @@ package enum VolumeContent: Sendable, Equatable {
             }
         }
         var seen: Set<String> = []
-        return all.reversed().filter { seen.insert($0.path).inserted }.reversed()
+        return all.files.reversed().filter { seen.insert($0.path).inserted }.reversed()
     }
 
     private static func files(
@@ -161,25 +161,25 @@ package enum VolumeContent: Sendable, Equatable {
             return entries.sorted { $0.key < $1.key }
                 .map { VolumeFile(path: $0.key, bytes: $0.value, mode: mode) }
         }
-        var files: [VolumeFile] = []
+        var list: FileList = FileList()
         for item in items {
             let key = item["key"].stringValue ?? ""
             if let bytes = entries[key] {
-                files.append(
+                try list.append(
                     VolumeFile(
                         path: try path(item), bytes: bytes, mode: Self.mode(item["mode"]) ?? mode))
             } else if !isOptional {
                 throw ConfigurationFailure("references non-existent \(word) key: \(key)")
             }
         }
-        return files
+        return list.files
     }
 
     private static func files(
         _ source: JSON, of pod: JSON, _ surroundings: PodSurroundings
     ) throws(ConfigurationFailure) -> [VolumeFile] {
         let mode = mode(source["defaultMode"]) ?? 0o644
-        var files: [VolumeFile] = []
+        var list: FileList = FileList()
         for item in source["items"].arrayValue ?? [] {
             var text = ""
             if let field = item["fieldRef"]["fieldPath"].stringValue {
@@ -192,12 +192,12 @@ package enum VolumeContent: Sendable, Equatable {
                 text = try DownwardField.resource(
                     resource, of: .emptyObject, in: pod, surroundings)
             }
-            files.append(
+            try list.append(
                 VolumeFile(
                     path: try path(item), bytes: Bytes(text.utf8),
                     mode: Self.mode(item["mode"]) ?? mode))
         }
-        return files
+        return list.files
     }
 
     /// All labels or annotations, as `name="value"` lines; nil if the field is neither.
@@ -220,5 +220,27 @@ package enum VolumeContent: Sendable, Equatable {
 
     private static func mode(_ value: JSON?) -> UInt32? {
         value.integerValue.map { UInt32(truncatingIfNeeded: $0) & 0o777 }
+    }
+}
+
+/// The files of one volume. Its items and sources may name the same large value again and again.
+private struct FileList {
+    private static let bytesMax: Int = 64 << 20
+    /// What a file takes on a disk, at least.
+    private static let blockBytes: Int = 4_096
+
+    private(set) var files: [VolumeFile] = []
+    private var byteCount: Int = 0
+
+    mutating func append(_ file: VolumeFile) throws(ConfigurationFailure) {
+        byteCount += max(file.bytes.count, Self.blockBytes)
+        guard byteCount <= Self.bytesMax else {
+            throw ConfigurationFailure("the files of a volume exceed 64 MiB; use fewer items or sources")
+        }
+        files.append(file)
+    }
+
+    mutating func append(_ more: [VolumeFile]) throws(ConfigurationFailure) {
+        for file in more { try append(file) }
     }
 }

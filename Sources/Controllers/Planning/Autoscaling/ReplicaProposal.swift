@@ -1,3 +1,4 @@
+internal import Primitives
 package import ResourceModel
 
 /// Why an autoscaler cannot act: the reason and message of its `ScalingActive` condition.
@@ -139,7 +140,7 @@ package struct ReplicaProposal: Sendable {
         if percent != nil {
             title += " utilization (percentage of request)"
             current["averageUtilization"] = .integer(
-                Int64(min(usage * 100 / weight, Double(Int32.max))))
+                Int64((usage * 100 / weight).saturated(to: Int32.self)))
         }
         status = metric.status(current)
         let first: Double = usage / weight / target
@@ -196,12 +197,12 @@ package struct ReplicaProposal: Sendable {
     }
 
     private static func quantity(_ thousandths: Double) -> JSON {
-        let whole: Int64 = Int64(max(-9e18, min(thousandths, 9e18)))
+        let whole: Int64 = thousandths.saturated(to: Int64.self)
         return .string(Quantity(billionths: Int128(whole) * 1_000_000).description)
     }
 
     /// Rounds up, but not for the error of floating-point division.
     private static func whole(_ count: Double) -> Int {
-        Int(max(0, min((count - 1e-9).rounded(.up), Double(Int32.max))))
+        max(0, Int((count - 1e-9).rounded(.up).saturated(to: Int32.self)))
     }
 }

@@ -45,7 +45,7 @@ package struct ScalingHistory: Sendable {
             let value: Int = Int(policy["value"].integerValue ?? 0)
             let recent: Int = changes.filter { now.seconds(since: $0.time) < period }
                 .reduce(0) { $0 + $1.replicas }
-            let start: Int = max(0, current - recent)
+            let start: Int = min(max(0, current - recent), Int(Int32.max))
             let step: Int = policy["type"] == "Pods" ? value : (start * value + 99) / 100
             return max(0, isUp ? start + step - current : current - start + step)
         }

@@ -1,3 +1,4 @@
+internal import Primitives
 import ResourceModel
 
 /// Amounts of resources by name: processors in thousandths, all else in units.
@@ -25,7 +26,9 @@ struct Amounts {
         }
     }
 
-    static func + (left: Amounts, right: Amounts) -> Amounts { left.merging(right) { $0 &+ $1 } }
+    static func + (left: Amounts, right: Amounts) -> Amounts {
+        left.merging(right) { $0.saturatingAdding($1) }
+    }
 
     /// The larger amount of each resource.
     static func larger(_ left: Amounts, _ right: Amounts) -> Amounts {

@@ -128,7 +128,7 @@ private struct DaemonStep {
     private mutating func create(in cache: ObjectCache) {
         guard !vacant.isEmpty else { return }
         var slots: PodSlots<DaemonSet> = PodSlots(of: set, in: cache)
-        for node in vacant.prefix(ReplicaSetPlanner.burstMax) {
+        for node in vacant.prefix(ReplicaSetPlanner.burst(for: set)) {
             var pod: JSON = set.pod(named: "", on: node, hash: hash, revision: history.number)
             slots.assign(to: &pod, sequence: node)
             plan.append(.create(pod))

@@ -1,4 +1,5 @@
 internal import Kinds
+internal import Primitives
 import ResourceModel
 
 /// What planners ask of a deployment.
@@ -57,9 +58,10 @@ struct Deployment: ObjectView {
     static func count(_ value: JSON, of whole: Int, isRoundedUp: Bool) -> Int {
         if let number = value.integerValue { return max(0, Int(clamping: number)) }
         guard let text = value.stringValue, text.hasSuffix("%"),
-            let percent = Int(text.dropLast()), (0...1_000_000).contains(percent)
+            let percent = Int(text.dropLast()), percent >= 0
         else { return 0 }
-        return (percent * whole + (isRoundedUp ? 99 : 0)) / 100
+        let hundredths = percent.saturatingMultiplied(by: whole)
+        return min(hundredths.saturatingAdding(isRoundedUp ? 99 : 0) / 100, Int(Int32.max))
     }
 
     /// The template as replica sets have it, without the hash that they add. What is null is as

@@ -294,7 +294,7 @@ extension JobStep {
         let wait = secondsOfBackoff(after: pods)
         if wait > 0 { return plan.append(.requeue(afterSeconds: wait)) }
         var slots: PodSlots<Job> = PodSlots(of: job, in: cache)
-        for _ in 0..<min(missing, ReplicaSetPlanner.burstMax) {
+        for _ in 0..<min(missing, ReplicaSetPlanner.burst(for: job)) {
             var pod: JSON = Pod.make(from: job.template, name: "", ownedBy: job)
             slots.assign(to: &pod)
             create(pod)
@@ -319,7 +319,7 @@ extension JobStep {
             return dismiss(DeletionOrder.first(kept.count - job.parallelism, of: kept))
         }
         taken.formUnion(pods.filter(job.awaitsEnd).compactMap(JobIndexes.index))
-        var room: Int = min(job.parallelism - taken.count, ReplicaSetPlanner.burstMax)
+        var room: Int = min(job.parallelism - taken.count, ReplicaSetPlanner.burst(for: job))
         let families: [Int?: [Pod]] = Dictionary(grouping: pods, by: JobIndexes.index)
         let commonWait: Int64? =
             job.backoffLimitPerIndex == nil ? secondsOfBackoff(after: pods) : nil

@@ -9,6 +9,11 @@ package struct ReplicaSetPlanner: Planner {
     /// So many pods are made or deleted by one plan at most.
     package static let burstMax = 500
 
+    /// How many pods one plan makes for an owner: fewer where they would exceed 8 MiB together.
+    static func burst(for owner: some ObjectView) -> Int {
+        min(burstMax, max(1, (8 << 20) / (owner.json["spec"] ?? .null).encoded.count))
+    }
+
     /// The source of its events.
     private var component: String = ReplicaSetPlanner.name
 
@@ -42,7 +47,7 @@ package struct ReplicaSetPlanner: Planner {
         if failure != nil { plan.updateStatus(of: set, to: status) }
         if !set.isTerminating {
             if pods.count < set.replicas {
-                let count = min(set.replicas - pods.count, Self.burstMax)
+                let count = min(set.replicas - pods.count, Self.burst(for: set))
                 create(count, for: set, in: observed[.pod], &plan)
             } else if pods.count > set.replicas {
                 let count = min(pods.count - set.replicas, Self.burstMax)

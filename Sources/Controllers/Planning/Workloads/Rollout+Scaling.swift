@@ -51,7 +51,7 @@ extension Rollout {
     }
 
     /// How many pods there may be of all versions.
-    private var maxReplicas: Int { deployment.replicas + deployment.maxSurge }
+    private var maxReplicas: Int { min(deployment.replicas + deployment.maxSurge, Int(Int32.max)) }
 
     /// Writes a size together with the count for which it is: should the process die between two
     /// replica sets, the next plan sees which of them have their part.

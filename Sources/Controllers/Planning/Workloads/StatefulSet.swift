@@ -77,11 +77,10 @@ extension StatefulSet {
         "\(template["metadata"]["name"].stringValue ?? "")-\(name)-"
     }
 
-    /// Whether a claim has a name that this set gives.
-    func isClaim(_ name: String) -> Bool {
-        claimTemplates.map(claimPrefix).contains { prefix in
-            name.hasPrefix(prefix) && Int(name.dropFirst(prefix.count)) != nil
-        }
+    /// Whether a claim has a name that this set gives to one of these ordinals.
+    func isClaim(_ name: String, of ordinals: Range<Int> = 0..<Int.max) -> Bool {
+        guard let ordinal = name.split(separator: "-").last.flatMap({ Int($0) }) else { return false }
+        return ordinals.contains(ordinal) && claimNames(ordinal).contains(name)
     }
 
     private func claimName(_ template: JSON, _ ordinal: Int) -> String {

@@ -126,8 +126,9 @@ extension StatefulSetStep {
     /// Makes what is missing, from the lowest number on.
     /// - Returns: whether nothing has to wait for one of these pods.
     private mutating func keepPods() -> Bool {
+        let burst = ReplicaSetPlanner.burst(for: set)
         for ordinal in set.ordinals {
-            guard changeCount < ReplicaSetPlanner.burstMax else { return false }
+            guard changeCount < burst else { return false }
             let isThere = keepPod(ordinal)
             if set.isOrdered, !isThere { return false }
         }
@@ -315,10 +316,9 @@ extension StatefulSetStep {
     /// be tied to it by others, whose business they are.
     private mutating func tieClaims() {
         let takesAlong = set.takesClaimsAlong
-        let named = takesAlong ? set.ordinals.flatMap { set.claimNames($0) } : []
         let concerned =
             takesAlong
-            ? named.compactMap { claims[ObjectKey(set.namespace, $0)] }
+            ? claims.inNamespace(set.namespace).filter { set.isClaim($0.name, of: set.ordinals) }
             : claims.owned(by: set.uid).filter { set.isClaim($0.name) }
         for claim in concerned where !isLeaving(claim) {
             let others = claim.owners.filter { $0.uid != set.uid }.map(\.json)

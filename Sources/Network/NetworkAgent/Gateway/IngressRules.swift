@@ -17,6 +17,8 @@ struct IngressRules {
     private(set) var problems: Set<Problem> = []
 
     private let hosts: IngressHosts
+    /// The target of the first rule for each host, path and way of matching.
+    private var targets: [[String]: GatewayListener.Target] = [:]
 
     /// Of two Ingresses with the same rule, the older wins.
     init(
@@ -88,12 +90,12 @@ struct IngressRules {
     }
 
     private mutating func add(_ rule: IngressTable.Rule, of ingress: Resource) {
-        let rival: IngressTable.Rule? = table.rules.first {
-            $0.host == rule.host && $0.path == rule.path && $0.isExact == rule.isExact
-                && ($0.refusal == .pattern) == (rule.refusal == .pattern)
+        let key: [String] = [rule.host, rule.path, "\(rule.isExact) \(rule.refusal == .pattern)"]
+        guard let rival = targets[key] else {
+            targets[key] = rule.target
+            return table.rules.append(rule)
         }
-        guard let rival else { return table.rules.append(rule) }
-        guard rival.target != rule.target else { return }
+        guard rival != rule.target else { return }
         note("RuleConflict", "An earlier rule serves \(rule.host)\(rule.path)", ingress)
     }
 

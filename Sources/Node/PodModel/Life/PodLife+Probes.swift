@@ -69,7 +69,7 @@ extension PodLife {
             .flatMap { pod["status"][$0].arrayValue ?? [] }
             .first { $0["containerID"].stringValue == run.containerID }
         if purpose != .liveness, known[purpose == .readiness ? "ready" : "started"] == true {
-            for _ in 0..<timing.successThreshold { _ = machine.answered(true, at: now) }
+            _ = machine.answered(true, times: timing.successThreshold, at: now)
         }
         return machine
     }

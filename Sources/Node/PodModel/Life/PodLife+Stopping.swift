@@ -10,7 +10,7 @@ extension PodLife {
             pod["metadata"]["deletionGracePeriodSeconds"].integerValue
             ?? pod["spec"]["terminationGracePeriodSeconds"].integerValue ?? 30
         // Any number may stand for "for ever".
-        return min(seconds, Int64(Int32.max))
+        return seconds < 0 ? 1 : min(seconds, Int64(Int32.max))
     }
 
     mutating func stop(_ name: String, _ reason: PodAction.StopReason) {

@@ -130,6 +130,10 @@ extension ContainerSpec {
             }
             let expanded = try environment.expand([mount["subPathExpr"].stringValue ?? ""])[0]
             let path = mount["subPath"].stringValue ?? expanded
+            guard path.utf8.count < PATH_MAX else {
+                throw ConfigurationFailure(
+                    "the subPath of volumeMount \(GoText.quoted(name)) exceeds \(PATH_MAX - 1) bytes")
+            }
             if !BytePath(path).isLocal {
                 throw ConfigurationFailure("invalid subPath \(GoText.quoted(path))")
             }
