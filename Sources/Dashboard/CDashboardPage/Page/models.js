@@ -140,7 +140,7 @@ export function modelView(scope) {
     const versions = models.all.filter((model) => modelName(model) === source.name);
     const format = get(source, "format.name") || get(versions[0], "spec.format.name") || "";
     return h("div", null,
-      rolloutCard(deployment, [...trials.values()].filter(({ id }) => String(id).startsWith(get(deployment, "status.rollout.id") ?? "-")), history.items.size > 1),
+      rolloutCard(deployment, [...trials.values()].filter(({ id }) => String(id).startsWith(get(deployment, "status.rollout.id") || "-")), history.items.size > 1),
       leases.error || history.error ? card("Traffic", pending(leases.error ? leases : history, "traffic")) : trafficCard(traffic, revisions()),
       versions.length > 0 && card("Versions and lineage", versionTable(versions, models.all, false)),
       h("div.columns", null, !session.isReadOnly && box(pods.all, source.name || name, format), card("Events", eventTable(events))));
