@@ -123,7 +123,7 @@ extension ObjectShape {
 
     /// An object without the fields that were owned and are kept by nobody.
     ///
-    /// An item or an entry of a map goes with all below it, whoever set that (defaults, usually).
+    /// A list item or map entry is pruned with its subfields, whichever field manager owns them.
     /// So does a named field in which nothing is kept: to own a part of it is to own the field
     /// (structured-merge-diff's `EnsureNamedFieldsAreMembers`).
     package func removing(_ owned: FieldSet, keeping kept: FieldSet, from object: JSON) -> JSON {
