@@ -77,9 +77,13 @@ struct ImageRepair {
             // An image of another platform has no layers here, and no damage.
             return isIntact(digest) ? .whole : try remove([digest], of: images)
         }
-        let directories: [String] = try directories(of: layers)
+        let directories: [String?] = try directories(of: layers)
         var damaged: Layer?
         for (layer, directory) in zip(layers, directories) where damaged == nil {
+            guard let directory else {
+                damaged = layer
+                continue
+            }
             let number: Int? = directory.firstMatch(of: #//(\d+)/fs$/#).flatMap { Int($0.1) }
             guard snapshots.contains(number ?? 0), compared.insert(layer.chainID).inserted else {
                 continue
@@ -171,12 +175,22 @@ struct ImageRepair {
         return layers
     }
 
-    /// The directories of those layers that are unpacked, the lowest first.
-    private func directories(of layers: [Layer]) throws(RuntimeFailure) -> [String] {
+    /// The directories of those layers that are unpacked, the lowest first; nil for one that
+    /// containerd has recorded and that never reached the disk.
+    private func directories(of layers: [Layer]) throws(RuntimeFailure) -> [String?] {
         let unpacked: Set<String> = Set(try ctr.rows("snapshots", "list").compactMap(\.first))
-        guard let top = layers.last(where: { unpacked.contains($0.chainID) }) else { return [] }
+        guard let height = layers.lastIndex(where: { unpacked.contains($0.chainID) }) else {
+            return []
+        }
+        let top: Layer = layers[height]
         let key: String = "keelson-check-\(getpid())-\(HostClock.now())"
-        let output: String = try ctr.run(["snapshots", "view", "--mounts", key, top.chainID])
+        let output: String
+        do {
+            output = try ctr.run(["snapshots", "view", "--mounts", key, top.chainID])
+        } catch {
+            guard "\(error)".contains("failed to stat parent") else { throw error }
+            return try directories(of: Array(layers[..<height])) + [nil]
+        }
         // containerd collects a view that is left.
         _ = try? ctr.run(["snapshots", "remove", key])
         let json: String = output.split(separator: "\n").filter { !$0.hasPrefix("time=") }.joined()
@@ -186,7 +200,9 @@ struct ImageRepair {
         let lower: String? = (mount["Options"].arrayValue ?? []).compactMap(\.stringValue)
             .first { $0.hasPrefix("lowerdir=") }
         guard let lower else { return [mount["Source"].stringValue ?? ""] }
-        return lower.dropFirst("lowerdir=".count).split(separator: ":").map(String.init).reversed()
+        return lower.dropFirst("lowerdir=".count).split(separator: ":").reversed().map {
+            String($0)
+        }
     }
 
     /// Removes a layer's snapshot with all that lie on it. The records of containers stay.

@@ -115,4 +115,9 @@ damage index.html 0
 must truncate -s 4096 "$DATA/node/containerd/io.containerd.content.v1.content/blobs/sha256/$(tar -xOf "$T/hello.tar" layer.tar | sha256sum | cut -c1-64)"
 must says '^imported localhost/hello:1$' import
 eventually says '^Hello' page
+
+step "and a layer whose directory never reached the disk"
+for page in "$SNAPSHOTS"/*/fs/www/index.html; do must rm -r "${page%/fs/*}"; done
+must says '^repaired localhost/hello:1$' import
+eventually says '^Hello' page
 passed
