@@ -120,12 +120,32 @@ package final class UpgradedConnection {
     private func readRefusal(
         _ first: Bytes, until deadline: ContinuousClock.Instant
     ) throws(HTTPFailure) {
+        // As a server passes on a node's refusal.
+        if head["transfer-encoding"] == "chunked" { return try readChunks(first, until: deadline) }
         refusal = first
         let count = min(Self.refusalBytesMax, head["content-length"].flatMap { Int($0) } ?? .max)
         while refusal.count < count {
             let piece = try wait(until: deadline)
             if piece.isEmpty { return }
             refusal += piece
+        }
+    }
+
+    private func readChunks(_ first: Bytes, until deadline: ContinuousClock.Instant) throws(HTTPFailure) {
+        var bytes: Bytes = first
+        while refusal.count + bytes.count < Self.refusalBytesMax {
+            if let end = bytes.firstIndex(of: 0x0A) {
+                let digits: Substring = String(decoding: bytes[..<end], as: UTF8.self).prefix(while: \.isHexDigit)
+                guard let size = UInt32(digits, radix: 16).map(Int.init), size > 0 else { return }
+                if bytes.count >= end + size + 3 {
+                    refusal += bytes[(end + 1)...(end + size)]
+                    bytes.removeFirst(end + size + 3)
+                    continue
+                }
+            }
+            let piece: Bytes = try wait(until: deadline)
+            if piece.isEmpty { return }
+            bytes += piece
         }
     }
 
