@@ -110,7 +110,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade drill faults mutants fuzz
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade test-containment drill faults mutants fuzz
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -250,7 +250,7 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 test-build: test-deps ## Builds the tests of `make test`
 	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier websites' $(BUILD) $(WHOLE) --build-tests
 
-check: tools ## Builds and tests one subject (AREA=store|api|controllers|node|network|models|backup|dashboard|cli)
+check: tools ## Builds and tests one subject (AREA=store|api|cluster|controllers|node|network|models|backup|dashboard|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA))
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
@@ -325,6 +325,11 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 
 test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
 	bash $(SCENARIOS)/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+
+# Only a debug build has the faults.
+test-containment: test-deps ## Breaks the work for one object on three servers under load; as root
+	KEELSON_ONLY=keelson $(BUILD) $(LOOP) --product keelson
+	bash $(SCENARIOS)/containment.sh .build/debug/keelson
 
 # Its programs are only unpacked, and come first on the tests' PATH.
 CONTAINERD2 := $(abspath $(TOOLS))/containerd2

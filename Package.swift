@@ -6,6 +6,7 @@ enum Subject: String {
     case base = "Base"
     case store = "Store"
     case api = "API"
+    case cluster = "Cluster"
     case controllers = "Controllers"
     case node = "Node"
     case network = "Network"
@@ -21,13 +22,14 @@ enum Subject: String {
         case .base: []
         case .store: [.base]
         case .api: [.base, .store]
-        case .controllers: [.base, .api]
-        case .network: [.base, .api, .controllers]
-        case .node: [.base, .api, .controllers, .network]
+        case .cluster: [.base, .api]
+        case .controllers: [.base, .api, .cluster]
+        case .network: [.base, .api, .cluster, .controllers]
+        case .node: [.base, .api, .cluster, .controllers, .network]
         case .backup: [.base, .store, .api]
         case .models: [.base, .api, .controllers, .node, .network]
         case .dashboard: [.base, .api]
-        case .cli: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .dashboard]
+        case .cli: [.base, .store, .api, .cluster, .controllers, .node, .network, .backup, .models, .dashboard]
         case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .cli]
         }
     }
@@ -73,6 +75,7 @@ let base: [Module] = [
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
     module(.base, "CMalloc", .system),
+    module(.base, "CJournal", .c),
     module(.base, "CProcess", .c),
     module(.base, "CRE2", .c),
     module(.base, "RegularExpressions", .vocabulary, "CRE2"),
@@ -254,6 +257,21 @@ let api: [Module] = [
         needs: "keelson"),
 ]
 
+let cluster: [Module] = [
+    module(.cluster, "Supervision", .library, "HostSystem Logging", release: "-Osize"),
+    module(.cluster, "Quarantine", .library, "CJournal Primitives ResourceModel", release: "-Osize"),
+    module(
+        .cluster, "ChildProcesses", .library,
+        """
+        APIClient CJournal CProcess HostSystem Logging NIOCore NIOPosix Primitives Quarantine
+        ResourceModel Supervision
+        """,
+        release: "-Osize"),
+    module(
+        .cluster, "ClusterTests", .liveTests,
+        "APIClient ChildProcesses HostSystem Logging Quarantine ResourceModel Supervision"),
+]
+
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
@@ -262,7 +280,7 @@ let controllers: [Module] = [
         hot: true),
     module(
         .controllers, "Reconciliation", .library,
-        "APIClient Environment Logging Planning ResourceModel",
+        "APIClient Environment Logging Planning Quarantine ResourceModel",
         release: "-Osize"),
     module(
         .controllers, "Controllers", .library,
@@ -326,7 +344,7 @@ let node: [Module] = [
         release: "-Osize"),
     module(
         .node, "Containerd", .library,
-        "CZLIB HostSystem Logging PodModel Primitives ResourceModel Runtimes Transport Wire",
+        "CZLIB HostSystem Logging PodModel Primitives ResourceModel Runtimes Supervision Transport Wire",
         release: "-Osize"),
     module(
         .node, "MachineChecks", .pure, "Primitives ResourceModel ServiceModel ServiceRules",
@@ -356,8 +374,8 @@ let node: [Module] = [
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
-        Mounting NetworkAgent NodeMetrics Planning PodModel Primitives PrometheusText Reconciliation
-        ResourceModel Runtimes ServiceModel VolumeData
+        Mounting NetworkAgent NodeMetrics Planning PodModel Primitives PrometheusText Quarantine
+        Reconciliation ResourceModel Runtimes ServiceModel VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
@@ -409,7 +427,7 @@ let network: [Module] = [
         """
         APIClient Environment Gateway GatewayModel HostNetwork HostSystem Logging NIOCore NIOPosix
         NameServer NameService Planning Reconciliation ResourceModel ServiceModel ServiceProxy
-        ServiceRules
+        ServiceRules Supervision
         """,
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel Primitives"),
@@ -558,12 +576,12 @@ let cli: [Module] = [
         .cli, "Server", .library,
         """
         APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
-        CBuildInfo Certificates Console Containerd Controllers Encryption Environment EtcdAPI
+        CBuildInfo Certificates ChildProcesses Console Containerd Controllers Encryption Environment EtcdAPI
         EtcdClient EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining
         Logging MachineChecks MachineInspection Manifests ModelControllers ModelGateway ModelKinds
         ModelPlanning ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent
-        OpenIDConnect Planning PodModel Primitives Reconciliation ResourceModel Runtimes
-        ServiceModel Storage StoreCommands StoreModel Transport VolumeBackups Wire
+        OpenIDConnect Planning PodModel Primitives Quarantine Reconciliation ResourceModel Runtimes
+        ServiceModel Storage StoreCommands StoreModel Supervision Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
@@ -774,7 +792,7 @@ func selected(from modules: [Module]) -> [Module] {
 }
 
 let modules: [Module] = selected(
-    from: [base, store, api, controllers, node, network, backup, models, dashboard, cli, tools]
+    from: [base, store, api, cluster, controllers, node, network, backup, models, dashboard, cli, tools]
         .flatMap { $0 })
 
 /// For controllers of one's own: docs/PLANNERS.md.

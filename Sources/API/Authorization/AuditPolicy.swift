@@ -94,7 +94,10 @@ package struct AuditPolicy: Sendable {
     private static func matches(
         _ rule: JSON, _ request: AccessAttributes, user: String, groups: [String]
     ) -> Bool {
-        guard admits(rule["users"], [user]), admits(rule["userGroups"], groups),
+        // A rule for the server covers its child processes.
+        let isChild: Bool = ["system:keelson-controllers", "system:keelson-node"].contains(user)
+        guard admits(rule["users"], isChild ? [user, "system:keelson"] : [user]),
+            admits(rule["userGroups"], groups),
             admits(rule["verbs"], [request.verb])
         else { return false }
         guard isForResources(rule) else {

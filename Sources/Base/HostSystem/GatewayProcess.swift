@@ -21,8 +21,14 @@ package enum GatewayProcess {
     package static func hasEnded(_ process: Int32) -> Bool { waitpid(process, nil, WNOHANG) != 0 }
 
     /// Ends the gateway of a directory at once.
-    package static func stop(directory: String) {
-        if let process = holder(directory: directory) { kill(process, SIGKILL) }
+    /// - Parameter child: an unreaped child that may not hold the directory's lock yet.
+    package static func stop(directory: String, or child: Int32? = nil) {
+        if let process = holder(directory: directory) ?? child { kill(process, SIGKILL) }
+    }
+
+    /// The last line of the log in a directory.
+    package static func lastWords(directory: String) -> String? {
+        HostFiles.text(directory + "/log")?.split(separator: "\n").last.map { String($0) }
     }
 
     /// The process that serves a directory. The kernel says which holds its lock, so the ID is

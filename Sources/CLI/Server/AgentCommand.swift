@@ -10,6 +10,7 @@ internal import ResourceModel
 internal import Runtimes
 internal import ServiceModel
 internal import StoreCommands
+internal import Synchronization
 
 /// `keelson agent`: a worker node, without a store or an API server.
 struct AgentCommand: ParsableCommand {
@@ -59,16 +60,11 @@ struct AgentCommand: ParsableCommand {
         if server.network.mode == .loopback {
             log.warning("in loopback mode, pods and Services are reachable only on their own node")
         }
-        let pods: LocalPods = LocalPods()
+        let port: ControlPlane.NodePort = ControlPlane.NodePort(
+            number: options.port, hosts: { options.hosts(address, toward: server.host) },
+            certificateExpiries: { await session.certificateExpiries })
         let plane: ControlPlane = ControlPlane(
-            machine: machine, dataFolder: options.dataDirectory, pods: pods, address: address,
-            log: log)
-        let streams: PodStreamServer = PodStreamServer(
-            node: machine.nodeName, certificate: await session.certificate,
-            api: session.transport, podStreams: pods, surroundings: ServerCommand.surroundings,
-            log: log)
-        let (listening, listens) = AsyncStream<JSON>.makeStream(
-            bufferingPolicy: .bufferingNewest(1))
+            machine, dataDirectory: options.dataDirectory, address: address, port: port, log: log)
         let (stopping, stop) = AsyncStream<Void>.makeStream()
         // Each returns whether the others are to end as well.
         try await withThrowingTaskGroup(of: Bool.self) { group in
@@ -77,23 +73,14 @@ struct AgentCommand: ParsableCommand {
                 return true
             }
             group.addTask {
-                try await streams.run(
-                    port: options.port, hosts: { options.hosts(address, toward: server.host) }
-                ) { way, port in
-                    plane.kubelet.listens(on: port)
-                    await session.serve(at: way, plane.kubelet)
-                    listens.yield(way)
-                }
-                return true
-            }
-            group.addTask {
-                guard let way = await listening.first(where: { _ in true }) else { return true }
-                try await session.checkInUntilRemoved(address) {
+                try await session.checkInUntilRemoved(address, plane) { way in
                     SystemdNotifier.ready()
                     lock.announce("https://\(way["address"].stringValue ?? "")")
-                    log.info("ready to run pods", metadata: ["node": "\(plane.machine.nodeName)"])
+                    log.info("ready to run pods", metadata: ["node": "\(machine.nodeName)"])
                 }
-                return true
+                if await session.isRemoved { plane.endsPods.store(true, ordering: .relaxed) }
+                stop.finish()
+                return false
             }
             group.addTask {
                 guard let signal = try? await signals.next() else { return true }
@@ -103,12 +90,11 @@ struct AgentCommand: ParsableCommand {
                 return false
             }
             group.addTask {
-                await plane.run(on: session.transport, server, until: stopping)
+                await plane.run(server, until: stopping) { _ in session.transport }
                 return true
             }
             for try await endsOthers in group where endsOthers { group.cancelAll() }
         }
-        if await session.isRemoved || plane.endsPods { await pods.endAll(log) }
     }
 }
 

@@ -19,7 +19,8 @@ actor AgentSession {
     private var way: JSON = .emptyObject
     /// The cluster CA's certificate for that address; empty until a server has issued one.
     private var servingCertificate: String = ""
-    private var endpoint: KubeletEndpoint?
+    /// By `client` and `server`, in seconds since 1970.
+    private(set) var certificateExpiries: JSON = .emptyObject
     private(set) var isRemoved: Bool = false
 
     /// Joins the cluster, unless the data directory says that it has.
@@ -94,14 +95,17 @@ actor AgentSession {
     }
 
     /// Takes the address at which the next check-in says that logs and exec are served.
-    func serve(at way: JSON, _ endpoint: KubeletEndpoint) {
-        (servingCertificate, self.endpoint) = ("", endpoint)
+    private func serve(at way: JSON) {
+        servingCertificate = ""
         // Connections from the address that the machine had before would hang.
-        if self.way != .emptyObject { transport.reconnect() }
+        let hosts: [Substring?] = [self.way, way].map {
+            $0["address"].stringValue?.prefix { $0 != ":" }
+        }
+        if hosts[0] != nil, hosts[0] != hosts[1] { transport.reconnect() }
         self.way = way
     }
 
-    var certificate: NodeCertificate {
+    private var certificate: NodeCertificate {
         .agent(
             dataDirectory: options.dataDirectory,
             clusterAuthority: state["authority"].stringValue ?? "")
@@ -115,7 +119,8 @@ actor AgentSession {
         // On a full disk the present certificate serves on, and the next check-in asks again.
         guard (try? PrivateFiles.write(identity.files(certificate.stem))) != nil else { return }
         servingCertificate = identity.certificate
-        endpoint?.uses(certificate: identity.certificate, as: "server")
+        certificateExpiries["server"] = .integer(
+            CertificateAuthority.expiry(of: identity.certificate))
     }
 
     /// The cluster's network, and a server for pods in loopback mode.
@@ -124,22 +129,17 @@ actor AgentSession {
             // The cluster may have been migrated while the agent was down.
             try? await checkIn(.emptyObject)
         }
-        let network: JSON? = state["network"]
         let place: [Substring] = (state["servers"].arrayValue?.first.stringValue ?? "")
             .trimmingPrefix("https://").split(separator: ":")
-        guard let mode = ClusterNetwork.Mode(rawValue: network["mode"].stringValue ?? ""),
-            let pods = IPv4Range(cidr: network["pods"].stringValue ?? ""),
-            let services = IPv4Range(cidr: network["services"].stringValue ?? ""),
-            let bits = network["nodePrefixBits"].integerValue, place.count == 2,
+        guard let network = ClusterNetwork(described: state["network"]), place.count == 2,
             let host = IPv4Address(place[0]), let port = UInt16(place[1])
         else { throw LifecycleError("\(options.dataDirectory)/agent.json is damaged") }
-        guard mode == options.networkMode else {
-            let runtime: String = mode == .pod ? "containerd" : "process"
+        guard network.mode == options.networkMode else {
+            let runtime: String = network.mode == .pod ? "containerd" : "process"
             throw LifecycleError("this cluster's network needs --runtime \(runtime)")
         }
         var server: ServerPresence = ServerPresence()
-        server.network = ClusterNetwork(
-            mode: mode, pods: pods, services: services, nodePrefixBits: Int(bits))
+        (server.network, server.caCertificate) = (network, state["authority"].stringValue ?? "")
         (server.host, server.port) = (host, port)
         return server
     }
@@ -147,17 +147,23 @@ actor AgentSession {
     /// Keeps the servers informed and the certificate renewed, until the node is removed or the
     /// task cancelled.
     /// - Parameter ready: is called after the first check-in that succeeds.
-    func checkInUntilRemoved(_ address: NodeAddress, ready: @Sendable () -> Void) async throws {
+    func checkInUntilRemoved(
+        _ address: NodeAddress, _ plane: ControlPlane, ready: @Sendable (_ way: JSON) -> Void
+    ) async throws {
         let network: JSON? = state["network"]
         var isReady: Bool = false
         var problem: String?
+        _ = await plane.awaitWay()
         while !Task.isCancelled {
+            if let new = plane.way, new != way { serve(at: new) }
+            let problems: [String] = plane.problems
             do {
                 var body: JSON = way
                 body["staleAddresses"] = .array(address.problems.map(JSON.string))
+                body["componentProblems"] = .array(problems.map(JSON.string))
                 try await checkIn(body)
-                if !isReady { ready() }
-                (isReady, problem) = (true, nil)
+                if !isReady, way != .emptyObject { ready(way) }
+                (isReady, problem) = (way != .emptyObject, nil)
             } catch let failure as APIFailure where failure.message.hasSuffix("from the cluster") {
                 log.error("\(failure.message); stopping its pods")
                 isRemoved = true
@@ -181,7 +187,12 @@ actor AgentSession {
             guard state["network"] == network else {
                 throw LifecycleError("the cluster network has changed: start the agent again")
             }
-            try? await Task.sleep(for: problem == nil ? Self.checkInInterval : .seconds(1))
+            // A node agent that has restarted has a new token, which the servers need at once.
+            let due: ContinuousClock.Instant =
+                .now + (problem == nil ? Self.checkInInterval : .zero)
+            while (try? await Task.sleep(for: .seconds(1))) != nil, .now < due,
+                plane.way ?? way == way, plane.problems == problems
+            {}
         }
     }
 
@@ -192,7 +203,8 @@ actor AgentSession {
         )
         body["certifyAddress"] = .bool(
             CertificateAuthority.needsRenewal(servingCertificate, now: Self.now))
-        endpoint?.uses(certificate: state["certificate"].stringValue ?? "", as: "client")
+        certificateExpiries["client"] = .integer(
+            CertificateAuthority.expiry(of: state["certificate"].stringValue ?? ""))
         var response: JSON = try await transport.post("/keelson/v1/node", body)
         if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
         response["serving"] = nil

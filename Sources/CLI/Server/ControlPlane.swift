@@ -1,187 +1,120 @@
 internal import APIClient
 internal import APIServer
-internal import Containerd
-internal import Controllers
+internal import ChildProcesses
 internal import Dispatch
 internal import Environment
-internal import EtcdServer
 internal import FoundationEssentials
-internal import Gateway
-internal import Glibc
-internal import HTTPClient
 internal import HostSystem
 internal import Logging
-internal import ModelControllers
-internal import ModelGateway
-internal import ModelKinds
-internal import ModelPlanning
-internal import ModelSources
-internal import ModelStorage
-internal import NetworkAgent
-internal import NodeAgent
 internal import Planning
 internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
-internal import Runtimes
+internal import ServiceModel
+internal import Supervision
+internal import Synchronization
 
-/// What runs beside the API server in its process: the controllers and the node agent.
-struct ControlPlane: Sendable {
+/// Runs a machine's controllers and its node agent, each in a supervised child process.
+final class ControlPlane: Sendable {
+    /// How the node agent serves logs, exec and the kubelet's pages.
+    struct NodePort: Sendable {
+        var number: Int = KubeletEndpoint.defaultPort
+        /// Where the servers reach it, and then the node's address if that is another.
+        var hosts: @Sendable () -> [IPv4Address]
+        /// By `client` and `server`, in seconds since 1970.
+        var certificateExpiries: @Sendable () async -> JSON = { .null }
+    }
+
     let machine: MachineSettings
-    let dataFolder: String
-    /// Where the API server finds the pods of this machine.
-    let pods: LocalPods
-    let address: NodeAddress
-    /// Whether no other process can run controllers on this store.
-    var isAlone: @Sendable () -> Bool = { false }
-    /// What a server runs besides, until it stops.
-    var housekeeping: @Sendable (any APITransport) async -> Void = { _ in }
     let log: Logger
-    let kubelet: KubeletEndpoint = KubeletEndpoint()
+    private let dataDirectory: String
+    private let address: NodeAddress
+    private let port: NodePort
+    /// Whether no other process can run controllers on this store.
+    private let isAlone: @Sendable () -> Bool
+    let children: Mutex<[Component: ChildProcess]> = Mutex([:])
+    /// Whether the pods, the gateway and the DNS server end with this process.
+    let endsPods: Atomic<Bool>
+    private let announced: Mutex<JSON?> = Mutex(nil)
+
+    init(
+        _ machine: MachineSettings, dataDirectory: String, address: NodeAddress, port: NodePort,
+        isAlone: @escaping @Sendable () -> Bool = { false }, log: Logger
+    ) {
+        (self.machine, self.dataDirectory, self.address) = (machine, dataDirectory, address)
+        (self.port, self.isAlone, self.log) = (port, isAlone, log)
+        endsPods = Atomic(machine.endsPods)
+    }
+
+    var problems: [String] {
+        Supervisor.problems + children.withLock { $0.values }.flatMap(\.problems).sorted()
+    }
+
+    /// The address, token and CA of the node's port; nil while the node agent is away.
+    var way: JSON? { announced.withLock { $0 } }
+
+    /// Waits up to 15 s for a node agent that is starting.
+    func awaitWay() async -> JSON? {
+        for _ in 0..<750 where way == nil {
+            guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { break }
+        }
+        return way
+    }
 
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
-    /// those of another server. If the task is cancelled, they do not.
+    /// those of another server. If the task is cancelled, both are killed.
     func run(
-        on transport: any APITransport, _ server: ServerPresence, until stop: AsyncStream<Void>
+        _ server: ServerPresence, until stop: AsyncStream<Void>,
+        api: (Component) -> any APITransport
     ) async {
-        if machine.roles.contains(.node) { await removeOrphanedPods() }
-        let network: ServiceAgentSettings = machine.network.agentSettings(
-            server, isRemote: !machine.roles.contains(.api), nodeName: machine.nodeName,
-            nodeDirectory: nodeFolder, address: address)
-        var cluster: ClusterFacts = ClusterFacts(network)
-        cluster.otherServers = server.otherServers
-        var controllers = ControllerService(
-            transport, instance: machine.instance, cluster: cluster, isAlone: isAlone,
-            clockwork: Self.clockwork, log: log)
-        controllers.addedPlanners = [ModelDeploymentPlanner(), ModelPlanner()]
-        controllers.addedKinds = ModelAPI.kinds
-        let sinks: PayloadSinks = PayloadSinks(clockwork: Self.clockwork, log: log)
-        var policy: ModelRoutePolicy = ModelRoutePolicy(node: machine.nodeName)
-        policy.sink = { sinks.sink(of: $0) }
-        let gateway: GatewayAgent = GatewayAgent(
-            transport, node: machine.nodeName, directory: nodeFolder + "/gateway",
-            program: ProcessInfo.processInfo.executable, policy: policy,
-            clockwork: Self.clockwork, log: log)
-        pods.forward(through: gateway)
-        let services = ServiceAgent(
-            transport, settings: network, clockwork: Self.clockwork, log: log, gateway: gateway)
-        let outbound: OutboundGuard = OutboundGuard(
-            transport, network: machine.roles.contains(.node) ? services : nil)
-        controllers.addedWork = { [instance = machine.instance] mayWrite in
-            async let kserve: Void = KServeController(
-                transport, instance: instance, clockwork: Self.clockwork, log: log
-            ).run(mayWrite: mayWrite)
-            await RegistryFollower(outbound, instance: instance, clockwork: Self.clockwork, log: log)
-                .run(mayWrite: mayWrite)
-            await kserve
-        }
-        let authority: ServerCAPublisher = ServerCAPublisher(
-            transport, instance: machine.instance, certificate: server.caCertificate,
-            clockwork: Self.clockwork, log: log)
+        let components: [Component] =
+            (machine.roles.contains(.controllers) ? [.controllers] : [])
+            + (machine.roles.contains(.node) ? [.node] : [])
+        let started: [Component: ChildProcess] = Dictionary(
+            uniqueKeysWithValues: components.map { ($0, child($0, server, api($0))) })
+        children.withLock { $0 = started }
         await withDiscardingTaskGroup { group in
-            group.addTask { await housekeeping(transport) }
-            if machine.roles.contains(.api),
-                machine.roles.contains(.node) || machine.roles.contains(.controllers)
-            {
-                group.addTask { await authority.run() }
-            }
-            if machine.roles.contains(.node) {
-                if machine.roles.contains(.api) {
-                    group.addTask { await serveKubeletAPI(on: transport) { network.nodeAddress() } }
+            for child in started.values { group.addTask { await child.run() } }
+            for await _ in stop { break }
+            let endsPods: Bool = endsPods.load(ordering: .relaxed)
+            await withDiscardingTaskGroup { stops in
+                for (component, child) in started {
+                    let bound: Duration = .seconds(endsPods && component == .node ? 90 : 10)
+                    stops.addTask { await child.call(.stop, .bool(endsPods), within: bound) }
                 }
-                group.addTask { await services.run() }
-                group.addTask { await gateway.run(beside: services) }
-                group.addTask {
-                    await sinks.run(outbound, node: machine.nodeName) { await gateway.refresh(services) }
-                }
-                group.addTask { await runNode(on: transport, services, settings.on(network)) }
-            }
-            if machine.roles.contains(.controllers) {
-                await controllers.run(until: stop)
-            } else {
-                for await _ in stop { break }
             }
             group.cancelAll()
         }
-        if endsPods { GatewayProcess.stop(directory: nodeFolder + "/gateway") }
-        if endsPods { GatewayProcess.stop(directory: nodeFolder + "/dns") }
     }
 
-    private func removeOrphanedPods() async {
-        do throws(RuntimeFailure) {
-            if try await OrphanedPods.remove(nodeDirectory: nodeFolder) {
-                log.warning("removed the pods of an earlier node whose data directory is gone")
-            }
-        } catch {
-            log.error("failed to remove an earlier node's pods", metadata: ["reason": "\(error)"])
-        }
-    }
-
-    private func runNode(
-        on transport: any APITransport, _ services: ServiceAgent, _ settings: NodeSettings
-    ) async {
-        let program = ProcessInfo.processInfo.executable
-        let processes = ProcessRuntime(dataFolder: nodeFolder, shimProgram: program) {
-            UUID().uuidString.lowercased()
-        }
-        var engine: (runtime: CRIRuntime, daemon: ContainerdDaemon?)?
-        do {
-            try await processes.recover()
-            if machine.runtime.usesContainerd {
-                engine = try ContainerdHost.open(
-                    nodeDirectory: nodeFolder, endpoint: machine.runtime.endpoint,
-                    settings: machine.runtime.containerd, hosts: processes, log: log)
-            }
-        } catch {
-            log.error("failed to start the container runtime", metadata: ["reason": "\(error)"])
-            return
-        }
-        let runtime: any ContainerRuntime = engine?.runtime ?? processes
-        var bounds: ModelShelf.Bounds = ModelShelf.Bounds(bytesMax: machine.modelBytesMax ?? 64 << 30)
-        bounds.followsDisk = machine.modelBytesMax == nil
-        let models: ModelCache = ModelCache(
-            folder: nodeFolder + "/models",
-            bounds: bounds,
-            web: HTTPConnectionPool(), clockwork: Self.clockwork, log: log)
-        let node = NodeService(
-            settings, transport, runtime: runtime,
-            driver: ModelVolumeDriver(models, transport, network: services, node: machine.nodeName),
-            services: services, clockwork: Self.clockwork, log: log)
-        pods.serve(node, runtime, engine?.daemon)
-        await kubelet.awaitFirstAttempt()
-        await withDiscardingTaskGroup { [engine] group in
-            group.addTask { await engine?.runtime.run() }
-            await node.run()
-        }
-    }
-
-    /// Where the node agent keeps its things. Containers have folders of their own to work in: what
-    /// they are told must be absolute.
-    private var nodeFolder: String {
-        URL(filePath: dataFolder + "/node").path(percentEncoded: false)
-    }
-
-    private var settings: NodeSettings {
-        let info = ProcessInfo.processInfo
-        var settings = NodeSettings(
-            name: machine.nodeName, dataFolder: nodeFolder,
-            processors: info.activeProcessorCount,
-            memoryBytes: Int64(clamping: info.physicalMemory), version: ServerVersion.keelson,
-            kernelVersion: Machine.line(of: "/proc/sys/kernel/osrelease"),
-            architecture: Machine.architecture, machineID: Machine.id,
-            bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
-        settings.osImage = Machine.osImage
-        settings.startSeconds = Self.clockwork.wall().seconds
-        settings.kubeletPort = { [kubelet] in kubelet.port }
-        settings.addedMetrics = [
-            { [kubelet] in kubelet.metrics },
-            { [nodeFolder] in await GatewayMetricsSocket.read(directory: nodeFolder + "/gateway") },
+    private func child(_ component: Component, _ server: ServerPresence, _ api: any APITransport)
+        -> ChildProcess
+    {
+        let isNode: Bool = component == .node
+        let memory: Int64 = Int64(clamping: ProcessInfo.processInfo.physicalMemory)
+        var definition: ChildProcess.Definition = ChildProcess.Definition(
+            name: isNode ? "the node agent" : "the controllers' process",
+            arguments: ["keelson", component.rawValue, dataDirectory],
+            memoryBytesMax: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)),
+            api: api)
+        definition.settings = [
+            "flags": .array(machine.flags.map(JSON.string)), "nodeName": .string(machine.nodeName),
+            "memberName": .string(machine.memberName), "dataDirectory": .string(dataDirectory),
+            "isAgent": .bool(!machine.roles.contains(.api)), "network": server.network.described,
+            "apiHost": .string("\(server.host)"), "apiPort": .integer(Int64(server.port)),
+            "caCertificate": .string(server.caCertificate), "nodePort": .integer(Int64(port.number)),
+            "logLevel": .string(log.logLevel.rawValue),
         ]
-        settings.podsMax = machine.podsMax
-        settings.pauseImage = PauseImage.name
-        settings.eviction = machine.eviction
-        settings.reserved = machine.reserved
-        return settings
+        definition.facts = { [address, isAlone, port] in
+            func list(_ addresses: [IPv4Address]) -> JSON { .array(addresses.map { .string("\($0)") }) }
+            return [
+                "nodeAddress": list([address.current]), "otherServers": list(server.otherServers()),
+                "isAlone": .bool(isAlone()), "portHosts": list(isNode ? port.hosts() : []),
+                "certificateExpiries": await port.certificateExpiries(),
+            ]
+        }
+        if isNode { definition.announced = { way in self.announced.withLock { $0 = way } } }
+        return ChildProcess(definition, log: log)
     }
 
     /// The machine's clocks, for controllers and agents.
@@ -222,6 +155,11 @@ struct MachineSettings: Sendable {
     /// The most that pods get to stop when the machine shuts down.
     var shutdownGracePeriod: Duration = .seconds(120)
 
+    /// What each child process may use; nil follows the machine's memory.
+    var processBytesMax: Int64?
+    /// Those that it was read from, which a child process reads again.
+    var flags: [String] = []
+
     /// The name of this process among those that run controllers; the same when it comes back.
     var instance: String { "\(nodeName)_\(memberName)" }
 
@@ -244,8 +182,8 @@ struct MachineSettings: Sendable {
         return count
     }
 
-    /// Reads `--model-cache`.
-    static func modelBytesMax(_ text: String?) throws(WrongValue) -> Int64? {
+    /// Reads `--model-cache` and `--process-memory-limit`.
+    static func size(_ text: String?, of flag: String) throws(WrongValue) -> Int64? {
         guard let text else { return nil }
         do {
             let size = try Quantity(parsing: text).roundedUp
@@ -253,7 +191,7 @@ struct MachineSettings: Sendable {
         } catch {
             // It is wrong in either case.
         }
-        throw WrongValue(flag: "model-cache", text: text, expected: "a size, as in 64Gi")
+        throw WrongValue(flag: flag, text: text, expected: "a size, as in 64Gi")
     }
 
     /// A flag's value that is none of those expected.
@@ -288,14 +226,5 @@ enum Machine {
         #else
             "amd64"
         #endif
-    }
-}
-
-extension ProcessInfo {
-    /// The path of the running program.
-    fileprivate var executable: String {
-        // Where /proc is missing, the name by which it was called has to do.
-        (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
-            ?? arguments[0]
     }
 }

@@ -9,7 +9,7 @@ internal import ResourceModel
 internal import Runtimes
 internal import Synchronization
 
-/// The way from the API server to the pods of its own machine.
+/// The way from the node's port to its pods.
 final class LocalPods: PodStreams {
     private struct Way: Sendable {
         var node: NodeService
@@ -19,7 +19,6 @@ final class LocalPods: PodStreams {
 
     private let way: Mutex<Way?> = Mutex(nil)
     private let gateway: Mutex<GatewayAgent?> = Mutex(nil)
-    private let isOver: Atomic<Bool> = Atomic(false)
     private let ports = ConnectionMaker()
 
     /// The node agent is there.
@@ -30,11 +29,8 @@ final class LocalPods: PodStreams {
     /// Forwarded ports of the replicas that it serves lead to this gateway.
     func forward(through agent: GatewayAgent) { gateway.withLock { $0 = agent } }
 
-    var hasShutDown: Bool { isOver.load(ordering: .relaxed) }
-
     /// Stops the pods with their hooks and grace periods; `endAll` takes what is left.
     func shutDown(within bound: Duration) async {
-        isOver.store(true, ordering: .relaxed)
         await way.withLock { $0 }?.node.shutDown(within: bound)
     }
 

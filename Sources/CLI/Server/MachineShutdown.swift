@@ -1,6 +1,8 @@
+internal import ChildProcesses
 internal import Console
 internal import Logging
 internal import Runtimes
+internal import Synchronization
 
 /// Tells a shutdown of the machine from a restart of the unit: both come as SIGTERM.
 extension ControlPlane {
@@ -16,9 +18,7 @@ extension ControlPlane {
         let bound: Duration = machine.shutdownGracePeriod
         log.info("stopping pods for shutdown", metadata: ["bound": "\(bound)"])
         SystemdNotifier.extendTimeout(by: bound + Self.shutdownMargin)
-        await pods.shutDown(within: bound)
+        endsPods.store(true, ordering: .relaxed)
+        await children.withLock { $0[.node] }?.call(.shutDown, within: bound + .seconds(30))
     }
-
-    /// Whether the pods, the gateway and the DNS server end with this process.
-    var endsPods: Bool { machine.endsPods || pods.hasShutDown }
 }

@@ -73,11 +73,11 @@ struct NetworkFlags: Sendable {
 
     func agentSettings(
         _ server: ServerPresence, isRemote: Bool, nodeName: String, nodeDirectory: String,
-        address: NodeAddress
+        address: @escaping @Sendable () -> IPv4Address
     ) -> ServiceAgentSettings {
         var settings: ServiceAgentSettings = ServiceAgentSettings(
             network: server.network, nodeName: nodeName,
-            nodeAddress: { server.network.mode == .pod ? address.current : .localhost },
+            nodeAddress: { server.network.mode == .pod ? address() : .localhost },
             nodeDirectory: nodeDirectory, apiHost: server.host, apiPort: server.port,
             resolvConf: resolvConf)
         settings.hasAPIServer = !isRemote

@@ -4,6 +4,7 @@ internal import BackupArchive
 internal import BackupService
 internal import Certificates
 internal import Console
+internal import Controllers
 internal import Dispatch
 internal import Encryption
 internal import EtcdClient
@@ -126,6 +127,12 @@ struct ServerCommand: ParsableCommand {
         isAlone: @escaping @Sendable () -> Bool = { false }
     ) async throws {
         let lock: ServerLock = try ServerLock(taking: given.api.dataDirectory)
+        guard given.machine.roles.contains(.api) else {
+            SystemdNotifier.ready()
+            log.warning("serving the store alone, without the API, as --roles asks")
+            _ = try await signals.next()
+            return
+        }
         let store = EncryptingClient(raw, given.security.encryption)
         do throws(KeyValueFailure) {
             try await store.checkKeys()
@@ -158,23 +165,36 @@ struct ServerCommand: ParsableCommand {
             service.obstacle = { NodeFit.obstacle(to: $0, on: $1) }
             return try await service.respond(to: call)
         }
-        let pods = LocalPods()
+        let port: ControlPlane.NodePort = ControlPlane.NodePort(hosts: {
+            let own: IPv4Address = machine.runtime.usesContainerd ? address.current : .localhost
+            return own == .localhost ? [own] : [.localhost, own]
+        })
+        let plane: ControlPlane = ControlPlane(
+            machine, dataDirectory: api.dataDirectory, address: address, port: port,
+            isAlone: isAlone, log: log)
+        hooks.componentProblems = { plane.problems }
+        if machine.roles.contains(.node) { hooks.ownNode = { await plane.awaitWay() } }
         var surroundings: Surroundings = Self.surroundings
         surroundings.storeSpaceProblem = spaceProblem
         let server = APIServerNode(
-            settings: api, store: overrides.store, surroundings: surroundings, podStreams: pods,
-            hooks: hooks, added: kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
-        let plane = ControlPlane(
-            machine: machine, dataFolder: api.dataDirectory, pods: pods, address: address,
-            isAlone: isAlone,
-            housekeeping: { await VolumeService(store: store, transport: $0).sweepRegularly(log) },
-            log: log)
+            settings: api, store: overrides.store, surroundings: surroundings, hooks: hooks,
+            added: kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
                 guard let transport = await ready.first(where: { _ in true }) else { return }
                 onReady()
+                async let sweeping: Void = VolumeService(store: store, transport: transport)
+                    .sweepRegularly(log)
                 if options.wasRestored { await options.inviteServers(transport) }
+                if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
+                    await ServerCAPublisher(
+                        transport, instance: machine.instance,
+                        certificate: transport.server.caCertificate,
+                        clockwork: ControlPlane.clockwork, log: log
+                    ).run()
+                }
+                await sweeping
             }
             group.addTask { await options.exitWhenSuperseded(store, log) }
             group.addTask { await address.run() }
@@ -193,7 +213,6 @@ struct ServerCommand: ParsableCommand {
                             : HostCalls.words(error.errnoCode)))
             }
         }
-        if plane.endsPods { await pods.endAll(log) }
     }
 
     /// Serves until a signal comes.
@@ -208,7 +227,9 @@ struct ServerCommand: ParsableCommand {
         try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask {
                 for await transport in serving {
-                    await plane.run(on: transport, transport.server, until: stopping)
+                    await plane.run(transport.server, until: stopping) {
+                        transport.acting(as: $0 == .node ? .node : .controllers)
+                    }
                 }
                 return true
             }

@@ -21,5 +21,6 @@ package enum ServerCommands {
         ContainerShim.runIfAsked(arguments)
         GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
+        Component.runIfAsked(arguments)
     }
 }

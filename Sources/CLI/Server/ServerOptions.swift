@@ -154,6 +154,7 @@ struct ServerOptions: Sendable {
 extension MachineSettings {
     /// Takes out the flags that a server and an agent share.
     init(taking arguments: inout [String]) throws {
+        let given: [String] = arguments
         let (runtime, remaining): (RuntimeSettings, [String]) = try RuntimeFlags.take(
             from: arguments)
         let (network, others): (NetworkFlags, [String]) = try NetworkFlags.take(from: remaining)
@@ -161,15 +162,17 @@ extension MachineSettings {
         (values, arguments) = try OwnFlags.take(
             [
                 "system-reserved", "shutdown-grace-period", "node-name", "pods-on-exit", "max-pods",
-                "model-cache", "eviction-hard",
+                "model-cache", "eviction-hard", "process-memory-limit",
             ], from: others)
         self.init(
             nodeName: values["node-name"] ?? ProcessInfo.processInfo.hostName.lowercased(),
             memberName: "agent", roles: .agent,
             endsPods: try MachineSettings.endsPods(values["pods-on-exit"]),
             podsMax: try MachineSettings.podsMax(values["max-pods"]),
-            modelBytesMax: try MachineSettings.modelBytesMax(values["model-cache"]),
+            modelBytesMax: try MachineSettings.size(values["model-cache"], of: "model-cache"),
             runtime: runtime, network: network)
+        flags = given
+        processBytesMax = try Self.size(values["process-memory-limit"], of: "process-memory-limit")
         if let text = values["system-reserved"] { reserved = try Self.reserved(text) }
         if let text = values["shutdown-grace-period"] {
             shutdownGracePeriod = try Self.gracePeriod(text)

@@ -38,7 +38,7 @@ struct ServerRoles: Equatable {
         }
         if text == nil { roles = Set(Role.allCases) }
         if needsStore, !roles.contains(.store) { throw .missing(.store) }
-        if !roles.contains(.api) { throw .missing(.api) }
+        if !roles.contains(.api), !(needsStore && roles == [.store]) { throw .missing(.api) }
         self.roles = roles
     }
 

@@ -22,6 +22,9 @@ package struct ControllerService: Sendable {
     /// Runs beside the planners while this process leads.
     package var addedWork: @Sendable (_ mayWrite: @escaping @Sendable () -> Bool) async -> Void = { _ in }
 
+    /// Is given the loop when this process begins to lead, and nil when it stops.
+    package var onLoop: @Sendable (ControllerLoop?) -> Void = { _ in }
+
     /// - Parameter instance: the name of this process among those that run controllers.
     /// - Parameter cluster: nil leaves out the controllers of the network and of in-cluster clients.
     /// - Parameter isAlone: whether no other process can run controllers, so that no lease is needed.
@@ -50,6 +53,8 @@ package struct ControllerService: Sendable {
                 Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? []),
                 watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
+            onLoop(loop)
+            defer { onLoop(nil) }
             await loop.dropManagedFields()
             await loop.showRefusals(inStatusOf: Self.kindsWithConditions)
             let autoscaler: AutoscalerController = AutoscalerController(

@@ -2,6 +2,7 @@ public import APIClient
 internal import Environment
 public import Logging
 public import Planning
+internal import Quarantine
 public import ResourceModel
 
 /// Runs planners: keeps the caches that they read, plans what may have something to do, performs
@@ -44,6 +45,8 @@ public actor ControllerLoop {
     var blocked: Set<Work> = []
     var performed = 0
     let events: EventRecorder
+    /// Events about quarantined objects, which the next round tells.
+    var untold: [EventNote] = []
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
     private var alarms = Alarms()
@@ -97,6 +100,7 @@ public actor ControllerLoop {
             }
             for await _ in wakes {
                 for watch in custom.takeNew() { group.addTask { await self.follow(watch) } }
+                while let note = untold.popLast() { group.addTask { await self.events.tell(note) } }
                 while performed < Self.performedMax,
                     let work = queue.take(now: clockwork.monotonic())
                 {
@@ -159,7 +163,10 @@ extension ControllerLoop {
     private func enqueue(_ change: ObjectCache.Change) {
         guard unlisted.isEmpty else { return }
         switch change {
-        case .added(let object), .removed(let object): enqueue(object)
+        case .added(let object): enqueue(object)
+        case .removed(let object):
+            enqueue(object)
+            Quarantine.release(Quarantine.Work(Self.watchComponent, object.reference))
         case .changed(let old, let new):
             enqueue(old)
             enqueue(new)
@@ -178,9 +185,11 @@ extension ControllerLoop {
                 return reads.isEmpty || reads.contains(kind)
             }
         readers[kind] = indices
-        for index in indices {
-            for key in planners[index].keys(affectedBy: object, in: observed) {
-                queue.add(Work(planner: index, key: key))
+        contained(Self.watchComponent, object.reference, object) {
+            for index in indices {
+                for key in planners[index].keys(affectedBy: object, in: observed) {
+                    queue.add(Work(planner: index, key: key))
+                }
             }
         }
     }
@@ -208,7 +217,10 @@ extension ControllerLoop {
         observed.failures = failures[work].map { [work.key: $0] } ?? [:]
         observed.refused = refused[work] ?? []
         heedClock()
-        let plan = planner.plan(work.key, in: observed, at: clockwork.wall())
+        let planned: Plan? = contained(type(of: planner).name, work.key, observed.object(work.key)) {
+            planner.plan(work.key, in: observed, at: clockwork.wall())
+        }
+        guard let plan = planned else { return }
         var performer = PlanPerformer(client.asManager(type(of: planner).name))
         performer.usesBindings = planner is SchedulerPlanner
         do throws(APIFailure) {

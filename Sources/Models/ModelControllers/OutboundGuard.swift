@@ -2,16 +2,19 @@ package import APIClient
 internal import ModelSources
 internal import ModelStorage
 package import NetworkAgent
-internal import ResourceModel
+package import ResourceModel
 
 /// Limits a request that the cluster sends for a namespace as it limits a download.
 package struct OutboundGuard: Sendable {
     let client: ObjectClient
-    private let network: ServiceAgent?
+    private let reachOf: @Sendable (JSON) async throws(APIFailure) -> PodReach?
 
-    /// - Parameter network: nil on a server that is no node.
-    package init(_ transport: any APITransport, network: ServiceAgent?) {
-        (client, self.network) = (ObjectClient(transport, manager: "model-controller"), network)
+    /// - Parameter reach: where NetworkPolicies let a pod connect.
+    package init(
+        _ transport: any APITransport,
+        reach: @escaping @Sendable (JSON) async throws(APIFailure) -> PodReach?
+    ) {
+        (client, reachOf) = (ObjectClient(transport, manager: "model-controller"), reach)
     }
 
     /// What a pod with these labels may reach.
@@ -22,21 +25,7 @@ package struct OutboundGuard: Sendable {
         let (object, reach): (JSON, PodReach?)
         do throws(APIFailure) {
             object = try await client.get(ObjectClient.Address(.coreNamespace, name: namespace))
-            reach = try await network?.reach(of: pod)
-            let policies: GroupVersionKind = GroupVersionKind(
-                group: "networking.k8s.io", version: "v1", kind: "NetworkPolicy")
-            if network == nil {
-                let all: [JSON] = try await client.list(policies).objects
-                let isSecured: Bool = HostAccess.forbiddingLevel(of: object) != nil
-                guard
-                    !all.contains(where: {
-                        isSecured || $0["metadata"]["namespace"] == .string(namespace)
-                    })
-                else {
-                    throw .serviceUnavailable(
-                        "a server without the node role cannot apply NetworkPolicies")
-                }
-            }
+            reach = try await reachOf(pod)
         } catch {
             throw .unavailable(error.message)
         }

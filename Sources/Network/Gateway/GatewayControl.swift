@@ -6,7 +6,7 @@ internal import NIOPosix
 internal import Transport
 
 /// What a gateway tells its node agent: when something changes, at most once a second unless it
-/// is urgent.
+/// is urgent, and every five seconds as a sign of life.
 package struct GatewayStatus: Codable, Equatable, Sendable {
     /// Identifies the program file that it runs.
     package var build: String = ""

@@ -28,6 +28,7 @@ package final class GatewayMain: @unchecked Sendable {
     private var control: (any Channel)?
     private var agent: (any Channel)?
     private var lastStatus: GatewayStatus?
+    private var lastReport: NIODeadline = .now()
     private var isReportDue: Bool = false
     private var isRetiring: Bool = false
     private var handover: (any Channel)?
@@ -201,8 +202,10 @@ package final class GatewayMain: @unchecked Sendable {
     private func report() {
         var status: GatewayStatus = server.status()
         status.build = build
-        guard let agent, agent.isActive, agent.isWritable, status != lastStatus else { return }
-        lastStatus = status
+        guard let agent, agent.isActive, agent.isWritable,
+            status != lastStatus || .now() > lastReport + .seconds(4)
+        else { return }
+        (lastStatus, lastReport) = (status, .now())
         agent.writeLine(status)
     }
 

@@ -6,12 +6,17 @@ internal import NameServer
 internal import Reconciliation
 internal import ServiceModel
 internal import ServiceRules
+internal import Supervision
 
 /// Keeps the pod network's DNS process running, and its configuration current.
-actor DNSSupervisor {
+actor DNSSupervisor: SupervisedProcess {
     /// The port on the bridge. Port 53 is often taken on all addresses.
     static let port: UInt16 = NodeNetwork.dnsPort
 
+    nonisolated let name: String = "the DNS server"
+    nonisolated let patience: Duration = .seconds(20)
+    nonisolated let probeRequests: Wakeups = Wakeups()
+    private let asker: DNSProbe = DNSProbe()
     private let settings: ServiceAgentSettings
     private let directory: String
     private let clockwork: Clockwork
@@ -63,47 +68,44 @@ actor DNSSupervisor {
         {
             GatewayProcess.stop(directory: directory)
         }
-        for _ in 0..<1_000 where starts < 3 && !Task.isCancelled {
-            if ensureRunning() { return }
+        for _ in 0..<1_000 where starts < 3 && !Task.isCancelled && !isListening {
+            probeRequests.send()
             await clockwork.pause(milliseconds: 10)
         }
     }
 
-    /// Restarts the process whenever it ends, until the task is cancelled.
-    func run() async {
-        while !Task.isCancelled {
-            if written != nil { _ = ensureRunning() }
-            await clockwork.pause(milliseconds: starts < 3 ? 1_000 : 10_000)
-        }
+    /// Keeps the process running, until the task is cancelled.
+    func run() async { await Supervisor.run(self, log: log) }
+
+    private var isListening: Bool {
+        GatewayProcess.holder(directory: directory).map {
+            HostFiles.text(directory + "/" + DNSMain.lockName) == "\($0)\n"
+        } ?? false
     }
 
-    /// - Returns: whether the process listens.
-    private func ensureRunning() -> Bool {
+    func probe() -> ProcessHealth {
+        guard let written else { return .fine }
         if let child, GatewayProcess.hasEnded(child) { self.child = nil }
-        if let process = GatewayProcess.holder(directory: directory) {
-            let isListening: Bool =
-                HostFiles.text(directory + "/" + DNSMain.lockName) == "\(process)\n"
-            if isListening { starts = 0 }
-            return isListening
+        if asker.ask(written, port: Self.port) {
+            starts = 0
+            return .fine
         }
-        guard child == nil else { return false }
-        starts += 1
-        var problem: String? = HostFiles.text(directory + "/log")?.split(separator: "\n").last
-            .map { String($0) }
-        do {
-            try HostFiles.remove(directory + "/log")
-            // The link names a deleted file once the binary has been replaced.
-            let program: String? = HostFiles.link("/proc/self/exe").flatMap {
-                HostFiles.status($0) == nil ? nil : $0
-            }
-            child = try GatewayProcess.start(
-                program: program ?? "/proc/self/exe", verb: DNSMain.verb, directory: directory)
-        } catch {
-            problem = "\(error)"
+        guard child == nil, GatewayProcess.holder(directory: directory) == nil else {
+            return .silent
         }
-        if starts == 3 {
-            log.error("the DNS server does not start", metadata: ["reason": "\(problem ?? "")"])
-        }
-        return false
+        return .absent(GatewayProcess.lastWords(directory: directory))
     }
+
+    func start() throws {
+        starts += 1
+        // The link names a deleted file once the binary has been replaced.
+        let program: String? = HostFiles.link("/proc/self/exe").flatMap {
+            HostFiles.status($0) == nil ? nil : $0
+        }
+        try HostFiles.remove(directory + "/log")
+        child = try GatewayProcess.start(
+            program: program ?? "/proc/self/exe", verb: DNSMain.verb, directory: directory)
+    }
+
+    func kill() { GatewayProcess.stop(directory: directory, or: child) }
 }

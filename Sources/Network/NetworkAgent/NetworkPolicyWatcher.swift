@@ -7,7 +7,7 @@ internal import ResourceModel
 /// Keeps a `PodNetworkAgent` informed of the NetworkPolicies. The cluster's pods and namespaces
 /// are watched only from the first policy on, so a cluster without any pays nothing for them.
 actor NetworkPolicyWatcher {
-    private static let policyKind: GroupVersionKind = GroupVersionKind(
+    static let policyKind: GroupVersionKind = GroupVersionKind(
         group: "networking.k8s.io", version: "v1", kind: "NetworkPolicy")
 
     private let client: ObjectClient

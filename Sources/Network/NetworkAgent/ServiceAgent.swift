@@ -80,16 +80,17 @@ package actor ServiceAgent {
             listed.count == 2
         else { throw .serviceUnavailable("the node has not set up the pod network yet") }
         guard known.policies.count > 0 else { return nil }
-        // Without the list of devices, the addresses of the Nodes remain.
-        let own: [String] = ((try? System.enumerateDevices()) ?? []).compactMap {
-            $0.address?.ipAddress
-        }
         let others: [String] = nodes.all.flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }
             .compactMap { $0["address"].stringValue }
         return PodReach(
             pod: Resource(pod), policies: known, services: services, slices: slices,
-            network: network, nodeAddresses: Set((own + others).compactMap { IPv4Address($0) }),
+            network: network, nodeAddresses: Set(others.compactMap { IPv4Address($0) } + Self.ownAddresses),
             routes: gateway?.policy)
+    }
+
+    static var ownAddresses: [IPv4Address] {
+        // Without the list of devices, the addresses of the Nodes remain.
+        ((try? System.enumerateDevices()) ?? []).compactMap { IPv4Address($0.address?.ipAddress ?? "") }
     }
 
     /// Runs until the task is cancelled; then nothing listens any more.

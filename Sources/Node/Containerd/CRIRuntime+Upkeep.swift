@@ -3,6 +3,7 @@ internal import HostSystem
 internal import Logging
 internal import PodModel
 internal import Runtimes
+internal import Supervision
 
 /// SAFETY: the kernel fills a local.
 extension CRIRuntime {
@@ -21,6 +22,9 @@ extension CRIRuntime {
             group.addTask { await self.every(.seconds(10)) { try await self.rotateLogs() } }
             // Another's engine has images that are not ours to remove.
             guard daemon != nil else { return }
+            group.addTask {
+                await Supervisor.run(SupervisedContainerd(runtime: self), log: self.log)
+            }
             group.addTask { await self.collectImages() }
             group.addTask { await self.library.run() }
             group.addTask { await self.collectShims() }
@@ -43,7 +47,7 @@ extension CRIRuntime {
         var states: [String: PolledState] = [:]
         var isFirst: Bool = true
         var hasReported: Bool = false
-        await superviseDaemon()
+        await startDaemon()
         while !Task.isCancelled {
             do throws(RuntimeFailure) {
                 let now: [String: PolledState] = try await pollStates()
@@ -53,12 +57,11 @@ extension CRIRuntime {
                     if now[id]?.state != containerDetails[id]?.state { containerDetails[id] = nil }
                     if let uid = (now[id] ?? states[id])?.uid { announce.yield(uid) }
                 }
-                states = now
+                (states, lastAnswer) = (now, .now)
                 if hasReported { log.info("container runtime is available again") }
                 (outage, hasReported) = (nil, false)
                 if isFirst { try await removeHostStrangers() }
                 isFirst = false
-                if daemonProblem != nil { await superviseDaemon() }
             } catch {
                 if Task.isCancelled { return }
                 let since: ContinuousClock.Instant = outage?.since ?? .now
@@ -67,7 +70,7 @@ extension CRIRuntime {
                     hasReported = true
                     log.error("container runtime is unavailable", metadata: ["reason": "\(error)"])
                 }
-                await superviseDaemon()
+                daemonProbes.send()
             }
             let isStarting: Bool = outage.map { $0.since.duration(to: .now) < .seconds(3) } ?? false
             // Cancellation ends the loop.
@@ -96,7 +99,27 @@ extension CRIRuntime {
         return states
     }
 
-    private func superviseDaemon() async {
+    private struct SupervisedContainerd: SupervisedProcess {
+        let runtime: CRIRuntime
+        let name: String = "containerd"
+        /// It answers only once it has found all its containers again, which takes long on a slow disk.
+        let patience: Duration = .seconds(180)
+
+        var probeRequests: Wakeups { runtime.daemonProbes }
+
+        func probe() async -> ProcessHealth { await runtime.daemonHealth() }
+        func start() async { await runtime.startDaemon() }
+        func kill() async { await runtime.daemon?.stop() }
+    }
+
+    private func daemonHealth() async -> ProcessHealth {
+        // Also while it runs with an earlier configuration, since the present one is refused.
+        if let daemonProblem { return .absent(daemonProblem) }
+        if outage == nil, lastAnswer.duration(to: .now) < .seconds(5) { return .fine }
+        return await daemon?.running() == nil ? .absent(nil) : .silent
+    }
+
+    private func startDaemon() async {
         do throws(RuntimeFailure) {
             if let process = try await daemon?.ensureRunning() {
                 log.info("started containerd", metadata: ["pid": "\(process)"])

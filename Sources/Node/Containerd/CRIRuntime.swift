@@ -47,6 +47,8 @@ package actor CRIRuntime: ContainerRuntime {
     var oomWatches: [String: (cgroup: String, kills: Int)] = [:]
     /// Since when the engine has not answered the poll, and why; nil while it does.
     var outage: (since: ContinuousClock.Instant, reason: String)?
+    var lastAnswer: ContinuousClock.Instant = .now
+    nonisolated let daemonProbes: Wakeups = Wakeups()
     /// Why our own containerd cannot be started.
     var daemonProblem: String?
     /// What all pods together may use, and what the cgroups above them were last given.

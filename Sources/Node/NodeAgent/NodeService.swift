@@ -6,6 +6,7 @@ internal import NodeMetrics
 internal import Planning
 package import PodModel
 internal import Primitives
+internal import Quarantine
 package import Reconciliation
 package import ResourceModel
 package import Runtimes
@@ -16,8 +17,8 @@ internal import VolumeData
 /// runtime still has the containers, and the API the pods.
 package actor NodeService {
     private let settings: NodeSettings
-    private let client: ObjectClient
-    private let runtime: any ContainerRuntime
+    let client: ObjectClient
+    let runtime: any ContainerRuntime
     private let clockwork: Clockwork
     private let pace: RestartBackOff.Pace
     private let sampler: NodeSampler
@@ -25,12 +26,14 @@ package actor NodeService {
     private let services: ServiceAgent?
     private let driver: (any VolumeDriver)?
     private let devices: DeviceManager
-    private let recorder: EventRecorder
+    let recorder: EventRecorder
     private let volumes: VolumeAgent
-    private let mounts: MountManager
+    let mounts: MountManager
 
     /// The pods of this node by uid.
-    private var workers: [String: PodWorker] = [:]
+    var workers: [String: PodWorker] = [:]
+    var executors: [String: JournalExecutor] = [:]
+    var quarantined: [String: Resource] = [:]
     private var heart: NodeHeart?
     private var isShuttingDown: Bool = false
     private var addresses = PodAddresses()
@@ -38,7 +41,7 @@ package actor NodeService {
     private let start: AsyncStream<PodWorker>.Continuation
     /// One for each list of the pods.
     private let sweeps: AsyncStream<Void>
-    private let sweep: AsyncStream<Void>.Continuation
+    let sweep: AsyncStream<Void>.Continuation
 
     /// - Parameters:
     ///   - pace: how fast containers that keep ending are started again.
@@ -109,7 +112,7 @@ package actor NodeService {
             group.addTask { await self.passOnChanges() }
             group.addTask { await self.sweepStrangers() }
             for await worker in starts {
-                group.addTask {
+                group.addTask(executorPreference: executors[worker.uid]) {
                     await worker.run()
                     await self.ended(worker)
                 }
@@ -214,14 +217,22 @@ package actor NodeService {
             for (uid, worker) in workers where !uids.contains(uid) {
                 if await isGone(worker.address, uid) { await worker.take(.podVanished) }
             }
+            for uid in quarantined.keys where !uids.contains(uid) { releaseFromQuarantine(uid) }
             sweep.yield()
         case .event(.added(let pod)), .event(.modified(let pod)): await take(pod)
-        case .event(.deleted(let pod)): await workers[Resource(pod).uid]?.take(.podVanished)
+        case .event(.deleted(let pod)):
+            releaseFromQuarantine(Resource(pod).uid)
+            await workers[Resource(pod).uid]?.take(.podVanished)
         case .event(.bookmark): break
         }
     }
 
-    private func take(_ pod: JSON) async {
+    private nonisolated func take(_ pod: JSON) async {
+        guard let executor = await executor(for: pod) else { return }
+        await withTaskExecutorPreference(executor) { await hand(pod) }
+    }
+
+    private func hand(_ pod: JSON) async {
         let uid = Resource(pod).uid
         if let worker = workers[uid] {
             await worker.take(.podChanged(pod))
@@ -254,7 +265,7 @@ package actor NodeService {
         if !Task.isCancelled { await devices.release(pods: [worker.uid]) }
         if !Task.isCancelled { await mounts.release(pods: [worker.uid]) }
         guard workers[worker.uid] === worker else { return }
-        workers[worker.uid] = nil
+        (workers[worker.uid], executors[worker.uid]) = (nil, nil)
         settings.meter.note { $0.forget(pod: worker.uid) }
         addresses.release(worker.uid)
     }
@@ -297,7 +308,8 @@ package actor NodeService {
 
     /// Ends what runs for pods that are gone, and removes their files: they were deleted while the
     /// agent was away, or could not be read when it came back.
-    private func removeStrangers() async throws(RuntimeFailure) {
+    private func removeStrangers() async throws {
+        try await deleteQuarantined()
         for sandbox in try await runtime.sandboxes() where workers[sandbox.spec.uid] == nil {
             let address = ObjectClient.Address(
                 .pod, namespace: sandbox.spec.namespace, name: sandbox.spec.name)
@@ -310,6 +322,7 @@ package actor NodeService {
         }
         // What was not ended keeps its files.
         let known = Set(try await runtime.sandboxes().map(\.spec.uid)).union(workers.keys)
+            .union(quarantined.keys)
         let holders: Set<String> = await devices.holders
         await devices.release(pods: holders.subtracting(known).subtracting(workers.keys))
         await mounts.release(pods: mounts.holders.subtracting(known).subtracting(workers.keys))

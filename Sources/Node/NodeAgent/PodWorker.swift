@@ -6,6 +6,7 @@ internal import Mounting
 internal import NetworkAgent
 internal import Planning
 internal import PodModel
+internal import Quarantine
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
@@ -114,6 +115,9 @@ actor PodWorker {
         _ effect: PodEffect, _ group: inout DiscardingTaskGroup, wake: @escaping @Sendable () -> Void
     ) async throws -> PodEvent {
         await factory.follow(life)
+        #if SIMULATION
+            InjectedFault.strike(life.pod, in: "node")
+        #endif
         switch effect {
         case .observe: return .observed(try await observe())
         case .record(let note):

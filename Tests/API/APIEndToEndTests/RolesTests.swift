@@ -10,7 +10,7 @@ import Testing
             "--roles=store,api,cook",
             "unknown role \"cook\": expected store, api, controllers, node"
         ),
-        ("--roles=store", "role api cannot be left out: use keelson agent"),
+        ("--roles=store,node", "role api cannot be left out: use keelson agent"),
         ("--roles=", "role store cannot be left out: that needs --store-endpoints"),
         ("--max-pods=none", "invalid --max-pods \"none\": expected 1 to 5000"),
         ("--max-pods=0", "invalid --max-pods \"0\": expected 1 to 5000"),

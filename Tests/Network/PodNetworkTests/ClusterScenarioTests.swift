@@ -14,6 +14,7 @@ struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
         "identity", "node-powers", "harness-checks", "recovery", "volumes", "store-overrides",
+        "components",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -46,12 +46,12 @@ package struct Authentication: Sendable {
     }
 
     /// Lets whoever shows a token in as an administrator: what runs in the server's own process.
-    mutating func admit(localToken: String) {
+    mutating func admit(localToken: String, as name: String = "system:keelson") {
         tokens.append(
             Token(
                 token: Bytes(localToken.utf8),
                 user: UserInfo(
-                    name: "system:keelson",
+                    name: name,
                     groups: [UserInfo.mastersGroup, UserInfo.authenticatedGroup])))
     }
 

@@ -26,11 +26,20 @@ extension ClusterService {
 
     /// Notes what an agent says of its own addresses.
     func noteCheckIn(of node: String, _ body: JSON, _ cluster: ClusterState) {
-        let stale: [String] = (body["staleAddresses"].arrayValue ?? []).prefix(4)
-            .map { String(decoding: ($0.stringValue ?? "").utf8.prefix(500), as: UTF8.self) }
+        func lines(_ name: String, atMost count: Int) -> [String] {
+            (body[name].arrayValue ?? []).prefix(count)
+                .map { String(decoding: ($0.stringValue ?? "").utf8.prefix(800), as: UTF8.self) }
+        }
         let checkIn: ClusterState.CheckIn = ClusterState.CheckIn(
-            nanoseconds: surroundings.monotonic(), staleAddresses: stale)
+            nanoseconds: surroundings.monotonic(),
+            staleAddresses: lines("staleAddresses", atMost: 4),
+            componentProblems: lines("componentProblems", atMost: 25))
         cluster.changing.withLock { $0.checkIns[node] = checkIn }
+    }
+
+    func agentComponentProblems(_ cluster: ClusterState) -> [String] {
+        recentCheckIns(cluster).sorted { $0.key < $1.key }
+            .flatMap { node, checkIn in checkIn.componentProblems.map { "agent \(node): \($0)" } }
     }
 
     /// The problems of the addresses of this server's agents, each with its remedy.

@@ -16,6 +16,7 @@ struct ClusterProblem: Sendable {
         case memberBehind = "MemberBehind"
         case certificateExpiring = "CertificateExpiring"
         case jobFailing = "JobFailing"
+        case componentFailing = "ComponentFailing"
         case staleAddress = "StaleAddress"
         case awaitedMachine = "AwaitedMachine"
         case unservedObjects = "UnservedObjects"
@@ -161,6 +162,9 @@ extension ClusterService {
         }
         if let failure = await cluster.certificates.failure {
             add(.jobFailing, "certificates cannot be renewed: \(failure)")
+        }
+        for text in cluster.hooks.componentProblems() + agentComponentProblems(cluster) {
+            add(.componentFailing, text)
         }
         for text in cluster.hooks.staleAddresses() + agentAddressProblems(cluster) {
             add(.staleAddress, text)

@@ -24,6 +24,7 @@ final class ClusterState: Sendable {
         /// Monotonic.
         var nanoseconds: Int64
         var staleAddresses: [String]
+        var componentProblems: [String]
     }
 
     let certificates: ServerCertificates

@@ -69,6 +69,11 @@ package struct ClusterHooks: Sendable {
     package var audit: (any AuditSink)?
     /// The background jobs of this process that keep failing, each with its last error.
     package var failingJobs: @Sendable () -> [String] = { [] }
+    /// What is wrong with the child processes and theirs, and the objects in quarantine.
+    package var componentProblems: @Sendable () -> [String] = { [] }
+    /// The `address`, `token` and `authority` of the port of this server's node agent. It waits for
+    /// one that is starting.
+    package var ownNode: (@Sendable () async -> JSON?)?
     /// The fixed addresses that the machine lacks, each with its remedy.
     package var staleAddresses: @Sendable () -> [String] = { [] }
     /// For a server on all addresses, the one at which other machines reach it now.

@@ -8,7 +8,7 @@ internal import Transport
 /// Belongs to the event loop.
 final class APIRouter: StreamRouter {
     /// Requests that administrators, who never queue, may have in flight, watches not counted; more
-    /// are told to come again (429). `RequestMemory` bounds those of all clients.
+    /// are told to come again (429). Each component has as many of its own. `RequestMemory` bounds those of all clients.
     static let inFlightMax = 400
     /// Clients that may talk to processes at a time; more are told the same.
     static let conversationsMax = 400
@@ -25,7 +25,7 @@ final class APIRouter: StreamRouter {
     /// Requests that are to be answered yet.
     private(set) var inFlight = 0
     let memory: RequestMemory
-    private var administratorsInFlight: Int = 0
+    private var exemptInFlight: [SharedBudget.Client: Int] = [:]
     private var conversations: SharedBudget = SharedBudget(capacity: APIRouter.conversationsMax)
     /// Bytes of bodies that are kept, for each connection that has any.
     private var bodyBytes: [ObjectIdentifier: Int] = [:]
@@ -83,7 +83,7 @@ final class APIRouter: StreamRouter {
             refuse(inlet.stream, .stopping)
             return false
         }
-        guard inlet.client != .administrator || administratorsInFlight < Self.inFlightMax else {
+        guard exemptInFlight[inlet.client, default: 0] < Self.inFlightMax else {
             refuse(inlet.stream, .busy)
             return false
         }
@@ -95,13 +95,13 @@ final class APIRouter: StreamRouter {
             return false
         }
         inFlight += 1
-        if inlet.client == .administrator { administratorsInFlight += 1 }
+        if inlet.client.isExempt { exemptInFlight[inlet.client, default: 0] += 1 }
         return true
     }
 
     /// A request in flight is answered, or its client gone.
     func finished(_ client: SharedBudget.Client) {
-        if client == .administrator { administratorsInFlight -= 1 }
+        if client.isExempt { exemptInFlight[client, default: 0] -= 1 }
         inFlight -= 1
     }
 

@@ -80,8 +80,10 @@ final class RequestMemory {
 extension SharedBudget.Client {
     /// The service accounts of a namespace are one client, since a user can create any number.
     init(_ user: UserInfo?) {
-        if user?.isMaster == true {
-            self = .administrator
+        if let user, user.isMaster {
+            self =
+                LocalTransport.Component(rawValue: user.name) == nil
+                ? .administrator : .component(user.name)
         } else if let node = user?.node {
             self = .node(node)
         } else {

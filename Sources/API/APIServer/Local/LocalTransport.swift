@@ -10,8 +10,23 @@ internal import Transport
 package struct LocalTransport: APITransport {
     let connection: LocalConnection
     /// What shows that a request comes from within.
-    let token: String
+    var token: String
     package var server: ServerPresence = ServerPresence()
+
+    /// The users as which a server's child processes act.
+    package enum Component: String, CaseIterable {
+        case controllers = "system:keelson-controllers"
+        case node = "system:keelson-node"
+
+        func token(from local: String) -> String { "\(local).\(rawValue)" }
+    }
+
+    /// The same way in, under a component's name and with its request budget.
+    package func acting(as component: Component) -> LocalTransport {
+        var transport: LocalTransport = self
+        transport.token = component.token(from: token)
+        return transport
+    }
 
     /// Sends a request.
     package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {

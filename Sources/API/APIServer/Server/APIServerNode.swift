@@ -61,6 +61,9 @@ package struct APIServerNode: Sendable {
         let localToken = token()
         let peerToken = token()
         for token in [localToken, peerToken] { authentication.admit(localToken: token) }
+        for component in LocalTransport.Component.allCases {
+            authentication.admit(localToken: component.token(from: localToken), as: component.rawValue)
+        }
         var names = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"]
         names.append("kubernetes.default.svc.cluster.local")
         if settings.address == nil { names.append(settings.host) }

@@ -1,6 +1,6 @@
 package import ServiceModel
 
-/// What the controllers and the node agent in a server's process need to know of it.
+/// What the controllers and the node agent of a server need to know of it.
 package struct ServerPresence: Sendable {
     package var network: ClusterNetwork = .loopback
     /// The bound address; 0.0.0.0 for all of the machine's.

@@ -9,6 +9,7 @@ package import Reconciliation
 internal import ResourceModel
 internal import ServiceModel
 internal import ServiceRules
+internal import Supervision
 internal import Synchronization
 
 /// The node's side of its gateway: keeps the process running while there is something to serve,
@@ -32,6 +33,10 @@ package actor GatewayAgent {
     private var control: GatewayControl?
     private var status: GatewayStatus?
     private var children: [Int32] = []
+    /// The child that has not been connected to yet.
+    private var starting: Int32?
+    private var lastHeard: ContinuousClock.Instant = .now
+    private nonisolated let probes: Wakeups = Wakeups()
     private var published: [String: (report: RouteReport, next: MonotonicInstant)] = [:]
     /// The listeners on the bridge. Those of the last run count from the start, so that the rules
     /// of a restarted server lead to the gateway without a gap.
@@ -83,7 +88,8 @@ package actor GatewayAgent {
                 let informer: Informer = Informer(client, kind, clockwork: clockwork, log: log)
                 group.addTask { await informer.run { await self.learn($0, of: kind, services) } }
             }
-            group.addTask { await self.supervise() }
+            group.addTask { await self.stayConnected() }
+            group.addTask { await Supervisor.run(Supervised(agent: self), log: self.log) }
             group.addTask { for await _ in self.reports.stream { await self.publish() } }
             while !Task.isCancelled {
                 await clockwork.pause(milliseconds: 1_000)
@@ -174,7 +180,6 @@ package actor GatewayAgent {
     }
 
     private func tick(_ services: ServiceAgent) async {
-        children.removeAll(where: GatewayProcess.hasEnded)
         reports.send()
         let address: String? = await services.bridgeAddress?.description
         let isRenewed: Bool = await renewCertificates()
@@ -290,38 +295,55 @@ package actor GatewayAgent {
 
     // MARK: The process
 
-    private func supervise() async {
-        var failures: Int = 0
+    private struct Supervised: SupervisedProcess {
+        let agent: GatewayAgent
+        let name: String = "the gateway"
+        let patience: Duration = .seconds(20)
+
+        var probeRequests: Wakeups { agent.probes }
+
+        func probe() async -> ProcessHealth { await agent.health() }
+        func start() async throws { try await agent.start() }
+        func kill() async { await agent.kill() }
+    }
+
+    private func health() -> ProcessHealth {
+        children.removeAll(where: GatewayProcess.hasEnded)
+        let hasFailed: Bool = starting.map { !children.contains($0) } ?? false
+        if hasFailed { starting = nil }
+        // A gateway reports at least every five seconds.
+        if control != nil { return lastHeard.duration(to: .now) < .seconds(7) ? .fine : .silent }
+        if configuration.listeners.isEmpty { return .fine }
+        guard starting == nil, GatewayProcess.holder(directory: directory) == nil else {
+            return .silent
+        }
+        return .absent(hasFailed ? GatewayProcess.lastWords(directory: directory) : nil)
+    }
+
+    private func start() throws {
+        let child: Int32 = try GatewayProcess.start(
+            program: program, verb: ReleasedNames.gatewayVerb, directory: directory)
+        children.append(child)
+        starting = child
+    }
+
+    private func kill() { GatewayProcess.stop(directory: directory, or: starting) }
+
+    private func stayConnected() async {
         for await _ in changes.stream {
             repeat {
                 if let connected = try? await GatewayControl(directory: directory) {
-                    failures = 0
                     await follow(connected)
                 } else if !configuration.listeners.isEmpty {
-                    // A new process gets a second to listen before another is started.
-                    if failures % 50 == 0 { start(isRepeated: failures >= 500) }
-                    failures += 1
+                    probes.send()
                     await clockwork.pause(milliseconds: 20)
                 }
             } while !configuration.listeners.isEmpty && !Task.isCancelled
         }
     }
 
-    private func start(isRepeated: Bool) {
-        if isRepeated {
-            log.warning("the gateway does not start", metadata: ["log": "\(directory)/log"])
-        }
-        do {
-            children.append(
-                try GatewayProcess.start(
-                    program: program, verb: ReleasedNames.gatewayVerb, directory: directory))
-        } catch {
-            log.warning("failed to start the gateway", metadata: ["reason": "\(error)"])
-        }
-    }
-
     private func follow(_ connected: GatewayControl) async {
-        control = connected
+        (control, starting) = (connected, nil)
         connected.send(.apply(configuration))
         for await new in connected.statuses {
             for (place, problem) in new.problems where status?.problems[place] == nil {
@@ -329,7 +351,7 @@ package actor GatewayAgent {
                     "the gateway cannot listen",
                     metadata: ["address": "\(place)", "reason": "\(problem)"])
             }
-            status = new
+            (status, lastHeard) = (new, .now)
             reports.send()
             if new.build != GatewayControl.build { connected.send(.retire) }
             // A gateway with nothing to serve exits when its agent hangs up.

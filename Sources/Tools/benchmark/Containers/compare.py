@@ -90,11 +90,11 @@ def processes(word):
 
 
 def memory(pids):
-    """Resident memory in MiB."""
+    """Proportional set size in MiB, which counts a page that processes share once."""
     total = 0
     for pid in pids:
         with open(f"/proc/{pid}/smaps_rollup") as file:
-            total += sum(int(line.split()[1]) for line in file if line.startswith("Rss:"))
+            total += sum(int(line.split()[1]) for line in file if line.startswith("Pss:"))
     return total / 1024
 
 
@@ -169,7 +169,8 @@ class Cluster:
         results["one"] += [seconds * 1000 for seconds in times[1:]]
         results["many"].append(deploy("many", self.options.pods, container))
         pids = [process.pid for process in self.started]
-        results["memory"].append(memory(pids + (processes("dns-server") if len(pids) == 1 else [])))
+        helpers = [pid for word in ("dns-server", "controller-process", "node-process") for pid in processes(word)]
+        results["memory"].append(memory(pids + (helpers if len(pids) == 1 else [])))
 
 
 def isolate(work):

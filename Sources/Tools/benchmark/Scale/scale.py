@@ -171,13 +171,18 @@ class Simulation:
                 f"{idle:.0%}")
 
 
+def with_children(servers):
+    pids = [str(server.pid) for server in servers]
+    return pids + subprocess.run(["pgrep", "--parent", ",".join(pids)], capture_output=True, text=True).stdout.split()
+
+
 def cpu_seconds(servers):
-    fields = [open(f"/proc/{server.pid}/stat").read().rsplit(")", 1)[1].split() for server in servers]
+    fields = [open(f"/proc/{pid}/stat").read().rsplit(")", 1)[1].split() for pid in with_children(servers)]
     return sum(int(field[11]) + int(field[12]) for field in fields) / os.sysconf("SC_CLK_TCK")
 
 
 def peak_mebibytes(servers):
-    texts = [open(f"/proc/{server.pid}/status").read() for server in servers]
+    texts = [open(f"/proc/{pid}/status").read() for pid in with_children(servers)]
     return sum(int(text.split("VmHWM:")[1].split()[0]) for text in texts) / 1024
 
 

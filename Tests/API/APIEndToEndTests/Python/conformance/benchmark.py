@@ -96,7 +96,9 @@ def watch_delivery(server):
 
 def megabytes(server, field):
     """Summed over the API server and its store."""
-    texts = [pathlib.Path(f"/proc/{child.pid}/status").read_text() for child in server.processes]
+    pids = [str(child.pid) for child in server.processes]
+    pids += subprocess.run(["pgrep", "--parent", ",".join(pids)], capture_output=True, text=True).stdout.split()
+    texts = [pathlib.Path(f"/proc/{pid}/status").read_text() for pid in pids]
     return sum(int(re.search(field + r":\s*(\d+)", text)[1]) for text in texts) / 1024
 
 

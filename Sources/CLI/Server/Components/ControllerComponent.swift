@@ -1,0 +1,61 @@
+internal import APIClient
+internal import Controllers
+internal import Logging
+internal import ModelControllers
+internal import ModelGateway
+internal import ModelKinds
+internal import ModelPlanning
+internal import NetworkAgent
+internal import Quarantine
+internal import Reconciliation
+internal import ResourceModel
+internal import Synchronization
+
+/// The process of a server's controllers.
+final class ControllerComponent: ComponentWork {
+    private let context: ComponentContext
+    /// While this server leads.
+    private let loop: Mutex<ControllerLoop?> = Mutex(nil)
+
+    init(_ context: ComponentContext) { self.context = context }
+
+    /// At `stop` they hand over to the controllers of another server.
+    func run(until stop: AsyncStream<Void>) async {
+        let (api, log): (any APITransport, Logger) = (context.api, context.log)
+        let (instance, clockwork): (String, Clockwork) = (
+            context.machine.instance, ControlPlane.clockwork
+        )
+        let network: ServiceAgentSettings = context.network
+        var cluster: ClusterFacts = ClusterFacts(network)
+        cluster.otherServers = { [context] in context.addresses("otherServers") }
+        var controllers: ControllerService = ControllerService(
+            api, instance: instance, cluster: cluster,
+            isAlone: { [context] in context.fact("isAlone") == true }, clockwork: clockwork,
+            log: log)
+        controllers.addedPlanners = [ModelDeploymentPlanner(), ModelPlanner()]
+        controllers.addedKinds = ModelAPI.kinds
+        controllers.onLoop = { new in
+            self.loop.withLock { $0 = new }
+            if new == nil { Quarantine.release(nil) }
+        }
+        let routes: ModelRoutePolicy = ModelRoutePolicy(node: network.nodeName)
+        let outbound: OutboundGuard = OutboundGuard(api) { (pod) async throws(APIFailure) in
+            try await PodReach.listed(
+                for: pod, on: network, routes: routes,
+                ObjectClient(api, manager: "model-controller"))
+        }
+        controllers.addedWork = { mayWrite in
+            async let kserve: Void = KServeController(
+                api, instance: instance, clockwork: clockwork, log: log
+            ).run(mayWrite: mayWrite)
+            await RegistryFollower(outbound, instance: instance, clockwork: clockwork, log: log)
+                .run(mayWrite: mayWrite)
+            await kserve
+        }
+        await controllers.run(until: stop)
+    }
+
+    func respond() async { await loop.withLock { $0 }?.respond() }
+
+    func shutDown() {}
+}
