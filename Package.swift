@@ -677,11 +677,12 @@ let tools: [Module] = [
     module(
         .tools, "SweepTests", .tests,
         """
-        APIServer AdmissionControl Containerd Controllers Describing FlowControl GatewayModel KServe
-        Kinds Manifests ModelGateway ModelKinds ModelPlanning ModelRouting NameService NetworkAgent
-        Planning PlanningSupport PodModel ResourceModel Runtimes ServiceModel ServiceRules
+        APIServer AdmissionControl Containerd Controllers Describing EndToEndSupport FlowControl
+        GatewayModel KServe Kinds Manifests ModelGateway ModelKinds ModelPlanning ModelRouting
+        NameService NetworkAgent Planning PlanningSupport PodModel Primitives ResourceModel Runtimes
+        ServiceModel ServiceRules
         """,
-        exclude: ["samples.yaml"]),
+        exclude: ["live.py", "samples.yaml"]),
     module(.tools, "TidyTests", .tests),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]

@@ -1,3 +1,4 @@
+import Kinds
 import ResourceModel
 
 /// The values that the sweep puts in a place.
@@ -25,7 +26,12 @@ enum Extremes {
         case .bytes:
             return [.string(long), "", .string(Base64.encode(Array("9223372036854775807".utf8)))]
         case .array(let list):
-            let item = present[0] ?? ordinary(list.items)
+            var item = present[0] ?? ordinary(list.items)
+            if case .object(let fields) = BuiltInKinds.schemaTable.resolve(list.items),
+                fields.field("name") != nil, item["name"] == nil
+            {
+                item["name"] = "a"
+            }
             return [.array((0..<many).map { distinct(item, $0) }), []]
         case .map(let map):
             let members = (0..<many).map { JSONObject.Member("k\($0)", ordinary(map.values)) }
