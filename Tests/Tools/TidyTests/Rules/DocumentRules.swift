@@ -28,6 +28,7 @@ let documentRules: [Rule] = [
         good: [
             Tree(["README.md": "We make sure.\n`make test SEED=1`", "Makefile": "test: ## T"]),
             Tree(["README.md": "```\nmake a b=1 # and\n```", "Makefile": "a:\n"]),
+            Tree(["README.md": "`make a`", ".make/a.mk": "a:\n"]),
         ],
         bad: [
             Tree(["README.md": "Run `make tset`.", "Makefile": "test:\n"]),
@@ -38,14 +39,14 @@ let documentRules: [Rule] = [
     Rule(
         "every make target says in one line what it does",
         good: [Tree(["Makefile": "a: b ## Does a\nb: ## Does b\nX := 1\n.PHONY: a"])],
-        bad: [Tree(["Makefile": "a: b\nb: ## Does b"])],
+        bad: [Tree(["Makefile": "a: b\nb: ## Does b"]), Tree([".make/a.mk": "a: b"])],
         check: { tree in
             let target = #/^([a-z][a-z0-9-]*):([^=].*)?$/#
-            return numberedLines(tree.texts["Makefile"] ?? "")
-                .filter { $0.1.contains(target) && !$0.1.contains(" ## ") }
-                .map {
-                    Violation(path: "Makefile", line: $0.0, message: "a target without `## …`")
-                }
+            return tree.makefiles.flatMap { (path: String) -> [Violation] in
+                numberedLines(tree.texts[path] ?? "")
+                    .filter { $0.1.contains(target) && !$0.1.contains(" ## ") }
+                    .map { Violation(path: path, line: $0.0, message: "a target without `## …`") }
+            }
         }),
 ]
 
@@ -93,7 +94,8 @@ private func resolve(_ target: String, from path: String) -> String {
 }
 
 private func unknownMakeTargets(in tree: Tree) -> [Violation] {
-    let declarations = (tree.texts["Makefile"] ?? "").matches(of: #/(?m)^([a-z][a-z0-9-]*):/#)
+    let rules: String = tree.makefiles.compactMap { tree.texts[$0] }.joined(separator: "\n")
+    let declarations = rules.matches(of: #/(?m)^([a-z][a-z0-9-]*):/#)
     let targets = Set(declarations.map { String($0.1) })
     return tree.documents.flatMap { path, text in
         lines(of: text, onlyCode: true).flatMap { number, line in

@@ -36,6 +36,11 @@ struct Tree: Sendable {
             .map { ($0, texts[$0] ?? "") }
     }
 
+    /// The paths of the Makefile and of the files that it includes.
+    var makefiles: [String] {
+        texts.keys.sorted().filter { $0 == "Makefile" || $0.hasPrefix(".make/") }
+    }
+
     /// The names directly in a folder, sorted.
     func names(in folder: String) -> [String] {
         let prefix = folder + "/"
@@ -74,7 +79,7 @@ extension Tree {
 
     private static func isText(_ path: String) -> Bool {
         let name = path.split(separator: "/").last.map(String.init) ?? path
-        let endings = [".swift", ".md", ".txt", ".h", ".modulemap", ".proto", ".yaml"]
+        let endings = [".swift", ".md", ".txt", ".h", ".modulemap", ".proto", ".yaml", ".mk"]
         return endings.contains { name.hasSuffix($0) } || name == "Makefile"
             || path.hasPrefix(".ci/")
     }

@@ -1,0 +1,39 @@
+# Linters, and files that are generated and committed.
+
+tidy: ## Checks imports, purity, unsafe code and docs; builds nothing of the product
+	@$(call build_only,TidyTests)
+	@$(TEST) --filter '^TidyTests\.'
+
+lint: lint-page ## Lints Python, shell, JavaScript, and the Swift files added since the first release
+	@files=$$(.ci/new-files) && $(SWIFT) format lint --strict --parallel $$files
+	@$(call install,python3-pip shellcheck)
+	@[ -d $(TOOLS)/ruff ] || $(PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
+	@$(TOOLS)/ruff/bin/ruff check --quiet --no-cache $$(git ls-files '*.py')
+	@shellcheck --severity warning --shell bash $$(git ls-files '*.sh')
+	@shellcheck --severity warning $$(git grep -lE '^#!/bin/(ba)?sh' -- ':!*.sh' ':!*.swift' ':!*.py' ':!*.md' ':!*.txt')
+
+# Debian's eslint finds its modules by NODE_PATH if Node.js is not Debian's.
+lint-page: ## Checks the dashboard's JavaScript with tsc and eslint
+	@$(call install,eslint node-typescript)
+	@cd Sources/Dashboard/CDashboardPage && /usr/bin/tsc --project . \
+	    && NODE_PATH=/usr/share/nodejs /usr/bin/eslint --format unix --max-warnings 0 Page
+
+format: ## Formats those files
+	@files=$$(.ci/new-files) && $(SWIFT) format --in-place --parallel $$files
+
+golden: ## Rewrites recorded outputs; read the diff before committing it
+	@$(call build_only,tests keelson)
+	KEELSON_REWRITE_GOLDEN=1 $(TEST) --filter '[Ss]cript|[Rr]ecorded|[Gg]olden'
+
+reference: $(if $(KEELSON),,keelson) ## Rewrites docs/CLI.md from the binary's help (KEELSON=)
+	@/usr/bin/python3 .ci/reference.py '$(PROGRAM)'
+
+test-reference: $(if $(KEELSON),,keelson) ## Checks that docs/CLI.md matches the binary's help (KEELSON=)
+	@/usr/bin/python3 .ci/reference.py --check '$(PROGRAM)'
+
+schemas: tools ## Regenerates the schemas of Kubernetes' kinds from kube-apiserver
+	$(CONFORMANCE)/generate_schemas.py
+
+SCREENSHOT ?= docs/dashboard.png
+screenshot: tools $(if $(KEELSON),,keelson) ## Retakes the README's picture; as root (SCREENSHOT=DIRECTORY/ takes all pages)
+	$(DASHBOARD) screenshots '$(SCREENSHOT)'

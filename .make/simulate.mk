@@ -1,0 +1,41 @@
+# The deterministic simulator and the fuzzers.
+
+# Seeds of one simulator run, and the one seed to replay with its trace.
+SEEDS ?= 200
+FIRST_SEED ?= 1
+SEED ?=
+# Operations a second that the simulator's clients keep up; nothing for each seed's own choice.
+RATE ?=
+# raft, multi-paxos, leaderless-paxos, or paxos for both.
+CONSENSUS ?= raft
+
+simulate: $(SIMULATE) ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
+	@for consensus in $(if $(filter paxos,$(CONSENSUS)),multi-paxos leaderless-paxos,$(CONSENSUS)); do \
+	    echo "== $$consensus"; \
+	    $(SIMULATE) run --consensus $$consensus $(if $(RATE),--rate $(RATE)) \
+	        $(if $(SEED),--seed $(SEED) --trace,--seeds $(SEEDS) --first-seed $(FIRST_SEED)) || exit; \
+	done
+
+compare-consensus: $(SIMULATE) ## Measures Raft, Multi-Paxos and leaderless Paxos in the simulator
+	@$(SIMULATE) compare
+
+canary: $(SIMULATE) ## Checks that the checkers catch a build that forgets a write
+	$(SIMULATE) canary
+
+determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
+	$(SIMULATE) determinism --seeds $(if $(IS_BUILT),20,$(SEEDS))
+
+mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
+	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
+
+TARGETS ?= yaml protobuf http1 dns
+FUZZ_SECONDS ?= 600
+# The corpus grows from run to run. An input that fails is kept beside it.
+fuzz: deps ## Runs libFuzzer on the parsers (TARGETS=yaml protobuf http1 dns; FUZZ_SECONDS=each)
+	KEELSON_FUZZ=yes KEELSON_ONLY=fuzz $(BUILD) --scratch-path .build-fuzz $(LOOP) --product fuzz
+	@for target in $(TARGETS); do \
+	    echo "== $$target"; mkdir -p .build-fuzz/corpus/$$target; \
+	    .build-fuzz/debug/fuzz $$target .build-fuzz/corpus/$$target -max_total_time=$(FUZZ_SECONDS) \
+	        -max_len=4096 -timeout=60 -verbosity=0 -print_funcs=0 -print_final_stats=1 \
+	        -artifact_prefix=.build-fuzz/$$target- || exit; \
+	done

@@ -1,0 +1,123 @@
+# The parts of `make test` and `make test-full`.
+
+# Test modules with real clocks, sockets and processes. They run by themselves, a few tests at a
+# time, since a processor that is busy with a thousand others makes them late.
+LIVE_TESTS := ^($(shell sed -n 's/.*"\(.*\)", \.\(live\|endToEnd\)Tests.*/\1/p' Package.swift | paste -sd '|'))\.
+LIVE_WIDTH := --experimental-maximum-parallelization-width 8
+# Suites with heavy peers or long runs are named Full..., and left to `make test-full`.
+# FullDiskTests is about full disks.
+FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
+# The parts of `make test-full`; each is a target of its own too.
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade test-containment drill faults mutants fuzz
+# The subjects or test modules of `make check`.
+AREA ?=
+END_TO_END := ^[A-Za-z]*EndToEndTests\.
+END_TO_END_MODULES := $(notdir $(wildcard Tests/*/*EndToEndTests))
+# A pattern for the suites with a tag of Tests/Base/TestThreads/Tags.swift.
+tagged = ($(shell grep -rlE --include='*.swift' '\.tags.*\.$(1)' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
+
+# Times that a store is saved, wiped and restored.
+DRILLS ?= 100
+# Only the deliberate bug or measurement of this name; only the tests that match.
+ONLY ?=
+FILTER ?=
+
+test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
+	@KEELSON='$(PROGRAM)' .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
+	    --then $(PARTS)
+
+# The tests drive the release binary, so its command modules are not compiled again.
+test-build: test-deps ## Builds the tests of `make test`
+	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier websites' $(BUILD) $(WHOLE) --build-tests
+
+check: tools ## Builds and tests one subject (AREA=store|api|cluster|controllers|node|network|models|backup|dashboard|cli)
+	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
+	@$(call build_only,$(AREA))
+	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
+	    $(if $(filter %Tests,$(AREA)),,--skip '\.$(call tagged,allSubjects)'))
+
+test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/STYLE.md included
+
+test-cores: test-deps ## Runs those that need nothing but the processor (FILTER=pattern)
+	@$(call build_only,tests)
+	$(TEST) --skip '$(LIVE_TESTS)' --skip '$(FULL_TESTS)' $(if $(FILTER),--filter '$(FILTER)')
+
+test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
+	@$(call build_only,tests keelson)
+	$(TEST) $(LIVE_WIDTH) --filter '$(LIVE_TESTS)$(FILTER)' --skip '$(END_TO_END)' \
+	    --skip '$(FULL_TESTS)'
+
+test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
+	@$(call build_only,$(END_TO_END_MODULES))
+	$(TEST) $(LIVE_WIDTH) --filter '$(END_TO_END)$(FILTER)' --skip '$(FULL_TESTS)'
+
+# It leaves out the test that applies a backup: an external etcd is backed up with etcd's tools.
+KILL_SECONDS ?= 20
+test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is killed (KILL_SECONDS=period)
+	@$(call build_only,$(END_TO_END_MODULES))
+	KEELSON_TEST_ETCD=$(KILL_SECONDS) $(TEST) --experimental-maximum-parallelization-width 4 \
+	    --filter '$(END_TO_END)$(call tagged,externalEtcd)$(if $(FILTER),.*$(FILTER))' --skip 'from a backup'
+
+test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
+	@$(call build_only,tests keelson copier websites)
+	$(TEST) --no-parallel --filter '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))'
+
+drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
+	@$(call build_only,BackupEndToEndTests)
+	KEELSON_DRILLS=$(DRILLS) $(TEST) --filter '^BackupEndToEndTests\.(RestoreCycle|Drill)Tests'
+
+MINUTES ?= 30
+# The first release, from which `make faults` upgrades.
+RELEASED ?= .build/495e27a/.build/release/keelson
+SCENARIOS := Tests/Network/PodNetworkTests/Scenarios
+HISTORY := $(if $(IS_BUILT),.build-test,.build)/debug/history
+faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
+	@$(call build_only,history)
+	bash $(SCENARIOS)/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
+	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash $(SCENARIOS)/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
+	    $$(($(MINUTES) * 60)) '$(SEED)' seaweedfs
+	TIME_LIMIT=$$(($(MINUTES) * 20 + 900)) bash Tests/Models/ModelServingTests/Scenarios/faults.sh '$(PROGRAM)' \
+	    $$(($(MINUTES) * 20)) '$(SEED)'
+
+MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git iproute2 lz4 $\
+	mmdebstrap openssl python3 qemu-system-x86 qemu-utils systemd xz-utils zstd
+DEBIAN ?= 12 13
+STEPS ?=
+# The binary that `make test-upgrade` and the step `upgrade` begin with.
+PREVIOUS ?= .build/a6afa5f/.build/release/keelson
+UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))
+test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Installs the package on emulated machines; as root (DEBIAN= STEPS= SEED=)
+	@$(call install,$(MACHINE_PACKAGES))
+	$(MACHINE)/main.py --keelson '$(PROGRAM)' --releases $(DEBIAN) $(if $(STEPS),--steps $(STEPS)) \
+	    $(if $(UPGRADES),--previous '$(PREVIOUS)') $(if $(SEED),--seed $(SEED))
+
+test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
+	bash $(SCENARIOS)/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+
+# Only a debug build has the faults.
+test-containment: test-deps ## Breaks the work for one object on three servers under load; as root
+	KEELSON_ONLY=keelson $(BUILD) $(LOOP) --product keelson
+	bash $(SCENARIOS)/containment.sh .build/debug/keelson
+
+# Its programs are only unpacked, and come first on the tests' PATH.
+CONTAINERD2 := $(abspath $(TOOLS))/containerd2
+test-containerd2: tools ## Runs the container scenarios on containerd 2; as root (FILTER=pattern)
+	@$(call install,debian-archive-keyring)
+	@[ -d $(CONTAINERD2) ] || $(MACHINE)/debian.py sid containerd $(CONTAINERD2)
+	@$(CONTAINERD2)/usr/bin/containerd --version | grep ' v\?2\.'
+	@$(call build_only,ContainerTests PodNetworkTests)
+	PATH=$(CONTAINERD2)/usr/bin:$$PATH KEELSON_TEST_PATH=$(CONTAINERD2)/usr/bin $(TEST) $(LIVE_WIDTH) \
+	    --filter '^(ContainerTests|PodNetworkTests\.PodNetworkTests)[./]$(if $(FILTER),.*$(FILTER))'
+
+newcomer: tools ## Follows README.md from an empty directory, with the real build (some 10 minutes)
+	@$(call build_only,PackagingEndToEndTests)
+	KEELSON_NEWCOMER_BUILDS=1 $(TEST) --filter '^PackagingEndToEndTests\.NewcomerTests'
+
+test-kserve-samples: test-deps tools $(if $(KEELSON),,keelson) ## Applies the samples of a checkout of KServe; as root (KSERVE=DIR)
+	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process kserve_samples '$(abspath $(KSERVE))'
+
+CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndToEndTests/Python/conformance
+
+conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000)
+	$(CONFORMANCE)/conformance.py '$(PROGRAM)' $(if $(CORPUS),--corpus '$(CORPUS)') \
+	    $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
