@@ -1,4 +1,4 @@
-# Keelson's commands. `make` alone lists them; docs/TESTING.md says what each test shows.
+# Keelson's commands. `make` alone lists them; docs/internals/TESTING.md says what each test shows.
 
 # In this order: the later files use the variables of the earlier ones.
 include .make/build.mk .make/tools.mk .make/run.mk .make/test.mk .make/simulate.mk

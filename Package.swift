@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// A directory of Sources and of Tests (docs/ARCHITECTURE.md).
+/// A directory of Sources and of Tests (docs/internals/ARCHITECTURE.md).
 enum Subject: String {
     case base = "Base"
     case store = "Store"
@@ -700,7 +700,7 @@ struct Module {
 
 /// - Parameters:
 ///   - imports: The modules that it imports, apart from the toolchain's.
-///   - release: Its optimisation level, if not `-O` (docs/decisions/0015-what-is-optimised.md).
+///   - release: Its optimisation level, if not `-O` (docs/internals/decisions/0015-what-is-optimised.md).
 ///   - hot: Whether the simulator or the tests spend their time in it. `make test` optimises such
 ///     modules, with all checks of a debug build.
 ///   - needs: The programs that its tests run, which are built when it or its subject is named.
@@ -796,12 +796,12 @@ let modules: [Module] = selected(
     from: [base, store, api, cluster, controllers, node, network, backup, models, dashboard, cli, tools]
         .flatMap { $0 })
 
-/// For controllers of one's own: docs/PLANNERS.md.
+/// For controllers of one's own: docs/reference/PLANNERS.md.
 let library: [String] = [
     "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation", "ControllerHost",
 ].filter { name in modules.contains { $0.name == name } }
 
-/// docs/CONTROLLERS.md.
+/// docs/guides/CONTROLLERS.md.
 let operatorLibraries: [Product] = ["KeelsonOperator", "KeelsonOperatorTesting"]
     .filter { name in modules.contains { $0.name == name } }
     .map { .library(name: $0, targets: [$0]) }

@@ -1,4 +1,4 @@
-"""Writes docs/CLI.md from the help of a keelson binary, or checks that the page is current."""
+"""Writes docs/reference/CLI.md from a keelson binary's help, or checks that it is current."""
 
 import argparse
 import difflib
@@ -13,12 +13,12 @@ from typing import Any
 # A command or an argument, as in the output of --experimental-dump-help.
 Node = dict[str, Any]
 
-PAGE: Path = Path(__file__).resolve().parent.parent / "docs/CLI.md"
+PAGE: Path = Path(__file__).resolve().parent.parent / "docs/reference/CLI.md"
 INTRODUCTION: str = """\
 # Command reference
 
 `make reference` generates this page from the help of `keelson`; to change it, change the help.
-Every command takes `--help`. [Using the CLI](COMMANDS.md) covers kubeconfigs and the differences
+Every command takes `--help`. [Using the CLI](../guides/COMMANDS.md) covers kubeconfigs and the differences
 from kubectl."""
 # Flags that many commands share are listed once. Each set is that of a command with no others.
 SHARED_FLAGS: dict[str, str] = {
@@ -172,9 +172,9 @@ def main() -> int:
     if present == wanted:
         return 0
     lines: Iterator[str] = difflib.unified_diff(
-        present.splitlines(), wanted.splitlines(), "docs/CLI.md", "the help", n=1, lineterm=""
+        present.splitlines(), wanted.splitlines(), PAGE.name, "the help", n=1, lineterm=""
     )
-    print(*lines, "error: docs/CLI.md differs from the help; run `make reference`", sep="\n")
+    print(*lines, f"error: {PAGE.name} differs from the help; run `make reference`", sep="\n")
     return 1
 
 

@@ -25,10 +25,10 @@ golden: ## Rewrites recorded outputs; read the diff before committing it
 	@$(call build_only,tests keelson)
 	KEELSON_REWRITE_GOLDEN=1 $(TEST) --filter '[Ss]cript|[Rr]ecorded|[Gg]olden'
 
-reference: $(if $(KEELSON),,keelson) ## Rewrites docs/CLI.md from the binary's help (KEELSON=)
+reference: $(if $(KEELSON),,keelson) ## Rewrites docs/reference/CLI.md from the binary's help (KEELSON=)
 	@/usr/bin/python3 .ci/reference.py '$(PROGRAM)'
 
-test-reference: $(if $(KEELSON),,keelson) ## Checks that docs/CLI.md matches the binary's help (KEELSON=)
+test-reference: $(if $(KEELSON),,keelson) ## Checks that docs/reference/CLI.md matches the binary's help (KEELSON=)
 	@/usr/bin/python3 .ci/reference.py --check '$(PROGRAM)'
 
 schemas: tools ## Regenerates the schemas of Kubernetes' kinds from kube-apiserver

@@ -36,7 +36,7 @@ check: tools ## Builds and tests one subject (AREA=store|api|cluster|controllers
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
 	    $(if $(filter %Tests,$(AREA)),,--skip '\.$(call tagged,allSubjects)'))
 
-test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/STYLE.md included
+test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/internals/STYLE.md included
 
 test-cores: test-deps ## Runs those that need nothing but the processor (FILTER=pattern)
 	@$(call build_only,tests)

@@ -1,4 +1,4 @@
-# A CronJob (docs/compatibility/controllers.md). kubectl starts one of its Jobs at once:
+# A CronJob (docs/reference/compatibility/controllers.md). kubectl starts one of its Jobs at once:
 #
 #   keelson apply -f manifests/examples/04-cronjob.yaml
 #   kubectl create job --from=cronjob/nightly now; keelson logs job/now

@@ -1,4 +1,4 @@
-# A model that each node downloads once and verifies by SHA-256 (docs/MODELS.md). It uses the
+# A model that each node downloads once and verifies by SHA-256 (docs/guides/MODELS.md). It uses the
 # runtime of manifests/quickstart (apply that first). The web server is a pod whose Service has a
 # fixed ClusterIP, since nodes do not use cluster DNS.
 #

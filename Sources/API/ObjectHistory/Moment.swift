@@ -1,7 +1,7 @@
 package import Primitives
 internal import ResourceModel
 
-/// A point in a cluster's history (docs/HISTORY.md).
+/// A point in a cluster's history (docs/guides/HISTORY.md).
 package enum Moment: Sendable, Equatable, CustomStringConvertible {
     /// Since 1970.
     case time(milliseconds: Int64)

@@ -1,6 +1,6 @@
 /// A controller's pod fills a numbered place of its owner, and the API server lets only one pod at
 /// a time have it. So a controller that plans from a stale cache creates no duplicate, though each
-/// pod has a new name (docs/decisions/0008).
+/// pod has a new name (docs/internals/decisions/0008).
 package enum PodSlot {
     package static let annotation: String = "keelson.dev/slot"
 

@@ -1,7 +1,7 @@
 package import ResourceModel
 
 /// The names that servers, nodes and commands share for volume backups
-/// (docs/formats/volume-backups.md).
+/// (docs/internals/formats/volume-backups.md).
 package enum VolumeKeys {
     package static let route: String = "/keelson/v1/volumes"
     /// The largest file of a restic repository that passes through a server.

@@ -3,7 +3,7 @@ package import Primitives
 internal import Storage
 
 /// The header of a pack: the compressed, optionally encrypted container of snapshots and segments
-/// (docs/formats/backup-archive.md).
+/// (docs/internals/formats/backup-archive.md).
 ///
 /// Checksums cover the stored bytes and the header names its key, so that damage, a missing key and
 /// a wrong key are three different errors, and damage is found without the key.

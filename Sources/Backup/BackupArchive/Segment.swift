@@ -2,7 +2,8 @@ package import Primitives
 internal import Storage
 package import StoreModel
 
-/// The changes of consecutive revisions, ready to be stored (docs/formats/backup-archive.md).
+/// The changes of consecutive revisions, ready to be stored
+/// (docs/internals/formats/backup-archive.md).
 package struct Segment: Sendable {
     private static let version: UInt8 = 1
     private static let revoked: Int64 = -1

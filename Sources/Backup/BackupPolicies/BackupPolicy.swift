@@ -3,7 +3,7 @@ package import EtcdServer
 internal import Kinds
 package import ResourceModel
 
-/// The cluster's BackupPolicy, with its defaults (docs/formats/backup-policy.md).
+/// The cluster's BackupPolicy, with its defaults (docs/internals/formats/backup-policy.md).
 package struct BackupPolicy: Sendable, Equatable {
     package static let key: String = "/registry/backup.keelson.dev/backuppolicies/default"
     package static let path: String = "/apis/backup.keelson.dev/v1alpha1/backuppolicies/default"

@@ -2,7 +2,7 @@ package import ResourceModel
 package import StoreModel
 
 /// Tells a restored cluster from those that it descends from, which may still run
-/// (docs/formats/volume-backups.md).
+/// (docs/internals/formats/volume-backups.md).
 package struct ClusterLineage: Sendable, Equatable {
     package struct Ancestor: Sendable, Equatable {
         package var id: String

@@ -10,7 +10,7 @@ internal import Synchronization
 
 /// The backups of a running member: scheduled snapshots with retention, the continuous archive, and
 /// their status. Each has a thread of its own, so that none waits for another and no write waits
-/// for any (docs/BACKUPS.md).
+/// for any (docs/guides/BACKUPS.md).
 package final class BackupService: Sendable {
     package typealias StoreOpener =
         @Sendable (_ isStopped: @escaping () -> Bool) throws -> any BackupStore

@@ -3,7 +3,7 @@ internal import ResourceModel
 internal import StoreModel
 
 /// The annotations that tell a restored claim's node which data belongs in its volume
-/// (docs/formats/backup-policy.md).
+/// (docs/internals/formats/backup-policy.md).
 enum ClaimOrigin {
     static let time: String = "backup.keelson.dev/restore-time"
     static let source: String = "backup.keelson.dev/restore-source"

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// The name of an object of the API server as its key tells it (docs/formats/registry.md).
+/// The name of an object of the API server as its key tells it (docs/internals/formats/registry.md).
 package struct ObjectName: Hashable, Sendable, CustomStringConvertible {
     /// All keys of objects begin with it.
     static let root = "/registry/"

@@ -15,7 +15,7 @@ package struct EtcdFileError: Error, Equatable, Sendable, CustomStringConvertibl
     }
 }
 
-/// The constants of bbolt's file format (docs/formats/etcd-snapshot.md).
+/// The constants of bbolt's file format (docs/internals/formats/etcd-snapshot.md).
 enum Bolt {
     static let magic: UInt32 = 0xED0C_DAED
     static let version: UInt32 = 2

@@ -7,7 +7,8 @@ internal import ResourceModel
 internal import VolumeProtocol
 
 /// The volumes in a backup location: a restic repository for each claim, with its own random
-/// password, which is kept encrypted with the cluster's key (docs/formats/volume-backups.md).
+/// password, which is kept encrypted with the cluster's key
+/// (docs/internals/formats/volume-backups.md).
 struct VolumeArchive {
     let storage: any VolumeStorage
     private let location: VolumeLocation

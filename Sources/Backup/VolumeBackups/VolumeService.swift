@@ -8,8 +8,8 @@ package import ResourceModel
 package import StoreModel
 package import VolumeProtocol
 
-/// The routes under `/keelson/v1/volumes` (docs/formats/volume-backups.md). It keeps no state, so
-/// any server takes any request.
+/// The routes under `/keelson/v1/volumes` (docs/internals/formats/volume-backups.md). It keeps no
+/// state, so any server takes any request.
 package struct VolumeService: Sendable {
     let store: any KeyValueClient
     let api: ObjectClient

@@ -2,7 +2,7 @@ internal import Glibc
 
 // Console: what a program has of the one who started it: three streams, a time zone, and other
 // programs to run on those streams. Foundation has all of it, but brings 50 MB along that every
-// start has to relocate (docs/decisions/0014-foundation-essentials.md).
+// start has to relocate (docs/internals/decisions/0014-foundation-essentials.md).
 
 /// A stream that a process is started with. Nothing is buffered.
 ///

@@ -1,4 +1,4 @@
-/// A deliberate bug that the simulator must notice (docs/TESTING.md lists them with the checkers).
+/// A deliberate bug that the simulator must notice (docs/internals/TESTING.md lists them with the checkers).
 ///
 /// Only builds with the flag `SIMULATION` contain them; elsewhere `isActive` is always false and
 /// the branch compiles to nothing.

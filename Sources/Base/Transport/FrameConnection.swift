@@ -7,7 +7,7 @@ package import Primitives
 /// loop.
 ///
 /// A frame is the length of its body and the body's CRC-32C, both 32 bits and little-endian, and
-/// the body (docs/formats/peer.md). A frame that is too long or damaged ends the connection.
+/// the body (docs/internals/formats/peer.md). A frame that is too long or damaged ends the connection.
 package final class FrameConnection: ChannelInboundHandler {
     /// Bytes come in …
     package typealias InboundIn = ByteBuffer

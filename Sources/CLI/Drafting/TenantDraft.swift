@@ -52,7 +52,7 @@ package struct TenantDraft: Sendable {
             }
     }
 
-    /// How a NetworkPolicy names what comes through an Ingress (docs/NETWORKING.md).
+    /// How a NetworkPolicy names what comes through an Ingress (docs/reference/NETWORKING.md).
     private static let ingress: JSON = [
         "namespaceSelector": ["matchLabels": ["kubernetes.io/metadata.name": "kube-system"]],
         "podSelector": ["matchLabels": ["app.kubernetes.io/name": "keelson-ingress"]],

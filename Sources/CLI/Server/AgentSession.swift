@@ -7,7 +7,7 @@ internal import ResourceModel
 internal import ServiceModel
 
 /// An agent's membership: its credentials and the servers that it knows, kept in `agent.json`
-/// (docs/formats/registry.md) so that it starts while servers are down.
+/// (docs/internals/formats/registry.md) so that it starts while servers are down.
 actor AgentSession {
     private static let checkInInterval: Duration = .seconds(10)
 

@@ -6,7 +6,7 @@ internal import ResourceModel
 internal import Runtimes
 
 /// `node.json`: what a server's machine stays, whatever becomes of its host name and of its unit's
-/// defaults (docs/formats/registry.md). An agent has the same in `agent.json`.
+/// defaults (docs/internals/formats/registry.md). An agent has the same in `agent.json`.
 struct NodeFile: Equatable, Sendable {
     var name: String
     /// Nil until the server has been ready once.

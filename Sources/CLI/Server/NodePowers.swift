@@ -1,9 +1,9 @@
 /// A feature that acts with a node's permissions for a namespaced object, outside its pod.
 /// Kubernetes' guards do not know Keelson's own features, so each needs a guard of its own.
 ///
-/// docs/NODE-POWERS.md has the same rows, and the scenario `node-powers.sh` tries each as a tenant.
-/// `NodePowersTests` fails for a model source, volume source, volume driver or route kind that no
-/// row covers.
+/// docs/reference/NODE-POWERS.md has the same rows, and the scenario `node-powers.sh` tries each as
+/// a tenant. `NodePowersTests` fails for a model source, volume source, volume driver or route kind
+/// that no row covers.
 package struct NodePower: Sendable {
     package enum Mechanism: Hashable, Sendable {
         case modelScheme(String)
@@ -88,7 +88,7 @@ package struct NodePower: Sendable {
         NodePower(
             name: "ingress", power: "all Ingresses share the nodes' ports 80 and 443",
             safeguard:
-                "the same; [a host has an owner](INGRESS.md#who-owns-a-host); withheld rules refuse",
+                "the same; [a host has an owner](../guides/INGRESS.md#who-owns-a-host); withheld rules refuse",
             covers: [.route("ingress")]),
         NodePower(
             name: "load-balancer", power: "a LoadBalancer Service takes a port of every node",
@@ -97,6 +97,6 @@ package struct NodePower: Sendable {
         ),
         NodePower(
             name: "volume-backups", power: "the node backs up and restores a claim's files",
-            safeguard: "[a tenant restores only its own namespace's backups](VOLUMES.md)"),
+            safeguard: "[a tenant restores only its own namespace's backups](../guides/VOLUMES.md)"),
     ]
 }

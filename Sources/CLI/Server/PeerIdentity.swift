@@ -80,7 +80,7 @@ struct PeerIdentity: Sendable {
 }
 
 /// `cluster.json`: what a server that joined, or was joined, needs at each start
-/// (docs/formats/registry.md).
+/// (docs/internals/formats/registry.md).
 struct MembershipFile: Sendable {
     /// Nil if flags configure the peers, and while a restored server is alone.
     var peerURL: ServerURL?

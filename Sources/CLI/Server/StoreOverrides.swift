@@ -7,7 +7,7 @@ internal import Synchronization
 internal import Transport
 
 /// `--store-overrides`: a second store, for Events. The flag seeds a record in the main store
-/// (docs/formats/registry.md), which every server follows from its next start.
+/// (docs/internals/formats/registry.md), which every server follows from its next start.
 final class StoreOverrides: Sendable {
     private static let key: KeyRange = KeyRange(key: Bytes("/keelson/store-overrides".utf8))
     private static let interval: Duration = .seconds(2)

@@ -3,7 +3,7 @@ internal import ResourceModel
 internal import ServiceModel
 
 /// What each network mode does with the fields of a ServiceSpec, so that none is accepted and
-/// silently ignored. docs/compatibility/pod-fields.md lists the same rows.
+/// silently ignored. docs/reference/compatibility/pod-fields.md lists the same rows.
 package enum ServiceFieldSupport {
     package struct Row: Sendable {
         /// Below `spec`. It covers the fields below it.

@@ -20,8 +20,8 @@ package struct DashboardSettings: Sendable {
     }
 }
 
-/// The local server behind the page (docs/DASHBOARD.md). Each connection carries one request, so
-/// that its end cancels the work.
+/// The local server behind the page (docs/guides/DASHBOARD.md). Each connection carries one
+/// request, so that its end cancels the work.
 package struct Dashboard: Sendable {
     struct ListenFailure: Error, CustomStringConvertible {
         var description: String

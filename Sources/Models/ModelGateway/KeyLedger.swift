@@ -5,7 +5,7 @@ internal import NIOCore
 
 /// A gateway's rate limiter, for all its routes, kept in step with those of the other gateways.
 final class KeyLedger {
-    /// Part of the error of a limit, which docs/LLM-GATEWAY.md states.
+    /// Part of the error of a limit, which docs/reference/LLM-GATEWAY.md states.
     private static let newsDelay: TimeAmount = .milliseconds(100)
 
     private let peers: Peers

@@ -84,7 +84,7 @@ package struct ModelVolume: Sendable, Hashable {
         return isBare ? uri : scope.encodedText + uri
     }
 
-    /// Under which the volume's namespace has the model (docs/formats/models.md).
+    /// Under which the volume's namespace has the model (docs/internals/formats/models.md).
     package var ownKey: String {
         let scope: JSON = [.string(namespace), .string(sha256), .bool(unpacks)]
         return "+" + scope.encodedText + (sha256.isEmpty ? cacheKey : "")

@@ -1,7 +1,7 @@
 package import GatewayModel
 internal import JSONModel
 
-/// What a gateway does for the OpenAI protocol on one route (docs/formats/models.md).
+/// What a gateway does for the OpenAI protocol on one route (docs/internals/formats/models.md).
 package struct OpenAISettings: Equatable, Sendable {
     package struct Adapter: Equatable, Sendable {
         package var name: String

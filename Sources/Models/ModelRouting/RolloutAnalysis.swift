@@ -16,7 +16,8 @@ package struct RolloutMargins: Equatable, Sendable {
 }
 
 /// Judges a trial. Each gateway asks after every failure, so that it can stop at once; the
-/// controller asks about the sum of all gateways. docs/decisions/0020-the-judge.md has the reasons.
+/// controller asks about the sum of all gateways. docs/internals/decisions/0020-the-judge.md has
+/// the reasons.
 package enum RolloutAnalysis {
     /// Fewer failures never roll back. It is more than eject a replica.
     package static let errorsMin: Int = OutlierDetector.consecutiveErrors + 1

@@ -65,7 +65,7 @@ package struct TrialReport: Equatable, Sendable {
     }
 }
 
-// The JSON of the gateway's routes and of its reports (docs/formats/models.md).
+// The JSON of the gateway's routes and of its reports (docs/internals/formats/models.md).
 
 extension Route {
     /// The name that OpenAI-style requests use; nil for a plain Service.

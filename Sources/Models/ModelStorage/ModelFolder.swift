@@ -4,7 +4,7 @@ package import ModelSources
 internal import Primitives
 package import Runtimes
 
-/// The models' files of a node on its disk (docs/formats/models.md). A file is under its hash only
+/// The models' files of a node on its disk (docs/internals/formats/models.md). A file is under its hash only
 /// when it is whole; who is interrupted leaves a draft, which the next start removes.
 package struct ModelFolder: Sendable {
     private static let drafts = "drafts"

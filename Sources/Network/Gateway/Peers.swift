@@ -1,8 +1,9 @@
 package import GatewayModel
 package import NIOCore
 
-/// This gateway among those of the other nodes. They talk HTTP/2 (docs/formats/models.md), so a lost
-/// node gives back what it holds when its connection ends, and nothing needs the API server.
+/// This gateway among those of the other nodes. They talk HTTP/2
+/// (docs/internals/formats/models.md), so a lost node gives back what it holds when its connection
+/// ends, and nothing needs the API server.
 package final class Peers {
     private static let messageBytesMax: Int = 4 << 20
 

@@ -1,7 +1,7 @@
 package import JSONModel
 
 /// Everything a gateway needs to serve without the API server. It is stored as JSON
-/// (docs/formats/models.md), so a new field must be optional.
+/// (docs/internals/formats/models.md), so a new field must be optional.
 package struct GatewayConfiguration: Codable, Equatable, Sendable {
     package var listeners: [GatewayListener] = []
     /// By `NAMESPACE/NAME` of the Service.

@@ -1,7 +1,7 @@
 package import ResourceModel
 
 /// What a node does with each field of a PodSpec, so that none is accepted and silently ignored.
-/// docs/compatibility/pod-fields.md lists the same rows.
+/// docs/reference/compatibility/pod-fields.md lists the same rows.
 package enum PodFieldSupport {
     package enum Handling: String, Sendable {
         case honoured

@@ -1,7 +1,7 @@
 package import Primitives
 package import StoreModel
 
-// docs/formats/proposal.md and backend.md have the layouts.
+// docs/internals/formats/proposal.md and backend.md have the layouts.
 
 extension AuthState {
     /// The state as the backend keeps it.

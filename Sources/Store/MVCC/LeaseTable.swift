@@ -15,7 +15,7 @@ struct Lease {
 
 /// All leases. Which keys are attached follows from the keys' records; the rest is stored.
 struct LeaseTable {
-    /// Of a stored lease (docs/formats/backend.md).
+    /// Of a stored lease (docs/internals/formats/backend.md).
     private static let version: UInt8 = 2
 
     private var leases: [LeaseID: Lease] = [:]

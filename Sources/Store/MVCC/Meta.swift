@@ -3,7 +3,7 @@ internal import Environment
 internal import Primitives
 internal import StoreModel
 
-/// The names of the meta table (docs/formats/backend.md).
+/// The names of the meta table (docs/internals/formats/backend.md).
 enum MetaKey {
     static let format = Bytes("format".utf8)
     static let applied = Bytes("applied".utf8)

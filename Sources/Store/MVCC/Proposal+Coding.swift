@@ -1,7 +1,7 @@
 package import Primitives
 package import StoreModel
 
-// docs/formats/proposal.md has the layout.
+// docs/internals/formats/proposal.md has the layout.
 extension Proposal {
     private static let version: UInt8 = 2
 

@@ -2,7 +2,7 @@ internal import Environment
 internal import Primitives
 internal import StoreModel
 
-/// The fixed part of a record of history as the backend keeps it (docs/formats/backend.md).
+/// The fixed part of a record of history as the backend keeps it (docs/internals/formats/backend.md).
 struct RecordHeader {
     /// The hash of everything else and of the record's name.
     var hash: UInt32

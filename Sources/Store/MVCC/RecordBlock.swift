@@ -1,7 +1,7 @@
 internal import Primitives
 internal import StoreModel
 
-/// Consecutive records as one entry of the backend (docs/formats/backend.md).
+/// Consecutive records as one entry of the backend (docs/internals/formats/backend.md).
 ///
 /// One entry for each record would cost a search through LMDB's tree for each read: with a
 /// million records of 300 bytes 1.0 µs, and 0.5 µs for a place in a block of 64 KiB. A commit, a

@@ -4,7 +4,7 @@ internal import Raft
 internal import StoreModel
 internal import WriteAheadLog
 
-/// What a member does about a full or slow disk (docs/decisions/0006-full-disk.md).
+/// What a member does about a full or slow disk (docs/internals/decisions/0006-full-disk.md).
 struct DiskHealth {
     enum Stance: Equatable {
         /// It takes part as usual, from memory and the log if the backend has no room.

@@ -2,7 +2,7 @@ internal import Primitives
 internal import Raft
 
 extension Membership {
-    /// The membership as the backend keeps it (docs/formats/backend.md): a version byte and the
+    /// The membership as the backend keeps it (docs/internals/formats/backend.md): a version byte and the
     /// four lists, each with a 32-bit count.
     func encoded() -> Bytes {
         var writer = ByteWriter(capacity: 17 + 8 * everyone.count)

@@ -2,7 +2,7 @@ package import Primitives
 internal import Raft
 internal import StoreModel
 
-/// What kind of message follows, as the first byte says (docs/formats/peer.md).
+/// What kind of message follows, as the first byte says (docs/internals/formats/peer.md).
 enum PeerMessageKind: UInt8 {
     case voteRequest = 1
     case voteResponse = 2
@@ -32,7 +32,7 @@ extension PeerMessage {
     /// The version of the coding; both ends of a connection must speak the same.
     package static let codingVersion: UInt16 = 2
 
-    /// Appends the message as peers send it (docs/formats/peer.md): kind, sender, receiver, and
+    /// Appends the message as peers send it (docs/internals/formats/peer.md): kind, sender, receiver, and
     /// what the kind has.
     package func encode(into writer: inout ByteWriter) {
         switch self {

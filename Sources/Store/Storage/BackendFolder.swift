@@ -3,7 +3,7 @@ internal import Primitives
 
 /// A folder with the backend in force, which is the one in the subfolder `data-N` with the highest
 /// number N. A new one is built aside and gets the next number by a single rename, so that a crash
-/// at any point leaves the old or the complete new one (docs/formats/lmdb.md).
+/// at any point leaves the old or the complete new one (docs/internals/formats/lmdb.md).
 ///
 /// Holds the folder's lock as long as it lives, that is, as long as a backend or a view does.
 ///

@@ -4,7 +4,7 @@ internal import Primitives
 /// Opens and replaces a member's backend in LMDB, in a folder of its own.
 ///
 /// `open` checks the whole file first: its structure, the checksum of every value, and the sum of
-/// all entries (docs/formats/lmdb.md). What the check accepts is exactly what was committed.
+/// all entries (docs/internals/formats/lmdb.md). What the check accepts is exactly what was committed.
 /// Files have mode 0600, folders 0700. A second opening of the folder is refused, in this process
 /// as in any other, as long as a backend or a view of the first one lives.
 package final class LMDBBackendProvider: BackendProvider {

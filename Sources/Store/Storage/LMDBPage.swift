@@ -1,4 +1,4 @@
-/// A page of an LMDB data file as it lies on the disk (docs/formats/lmdb.md).
+/// A page of an LMDB data file as it lies on the disk (docs/internals/formats/lmdb.md).
 ///
 /// Nothing here trusts what the page says: `isSound` must hold before the nodes are looked at,
 /// and `node` checks each node against the page's bounds.

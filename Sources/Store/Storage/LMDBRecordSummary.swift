@@ -5,7 +5,7 @@ internal import Primitives
 /// transaction. The check at opening computes it anew: an entry that is lost, stale or invented
 /// shows, though every single entry has a valid checksum.
 ///
-/// Layout of its record: docs/formats/lmdb.md.
+/// Layout of its record: docs/internals/formats/lmdb.md.
 struct LMDBRecordSummary: Equatable {
     /// The number of LMDB's transaction that wrote the record.
     var transaction: UInt64 = 0

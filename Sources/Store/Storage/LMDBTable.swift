@@ -1,7 +1,7 @@
 internal import Primitives
 
 /// A table's description: in a meta page for LMDB's own two, in a leaf for the others
-/// (docs/formats/lmdb.md).
+/// (docs/internals/formats/lmdb.md).
 struct LMDBTable: Equatable {
     var pageBytes: UInt32
     var flags: UInt16

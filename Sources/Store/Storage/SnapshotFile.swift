@@ -5,7 +5,7 @@ package import Primitives
 ///
 /// A file begins with the writer's own header, goes on with chunks of entries in the order of
 /// tables and keys, and ends with a trailer; each of these carries a SHA-256 of its own, and the
-/// trailer a hash over all of them (docs/formats/snapshot.md). A reader hands out nothing that it
+/// trailer a hash over all of them (docs/internals/formats/snapshot.md). A reader hands out nothing that it
 /// has not verified, and names file and offset in what it throws.
 package enum SnapshotFile {
     /// The version that is written, and the only one that is read.

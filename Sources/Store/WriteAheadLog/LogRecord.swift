@@ -1,7 +1,7 @@
 internal import Primitives
 internal import Raft
 
-/// One record of a batch. Layout in docs/formats/wal.md.
+/// One record of a batch. Layout in docs/internals/formats/wal.md.
 enum LogRecord: Equatable {
     case hardState(HardState)
     /// Entries up to this one are released.

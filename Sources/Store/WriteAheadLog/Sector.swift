@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// The unit in which a disk writes: all of it or nothing. Layout in docs/formats/wal.md.
+/// The unit in which a disk writes: all of it or nothing. Layout in docs/internals/formats/wal.md.
 enum Sector {
     static let sizeBytes = 512
     /// Where a sector's share of its batch starts.

@@ -3,7 +3,7 @@ package import Primitives
 package import Raft
 
 /// The write-ahead log of a member: hard states and entries in segment files, durable once `sync`
-/// has returned. Format, recovery and what it can tell apart: docs/formats/wal.md.
+/// has returned. Format, recovery and what it can tell apart: docs/internals/formats/wal.md.
 ///
 /// - `append` writes one batch with one call; `sync` makes all batches since the last one durable
 ///   with one fdatasync. A crash leaves some first part of the unsynced batches, never a batch in

@@ -1,7 +1,8 @@
 package import Primitives
 
 // A replicated log as a sequence of single-decree instances (Lamport, "Paxos Made Simple"). Like
-// RaftNode it is a value with no clock, disk or network. docs/CONSENSUS.md compares the two.
+// RaftNode it is a value with no clock, disk or network. docs/internals/CONSENSUS.md compares the
+// two.
 //
 // Safety rests on three rules:
 // 1. An acceptor's response leaves only when the state behind it is durable.

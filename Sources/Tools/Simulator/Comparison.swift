@@ -33,8 +33,8 @@ extension Simulation {
     }
 }
 
-/// The measurements of docs/CONSENSUS.md for one algorithm and cluster size. Every run is checked
-/// like any other.
+/// The measurements of docs/internals/CONSENSUS.md for one algorithm and cluster size. Every run is
+/// checked like any other.
 package struct Comparison {
     package struct Figures {
         package var messagesPerWrite: Double

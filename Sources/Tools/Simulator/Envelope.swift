@@ -14,7 +14,8 @@ enum Envelope {
         }
     }
 
-    /// Paxos has no wire format, so its size follows the rules of Raft's (docs/formats/peer.md).
+    /// Paxos has no wire format, so its size follows the rules of Raft's
+    /// (docs/internals/formats/peer.md).
     var sizeBytes: Int {
         switch self {
         case .raft(let message):

@@ -2,7 +2,7 @@ package import Verification
 
 /// A property that did not hold in a run.
 package struct RunFailure: Error, Sendable, Equatable, CustomStringConvertible {
-    /// The checker that noticed, by its name in docs/TESTING.md: `R1` … `R8`, `S1` … `S4`,
+    /// The checker that noticed, by its name in docs/internals/TESTING.md: `R1` … `R8`, `S1` … `S4`,
     /// `W1` … `W9`, `L1` … `L3`, `C1`, `Liveness`, `Member`.
     package var checker: String
     /// What was expected and what was seen.

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// Runs clusters of the store in the deterministic simulator (docs/TESTING.md).
+/// Runs clusters of the store in the deterministic simulator (docs/internals/TESTING.md).
 @main
 struct Simulate: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -6,10 +6,10 @@ import Testing
 
 /// People with certificates, and what roles let them do.
 @Suite(.ownThreads, .tags(.externalEtcd)) struct RightsTests {
-    /// The commands of docs/USERS.md that give a person rights.
+    /// The commands of docs/guides/USERS.md that give a person rights.
     private static func commands(in folder: String) throws -> String {
         let text = try String(
-            contentsOfFile: Programs.root + "/docs/USERS.md", encoding: .utf8)
+            contentsOfFile: Programs.root + "/docs/guides/USERS.md", encoding: .utf8)
         let block = try #require(text.firstMatch(of: #/\n```sh person\n((?s).*?\n)```\n/#)?.1)
         return String(block).replacing("/srv/keelson", with: folder)
     }

@@ -5,7 +5,8 @@ import Testing
 
 private let directory = ProcessInfo.processInfo.environment["CEL_CONFORMANCE"] ?? ""
 
-/// Runs the `simple` test files of the CEL specification. docs/CUSTOM-RESOURCES.md has the count.
+/// Runs the `simple` test files of the CEL specification. docs/reference/CUSTOM-RESOURCES.md has
+/// the count.
 @Suite struct ConformanceTests {
     /// Tests in which Kubernetes' CEL differs from the specification.
     private static let differences: Set<String> = [

@@ -32,7 +32,7 @@ import Testing
             ])
     }
 
-    /// Compacted keys may still lie in blocks that are kept (docs/formats/backend.md).
+    /// Compacted keys may still lie in blocks that are kept (docs/internals/formats/backend.md).
     @Test func `what was deleted and compacted is not there`() throws {
         var source = try TestSource()
         for round in 0..<5 {

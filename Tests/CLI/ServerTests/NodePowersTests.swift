@@ -41,7 +41,7 @@ import Testing
     }
 
     @Test func `the manual has the same rows, and the tenant's scenario tries each`() throws {
-        let rows = try text("docs/NODE-POWERS.md").split(separator: "\n").filter {
+        let rows = try text("docs/reference/NODE-POWERS.md").split(separator: "\n").filter {
             $0.hasPrefix("| `")
         }
         #expect(rows == NodePower.all.map { "| `\($0.name)` | \($0.power) | \($0.safeguard) |" })

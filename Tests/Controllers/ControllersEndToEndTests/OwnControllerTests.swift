@@ -3,7 +3,7 @@ import Testing
 
 @testable import EndToEndSupport
 
-/// The example of docs/PLANNERS.md, as its users run it.
+/// The example of docs/reference/PLANNERS.md, as its users run it.
 @Suite(.ownThreads, .tags(.externalEtcd)) struct OwnControllerTests {
     @Test func `a controller of one's own works through kubectl proxy`() throws {
         let plane = try ControlPlane(roles: "store,api")

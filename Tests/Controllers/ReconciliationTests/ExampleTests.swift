@@ -7,7 +7,7 @@ import Testing
 @testable import Reconciliation
 @testable import copier
 
-/// The example of docs/PLANNERS.md.
+/// The example of docs/reference/PLANNERS.md.
 @Suite struct ExampleTests {
     @Test(arguments: ["ConfigMapCopier", "CopierService", "Copier"])
     func `the document shows what is compiled and tested here`(name: String) throws {
@@ -16,7 +16,7 @@ import Testing
             contentsOf: tests.appending(path: "../../../Sources/Tools/copier/\(name).swift"),
             encoding: .utf8)
         let document = try String(
-            contentsOf: tests.appending(path: "../../../docs/PLANNERS.md"), encoding: .utf8)
+            contentsOf: tests.appending(path: "../../../docs/reference/PLANNERS.md"), encoding: .utf8)
         #expect(document.contains("```swift\n\(source)```\n"))
     }
 

@@ -51,7 +51,7 @@ import Testing
 
     @Test func `the manual lists the same rows`() throws {
         let page = try String(
-            contentsOfFile: BuiltPrograms.root + "/docs/compatibility/pod-fields.md",
+            contentsOfFile: BuiltPrograms.root + "/docs/reference/compatibility/pod-fields.md",
             encoding: .utf8)
         var listed: Set<[String]> = []
         for line in page.split(separator: "\n") where line.hasPrefix("| ") && line.contains("`") {

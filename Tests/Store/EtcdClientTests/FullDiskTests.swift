@@ -13,7 +13,7 @@ import Wire
 @testable import EtcdServer
 @testable import ReplicatedStore
 
-/// What a member says while its disk is full (docs/decisions/0006-full-disk.md).
+/// What a member says while its disk is full (docs/internals/decisions/0006-full-disk.md).
 @Suite struct `A full disk` {
     // `etcdctl compaction --physical` said nothing until somebody made room.
     @Test(.timeLimit(.minutes(15)))

@@ -2,7 +2,7 @@ import Primitives
 import TestThreads
 import Testing
 
-/// What comes to the port for other members (docs/formats/peer.md).
+/// What comes to the port for other members (docs/internals/formats/peer.md).
 @Suite(.ownThreads) struct `Connections of members` {
     // After a partition or a power cut the old one stayed for ever; a thousand of them kept all
     // members out.

@@ -3,7 +3,7 @@ import Primitives
 import StoreModel
 import Testing
 
-/// docs/formats/proposal.md: what goes through the log.
+/// docs/internals/formats/proposal.md: what goes through the log.
 @Suite struct ProposalCodingTests {
     private static let transaction = TransactionRequest(
         compares: [

@@ -4,7 +4,7 @@ import Testing
 
 @testable import MVCC
 
-/// docs/formats/backend.md: records and the blocks that hold them.
+/// docs/internals/formats/backend.md: records and the blocks that hold them.
 @Suite struct RecordCodingTests {
     private static let versions = [
         version("k", "", create: 1, mod: 1, version: 1),

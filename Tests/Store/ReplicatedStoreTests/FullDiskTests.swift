@@ -6,7 +6,7 @@ import SimulatedEnvironment
 import StoreModel
 import Testing
 
-/// docs/decisions/0006-full-disk.md: what a member does without room on its disk.
+/// docs/internals/decisions/0006-full-disk.md: what a member does without room on its disk.
 @Suite struct FullDiskTests {
     private func makeFull(_ cluster: TestCluster, _ id: PeerID) {
         var rates = BackendFaultRates()

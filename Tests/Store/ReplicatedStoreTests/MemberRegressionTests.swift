@@ -5,7 +5,7 @@ import ReplicatedStore
 import StoreModel
 import Testing
 
-/// What the simulator found in members, as small as it can be told; docs/BUGS.md has the seeds.
+/// What the simulator found in members, as small as it can be told; docs/internals/BUGS.md has the seeds.
 @Suite struct MemberRegressionTests {
     private let everything = KeyRange(key: [0], end: [0])
 

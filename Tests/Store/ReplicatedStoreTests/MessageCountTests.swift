@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-/// docs/decisions/0007-commit-index.md: what a write costs on the network.
+/// docs/internals/decisions/0007-commit-index.md: what a write costs on the network.
 @Suite struct MessageCountTests {
     /// To each follower an append and the new commit index, and an answer to each.
     @Test(arguments: [1, 10, 100])

@@ -150,7 +150,7 @@ import Testing
         #expect(counts[.refused, default: 0] > 1_000 && counts[.same, default: 0] > 100)
     }
 
-    /// The one loss that goes unnoticed, as docs/formats/wal.md says: a whole sector of the very
+    /// The one loss that goes unnoticed, as docs/internals/formats/wal.md says: a whole sector of the very
     /// last synced batch is gone, and nothing at all was written behind it.
     @Test func `only a lost sector of the last batch is taken for one that was never synced`()
         throws

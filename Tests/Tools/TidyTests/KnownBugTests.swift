@@ -10,21 +10,21 @@ import Testing
         let idle = knownBugs.filter { tests[$0] != nil && bugsWithoutTests[$0] != nil }
         #expect(idle.isEmpty, "tests cite \(idle), which BugsWithoutTests.swift excuses")
         let unknown = tests.keys.filter { !knownBugs.contains($0) }.sorted()
-        #expect(unknown.isEmpty, "tests cite \(unknown), which docs/BUGS.md does not have")
+        #expect(unknown.isEmpty, "tests cite \(unknown), which docs/internals/BUGS.md does not have")
     }
 
     /// The last column is recorded output: `make golden` rewrites it.
     @Test func `the recorded table of known bugs names the tests that cite them`() throws {
         let tree = try Tree.load()
-        let recorded = try #require(tree.texts["docs/BUGS.md"])
+        let recorded = try #require(tree.texts["docs/internals/BUGS.md"])
         let expected = Self.filled(recorded, Citations(tree).tests)
         if ProcessInfo.processInfo.environment["KEELSON_REWRITE_GOLDEN"] == "1" {
             try expected.write(
-                to: Tree.root.appending(path: "docs/BUGS.md"), atomically: true, encoding: .utf8)
+                to: Tree.root.appending(path: "docs/internals/BUGS.md"), atomically: true, encoding: .utf8)
             return
         }
         for (line, (old, new)) in zip(1..., zip(Self.lines(recorded), Self.lines(expected))) {
-            #expect(old == new, "docs/BUGS.md:\(line): out of date; run `make golden`")
+            #expect(old == new, "docs/internals/BUGS.md:\(line): out of date; run `make golden`")
         }
         let rows = recorded.matches(of: #/(?m)^\| B(\d+) /#).compactMap { Int($0.1) }
         #expect(rows == Array(knownBugs), "the table has one row for each bug, in order")

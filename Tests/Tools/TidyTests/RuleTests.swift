@@ -1,6 +1,6 @@
 import Testing
 
-/// The rules of docs/STYLE.md that are marked [T].
+/// The rules of docs/internals/STYLE.md that are marked [T].
 @Suite struct RuleTests {
     /// The package as it is on the disk.
     private static let package = Result { try Tree.load() }

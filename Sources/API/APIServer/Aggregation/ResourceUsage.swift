@@ -22,7 +22,7 @@ enum ResourceMetrics {
 }
 
 /// Each node reports its usage to `nodes/usage`. The last report is kept in the store, so that any
-/// server can answer for any node without a route to it (docs/formats/registry.md).
+/// server can answer for any node without a route to it (docs/internals/formats/registry.md).
 struct ResourceUsage: Sendable {
     let store: ObjectStore
     let registry: ResourceRegistry

@@ -6,7 +6,8 @@ internal import Primitives
 internal import ResourceModel
 internal import Synchronization
 
-/// The routes under `/keelson/v1` (docs/formats/registry.md): tokens, joining, removal and status.
+/// The routes under `/keelson/v1` (docs/internals/formats/registry.md): tokens, joining, removal
+/// and status.
 struct ClusterService: Sendable {
     let facts: ServerFacts
     let store: ObjectStore

@@ -54,7 +54,7 @@ final class ClusterState: Sendable {
     }
 }
 
-/// The JSON records under `/keelson/KIND/` (docs/formats/registry.md).
+/// The JSON records under `/keelson/KIND/` (docs/internals/formats/registry.md).
 struct ClusterRecords: Sendable {
     enum Kind: String {
         case tokens, agents, servers, nodes, revoked, waiting, awaited

@@ -10,7 +10,7 @@ struct TokenIssuer: Sendable {
     let decoder: RequestDecoder
     let surroundings: Surroundings
 
-    /// Where the servers of a store have the key that signs tokens (docs/formats/registry.md).
+    /// Where the servers of a store have the key that signs tokens (docs/internals/formats/registry.md).
     private static let tokenKey = Bytes("/keelson/token-key".utf8)
     /// How long a token is valid if its client does not say, and what it may say.
     private static let tokenSeconds: Int64 = 3_600

@@ -4,7 +4,7 @@ internal import ResourceModel
 internal import StoreModel
 internal import Synchronization
 
-/// The routes under `/keelson/v1/history` (docs/HISTORY.md).
+/// The routes under `/keelson/v1/history` (docs/reference/HISTORY.md).
 final class HistoryService: Sendable {
     private static let root: [String] = ["keelson", "v1", "history"]
     /// Each may hold `KeySelection.bytesMax`.

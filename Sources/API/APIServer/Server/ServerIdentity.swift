@@ -2,7 +2,7 @@ internal import Certificates
 internal import Primitives
 
 /// The certificate files of an API server, and the administrator's kubeconfig
-/// (docs/formats/registry.md names them).
+/// (docs/internals/formats/registry.md names them).
 struct ServerIdentity: Sendable {
     /// The data directory.
     let root: String

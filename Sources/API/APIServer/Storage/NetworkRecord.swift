@@ -4,8 +4,8 @@ internal import ServiceModel
 internal import StoreModel
 internal import Synchronization
 
-/// The cluster network as the store keeps it (docs/formats/registry.md). A cluster without the
-/// record is in loopback mode.
+/// The cluster network as the store keeps it (docs/internals/formats/registry.md). A cluster
+/// without the record is in loopback mode.
 struct NetworkRecord: Equatable {
     static let key: Bytes = Bytes("/keelson/network".utf8)
 

@@ -1,7 +1,7 @@
 internal import Primitives
 internal import StoreModel
 
-/// Where objects of one resource are in the store (docs/formats/registry.md):
+/// Where objects of one resource are in the store (docs/internals/formats/registry.md):
 /// `/registry/GROUP/RESOURCE/NAMESPACE/NAME`, without the namespace for resources of the cluster,
 /// and with `core` for the core group.
 struct RegistryKeys: Sendable, Hashable {

@@ -5,7 +5,7 @@ internal import ResourceModel
 /// An object as the store has it: JSON that begins with apiVersion, kind and metadata, without its
 /// resourceVersion, which is the revision. It is shown to clients by copying, not by parsing.
 struct VersionedObject: Sendable, Equatable {
-    /// The JSON (docs/formats/registry.md).
+    /// The JSON (docs/internals/formats/registry.md).
     var bytes: Bytes
     /// The revision that made it.
     var revision: Revision

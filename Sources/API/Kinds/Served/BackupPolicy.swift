@@ -2,7 +2,7 @@ internal import Primitives
 package import ResourceModel
 
 extension KindDefinition {
-    /// Where and when the cluster is backed up (docs/formats/backup-policy.md).
+    /// Where and when the cluster is backed up (docs/internals/formats/backup-policy.md).
     package static let backupPolicy: KindDefinition = KindDefinition(
         group: "backup.keelson.dev", version: "v1alpha1", kind: "BackupPolicy",
         resource: "backuppolicies", isNamespaced: false, hasStatus: true, schema: .backupPolicy,

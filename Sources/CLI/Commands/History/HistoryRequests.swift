@@ -3,7 +3,7 @@ internal import HostSystem
 internal import ObjectHistory
 internal import ResourceModel
 
-/// Requests to the history API (docs/HISTORY.md).
+/// Requests to the history API (docs/reference/HISTORY.md).
 enum HistoryRequests {
     static let root: String = "/keelson/v1/history"
 

@@ -1,7 +1,7 @@
 internal import ClusterAccess
 internal import ResourceModel
 
-/// How objects of files are applied, or tried (docs/decisions/0013-client-side-apply.md).
+/// How objects of files are applied, or tried (docs/internals/decisions/0013-client-side-apply.md).
 struct Application {
     /// Who applies on the server's side: kubectl, so that one may go on where the other left off.
     static let manager = "kubectl"

@@ -206,8 +206,8 @@ package actor ImageLibrary: ImageStore {
     }
 }
 
-/// The durable note that images are being written (docs/formats/containers.md). Its writer holds a
-/// lock on it, which tells it from one that was abandoned.
+/// The durable note that images are being written (docs/internals/formats/containers.md). Its
+/// writer holds a lock on it, which tells it from one that was abandoned.
 private struct PendingWrite: Sendable {
     /// Snapshots with higher numbers may not be on the disk.
     let snapshot: Int

@@ -2,7 +2,7 @@ internal import PodModel
 internal import Primitives
 internal import ResourceModel
 
-// The files of a container's state folder: docs/formats/containers.md.
+// The files of a container's state folder: docs/internals/formats/containers.md.
 
 extension ContainerSpec {
     var json: JSON {

@@ -4,7 +4,7 @@ internal import Primitives
 internal import ResourceModel
 
 /// A container's state folder: what agent and shim know of it, and how one finds out what the
-/// other did. Layout: docs/formats/containers.md.
+/// other did. Layout: docs/internals/formats/containers.md.
 struct ContainerFolder: Sendable {
     let path: String
 

@@ -3,7 +3,7 @@ internal import Glibc
 internal import Primitives
 
 /// The folder of one member: `DATA_DIR/member` with the identity file, and beside it what the
-/// engine keeps (docs/formats/member-folder.md).
+/// engine keeps (docs/internals/formats/member-folder.md).
 struct DataDirectory {
     /// The folder in which a restore builds `member`.
     static let restoringName = ".restoring"

@@ -40,7 +40,7 @@ package struct MemberRecord: Sendable, Equatable {
         left.encoded == right.encoded
     }
 
-    /// The file's text (docs/formats/member-folder.md): a line each, the last one a checksum.
+    /// The file's text (docs/internals/formats/member-folder.md): a line each, the last one a checksum.
     package var encoded: String {
         var lines = [
             Self.magic, "layout \(Self.layoutVersion)", "cluster \(Self.hex(clusterID))",

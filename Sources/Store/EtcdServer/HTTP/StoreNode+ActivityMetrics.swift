@@ -7,8 +7,8 @@ internal import ReplicatedStore
 internal import StoreModel
 internal import Synchronization
 
-/// etcd's series of leases, compactions, maintenance and health. docs/compatibility/etcd.md lists
-/// those that have no meaning here.
+/// etcd's series of leases, compactions, maintenance and health.
+/// docs/reference/compatibility/etcd.md lists those that have no meaning here.
 extension StoreNode {
     /// To be called at every tick.
     func measureTick(_ now: MonotonicInstant) {

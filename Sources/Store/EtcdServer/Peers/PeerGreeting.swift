@@ -2,7 +2,7 @@ internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
 
-/// How one member introduces itself to another (docs/formats/peer.md).
+/// How one member introduces itself to another (docs/internals/formats/peer.md).
 struct PeerGreeting: Equatable {
     /// How every greeting and every answer begins.
     static let magic = Bytes("KEELPEER".utf8)

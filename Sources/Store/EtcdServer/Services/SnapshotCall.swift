@@ -11,7 +11,7 @@ internal import Transport
 internal import Wire
 
 /// One snapshot on its way to a client: a backup that includes everything applied when the client
-/// asked (docs/formats/snapshot.md). The sum at its end comes as a part of its own, as in etcd.
+/// asked (docs/internals/formats/snapshot.md). The sum at its end comes as a part of its own, as in etcd.
 ///
 /// The image is never a file here: a thread reads it from a view of the backend, one chunk at a
 /// time, and waits until the client has taken the last one.

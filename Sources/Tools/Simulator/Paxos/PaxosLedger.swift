@@ -1,7 +1,7 @@
 internal import Paxos
 internal import Primitives
 
-/// Checks P1 to P4 (docs/SIMULATOR.md) from the messages that members emit.
+/// Checks P1 to P4 (docs/internals/SIMULATOR.md) from the messages that members emit.
 struct PaxosLedger {
     private struct Decree {
         var values: [ProposalNumber: PaxosValue] = [:]

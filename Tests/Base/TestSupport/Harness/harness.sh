@@ -1,5 +1,5 @@
 # Sourced by each scenario: `bash SCENARIO.sh PATH/TO/keelson [ARGUMENT...]`, as root. The scenario gets
-# network, mount and PID namespaces of its own, with no route out. docs/TESTING.md has an example.
+# network, mount and PID namespaces of its own, with no route out. docs/internals/TESTING.md has an example.
 KEELSON=$(readlink -f "${1:?usage: $0 PATH/TO/keelson}")
 if [ "$$" != 1 ]; then
     limited=(timeout --signal=KILL "${TIME_LIMIT:-1500}" unshare --mount --pid --fork --kill-child --mount-proc)

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Every verb of the program is recorded on a pipe and on a terminal, and is told of in
-/// docs/compatibility/kubectl.md, beside every verb of kubectl.
+/// docs/reference/compatibility/kubectl.md, beside every verb of kubectl.
 @Suite(.ownThreads) struct VerbTests {
     /// Verbs of which nothing is recorded, and why. Nothing else may be missing.
     private static let unrecorded = [
@@ -46,7 +46,7 @@ import Testing
     ]
     /// Where verbs are recorded.
     private static let recordings = "Tests/CLI/EndToEndTests/Kubectl/Keelson/*.txt"
-    private static let page = "docs/compatibility/kubectl.md"
+    private static let page = "docs/reference/compatibility/kubectl.md"
 
     @Test(arguments: ["keelson", "terminal"])
     func `every verb is recorded on a pipe and on a terminal`(_ caller: String) throws {

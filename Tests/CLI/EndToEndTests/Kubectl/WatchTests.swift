@@ -92,7 +92,7 @@ import Testing
         #expect(metadata["metadata"]["name"] == "a")
     }
 
-    /// W3 and W7 of docs/TESTING.md, as a client of the API sees them: killed servers included.
+    /// W3 and W7 of docs/internals/TESTING.md, as a client of the API sees them: killed servers included.
     @Test func `a watch that is resumed misses and repeats nothing`() throws {
         let plane = try ControlPlane()
         let list = try JSON(parsing: plane.request("GET", Self.maps).output)

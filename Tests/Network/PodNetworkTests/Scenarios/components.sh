@@ -49,7 +49,7 @@ start s1 server --api-listen 10.9.0.1:6443 --runtime containerd
 eventually k create configmap harmful
 stop s1
 launch s1 server --api-listen 10.9.0.1:6443 --runtime containerd --roles store
-awk '/^```sh store-alone/ { on = 1; next } /^```/ { on = 0 } on' "$ROOT/docs/RECOVERY.md" |
+awk '/^```sh store-alone/ { on = 1; next } /^```/ { on = 0 } on' "$ROOT/docs/guides/RECOVERY.md" |
     sed "s|/var/lib/keelson/server|$T/s1|; s|shop/|default/|g" > "$T/remove.sh"
 eventually grep 'serving the store alone' "$T/s1.log"
 must env -C "$T" bash -e remove.sh

@@ -1,4 +1,4 @@
-# A tenant tries each row of docs/NODE-POWERS.md, on two nodes: `try_ROW` for each. Further arguments
+# A tenant tries each row of docs/reference/NODE-POWERS.md, on two nodes: `try_ROW` for each. Further arguments
 # name the rows to try. Every server and file that it asks for is the scenario's own.
 . "$(dirname "$0")/common.sh"
 cluster s1 a1
@@ -269,7 +269,7 @@ try_volume_backups() {
 }
 
 rows=${*:2}
-[ -n "$rows" ] || rows=$(sed -n 's/^| `\([a-z-]*\)` |.*/\1/p' "$ROOT/docs/NODE-POWERS.md")
+[ -n "$rows" ] || rows=$(sed -n 's/^| `\([a-z-]*\)` |.*/\1/p' "$ROOT/docs/reference/NODE-POWERS.md")
 must test -n "$rows"
 for row in $rows; do
     step "$row"

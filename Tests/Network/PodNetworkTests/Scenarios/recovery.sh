@@ -1,4 +1,4 @@
-# recovery.sh KEELSON [seaweedfs]: the commands of docs/RECOVERY.md, in order, on three servers and an agent.
+# recovery.sh KEELSON [seaweedfs]: the commands of docs/guides/RECOVERY.md, in order, on three servers and an agent.
 # Replaced are addresses, directories, the bucket, and the page's placeholders for a token and a time.
 # `systemctl` starts what the package's unit says; systemd.sh restores under the real one.
 . "$(dirname "$0")/machines.sh"
@@ -9,7 +9,7 @@ export ETCD_ELECTION_TIMEOUT=3000 KUBECONFIG=$T/admin
 KEY=$T/machine-1.etc/keelson/backup.key MOMENT=''
 
 awk -v to="$T/block" '/^```sh machine/ { file = to (++n); print substr($0, 7) > (file ".on"); next }
-    /^```/ { file = "" } file { print > file }' "$ROOT/docs/RECOVERY.md"
+    /^```/ { file = "" } file { print > file }' "$ROOT/docs/guides/RECOVERY.md"
 keelson() { KUBECONFIG=$T/$HOST/kubeconfig on "$HOST" "$KEELSON" "$@" | tee "$T/printed"; local code=${PIPESTATUS[0]}
     [ "$1" != token ] || cp "$T/printed" "$T/tokens"; return "$code"; }
 systemctl() {

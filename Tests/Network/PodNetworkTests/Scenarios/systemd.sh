@@ -1,4 +1,4 @@
-# docs/INSTALLING.md with the real package under systemd: install, run, restore, remove.
+# docs/guides/INSTALLING.md with the real package under systemd: install, run, restore, remove.
 . "$(dirname "$0")/common.sh"
 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/package"
 . "$HERE/systemd-machine.sh"

@@ -1,4 +1,4 @@
-"""Follows docs/INSTALLING.md on virtual machines; docs/TESTING.md lists the steps."""
+"""Follows docs/guides/INSTALLING.md on virtual machines; docs/internals/TESTING.md lists the steps."""
 
 import argparse
 import os
@@ -144,7 +144,7 @@ def main() -> int:
                 lab.close()
     untested: set[str] = set(manual.BLOCKS) - manual.followed
     if untested and all(results) and set(options.steps) == set(STEPS):
-        print(f"error: no step follows these blocks of docs/INSTALLING.md: {sorted(untested)}")
+        print(f"error: no step follows these blocks of docs/guides/INSTALLING.md: {sorted(untested)}")
         results.append(False)
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if all(results) else 1

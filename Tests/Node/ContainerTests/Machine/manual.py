@@ -1,4 +1,4 @@
-"""The commands of docs/INSTALLING.md, whose blocks are named as in "```sh install"."""
+"""The commands of docs/guides/INSTALLING.md, whose blocks are named as in "```sh install"."""
 
 import re
 from pathlib import Path
@@ -10,7 +10,7 @@ ROOT: Path = Path(__file__).resolve().parents[4]
 BLOCKS: dict[str, str] = dict(
     re.findall(
         r"^```sh (\S+)\n(.*?)^```",
-        (ROOT / "docs/INSTALLING.md").read_text(),
+        (ROOT / "docs/guides/INSTALLING.md").read_text(),
         re.MULTILINE | re.DOTALL,
     )
 )

@@ -1,4 +1,4 @@
-"""Steps that follow docs/INSTALLING.md."""
+"""Steps that follow docs/guides/INSTALLING.md."""
 
 import re
 

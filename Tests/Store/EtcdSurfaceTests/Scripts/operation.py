@@ -223,7 +223,7 @@ class Maintenance(Case):
         self.assertGreater(metric(store, "etcd_server_apply_duration_seconds_count"), 5)
         self.assertGreater(metric(store, "etcd_server_range_duration_seconds_count"), 0)
         served = set(re.findall(r"^# TYPE (\S+)", store.get("/metrics")[1], re.M))
-        with open(DOCS + "compatibility/etcd.md") as page:
+        with open(DOCS + "reference/compatibility/etcd.md") as page:
             table = page.read().split("## Metrics")[1].split("\n## ")[0]
         listed = [name.replace("*", ".*") for name in re.findall(r"`(.*?)`", " ".join(re.findall(r"^\|(.*?)\|", table, re.M)))]
         for name in BASIC:

@@ -1,4 +1,4 @@
-/// The known bugs of docs/BUGS.md.
+/// The known bugs of docs/internals/BUGS.md.
 let knownBugs = 1...52
 
 /// Those that no test cites, each with the reason. Every other one needs a test whose comment

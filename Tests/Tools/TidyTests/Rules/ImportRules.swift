@@ -25,7 +25,7 @@ let importRules: [Rule] = [
         module.dependencies.contains(name) || toolchainModules.contains(name)
             || (module.isTest && ["TestSupport", "TestThreads", "Testing"].contains(name))
     },
-    // docs/decisions/0014-foundation-essentials.md
+    // docs/internals/decisions/0014-foundation-essentials.md
     importRule(
         "only tools and tests import all of Foundation",
         good: [("Storage", "import FoundationEssentials")], bad: [("Storage", "import Foundation")]
@@ -44,7 +44,7 @@ let importRules: [Rule] = [
             }
         }
     },
-    // docs/decisions/0018-models-above-the-core.md
+    // docs/internals/decisions/0018-models-above-the-core.md
     Rule(
         "no subject below Models names a model",
         good: ["let a: PodModel.Pod // Model", "let a = \"keelson.dev\""],

@@ -12,7 +12,7 @@ struct Violation: CustomStringConvertible, Comparable {
     }
 }
 
-/// One rule of docs/STYLE.md, with examples that show that it can be kept and can be broken.
+/// One rule of docs/internals/STYLE.md, with examples that show that it can be kept and can be broken.
 struct Rule: Sendable, CustomStringConvertible {
     /// What must hold.
     let name: String

@@ -1,4 +1,4 @@
-/// Which tests cite which known bugs (docs/BUGS.md) in a comment or message with the words
+/// Which tests cite which known bugs (docs/internals/BUGS.md) in a comment or message with the words
 /// `RELIABILITY B<number>`, several numbers after a comma, a slash or as a range.
 struct Citations {
     /// The names of the tests for each bug, sorted.

@@ -1,5 +1,5 @@
 """Sends the same creates and updates to Keelson and to kube-apiserver, and reports where the
-verdict, the warnings or the stored object differ. docs/compatibility/objects.md explains the
+verdict, the warnings or the stored object differ. docs/reference/compatibility/objects.md explains the
 differences that are known and left out here.
 """
 
@@ -36,7 +36,7 @@ GATED_FIELDS = re.compile(r"""(^|.*\.)(
 # Kubernetes' notes on deprecations and on legal but unusual values, and Keelson's own.
 IGNORED_WARNINGS = re.compile(
     r"deprecated|Keelson|is ignored|will be ignored|matching no pod|not enforced in loopback|matches no request")
-# The known differences of docs/compatibility/objects.md, by the title of a seeded change.
+# The known differences of docs/reference/compatibility/objects.md, by the title of a seeded change.
 KNOWN_DIFFERENCES = re.compile(r"""
     .*\.(azureDisk|cinder|flexVolume|scaleIO|storageos|cephfs|rbd|glusterfs|fc|iscsi|quobyte)\b
   | .*\.dataSource | .*spec\.resources\.claims\ zero | Pod\ \w+\ spec\.resources
