@@ -5,8 +5,9 @@ import Testing
 
 @testable import EndToEndSupport
 
-/// docs/guides/RECOVERY.md, command by command: three loopback addresses stand for the machines, three
-/// folders for `/srv/keelson`, and `scp` copies between them. Nothing else is replaced.
+/// docs/guides/STATIC-CLUSTER.md, command by command: three loopback addresses stand for the
+/// machines, three folders for `/srv/keelson`, and `scp` copies between them. Nothing else is
+/// replaced.
 @Suite(.ownThreads) struct DrillTests {
     @Test func `the commands of RECOVERY lead through set-up, repair and disaster`() throws {
         let drill = try Drill()
@@ -97,7 +98,7 @@ private final class Drill {
 
     /// The fenced blocks of the page that say where they are to be run.
     static func steps() throws -> [Step] {
-        let path = Programs.root + "/docs/guides/RECOVERY.md"
+        let path = Programs.root + "/docs/guides/STATIC-CLUSTER.md"
         let text = try String(contentsOfFile: path, encoding: .utf8)
         return text.matches(of: #/\n```sh (each|[123])\n((?s).*?\n)```\n/#).map { match in
             Step(machine: Int(match.1), commands: String(match.2))
