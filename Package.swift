@@ -185,6 +185,8 @@ let store: [Module] = [
 
 let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
+    module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize", hot: true),
+    module(.api, "ObjectsTests", .tests, "Kinds Objects ResourceModel", exclude: ["Recorded"]),
     module(.api, "ServiceModel", .vocabulary),
     module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
     module(
@@ -201,7 +203,7 @@ let api: [Module] = [
         .api, "CustomResourcesTests", .tests, "CustomResources ResourceModel",
         exclude: ["Recorded"]),
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
-    module(.api, "AdmissionControl", .pure, "CEL ResourceModel", release: "-Osize"),
+    module(.api, "AdmissionControl", .pure, "CEL Objects ResourceModel", release: "-Osize"),
     module(.api, "Authorization", .pure, "Primitives ResourceModel"),
     module(.api, "FlowControl", .pure, "Authorization Primitives ResourceModel"),
     module(.api, "FlowControlTests", .tests, "Authorization FlowControl Primitives ResourceModel"),
@@ -212,7 +214,7 @@ let api: [Module] = [
     module(
         .api, "OpenIDConnectTests", .tests, "Authorization Manifests OpenIDConnect ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
-    module(.api, "Kinds", .pure, "Primitives ResourceModel", release: "-Osize"),
+    module(.api, "Kinds", .pure, "Objects Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
@@ -228,7 +230,7 @@ let api: [Module] = [
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
         Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
-        NIOPosix ObjectCoding ObjectHistory OpenIDConnect Patching Primitives ResourceModel
+        NIOPosix ObjectCoding ObjectHistory Objects OpenIDConnect Patching Primitives ResourceModel
         ServiceModel StoreModel TimeZones Transport VolumeProtocol Wire ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
@@ -275,7 +277,7 @@ let cluster: [Module] = [
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment Kinds Primitives ResourceModel TimeZones",
+        "Environment Kinds Objects Primitives ResourceModel TimeZones",
         release: "-Osize",
         hot: true),
     module(
@@ -302,7 +304,7 @@ let controllers: [Module] = [
         .controllers, "KeelsonOperator", .library,
         """
         APIClient ArgumentParser ClusterConnection Console ControllerHost Environment Logging
-        Manifests NIOCore NIOHTTP1 NIOPosix Operators Planning Reconciliation ResourceModel
+        Manifests NIOCore NIOHTTP1 NIOPosix Objects Operators Planning Reconciliation ResourceModel
         """,
         release: "-Osize"),
     module(
@@ -334,12 +336,12 @@ let controllers: [Module] = [
 ]
 
 let node: [Module] = [
-    module(.node, "PodModel", .pure, "Primitives ResourceModel", release: "-Osize"),
+    module(.node, "PodModel", .pure, "Objects Primitives ResourceModel", release: "-Osize"),
     module(
         .node, "Runtimes", .library,
         """
-        CProcess HTTPClient HostSystem NIOCore NIOPosix PodModel Primitives ResourceModel Transport
-        Wire
+        CProcess HTTPClient HostSystem NIOCore NIOPosix Objects PodModel Primitives ResourceModel
+        Transport Wire
         """,
         release: "-Osize"),
     module(
@@ -374,11 +376,11 @@ let node: [Module] = [
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
-        Mounting NetworkAgent NodeMetrics Planning PodModel Primitives PrometheusText Quarantine
-        Reconciliation ResourceModel Runtimes ServiceModel VolumeData
+        Mounting NetworkAgent NodeMetrics Objects Planning PodModel Primitives PrometheusText
+        Quarantine Reconciliation ResourceModel Runtimes ServiceModel VolumeData
         """,
         release: "-Osize"),
-    module(.node, "PodModelTests", .tests, "PodModel Primitives ResourceModel"),
+    module(.node, "PodModelTests", .tests, "Objects PodModel Primitives ResourceModel"),
     module(
         .node, "RuntimesTests", .liveTests,
         "HostSystem PodModel ResourceModel Runtimes",
@@ -458,8 +460,8 @@ let backup: [Module] = [
     module(
         .backup, "Backups", .library,
         """
-        BackupArchive Environment Kinds MVCC Manifests Primitives ResourceModel ServiceModel Storage
-        StoreModel Transport
+        BackupArchive Environment Kinds MVCC Manifests Objects Primitives ResourceModel ServiceModel
+        Storage StoreModel Transport
         """),
     module(
         .backup, "BackupPolicies", .library,
@@ -473,8 +475,8 @@ let backup: [Module] = [
     module(
         .backup, "VolumeBackups", .library,
         """
-        APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Primitives
-        ResourceModel StoreModel VolumeProtocol
+        APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Objects
+        Primitives ResourceModel StoreModel VolumeProtocol
         """,
         release: "-Osize"),
     module(
@@ -496,7 +498,7 @@ let backup: [Module] = [
 ]
 
 let models: [Module] = [
-    module(.models, "ModelKinds", .pure, "Kinds Primitives ResourceModel", release: "-Osize"),
+    module(.models, "ModelKinds", .pure, "Kinds Objects Primitives ResourceModel", release: "-Osize"),
     module(
         .models, "ModelRouting", .pure,
         "GatewayModel JSONModel Primitives",
@@ -590,7 +592,7 @@ let cli: [Module] = [
         "ArgumentParser Commands Console EtcdServer Server StoreCommands",
         release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
-    module(.cli, "Describing", .pure, "ResourceModel", release: "-Onone"),
+    module(.cli, "Describing", .pure, "Objects ResourceModel", release: "-Onone"),
     module(.cli, "Drafting", .pure, "Primitives ResourceModel", release: "-Onone"),
     module(
         .cli, "ClusterAccess", .library,
@@ -610,8 +612,9 @@ let cli: [Module] = [
         APIClient ArgumentParser BackupPolicies Backups Certificates ClusterAccess Console
         Containerd DashboardServer Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient
         HostNetwork HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds
-        ModelPlanning ModelRouting NIOCore NIOPosix ObjectHistory Patching Planning Primitives
-        Printing ResourceModel Runtimes ServiceModel ServiceRules Transport VolumeProtocol Wire
+        ModelPlanning ModelRouting NIOCore NIOPosix ObjectHistory Objects Patching Planning
+        Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport
+        VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -683,6 +686,9 @@ let tools: [Module] = [
         ServiceModel ServiceRules
         """,
         exclude: ["live.py", "samples.yaml"]),
+    module(
+        .tools, "AgreementTests", .tests,
+        "AdmissionControl Describing Kinds Planning PodModel Primitives ResourceModel"),
     module(.tools, "TidyTests", .tests),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
@@ -798,7 +804,8 @@ let modules: [Module] = selected(
 
 /// For controllers of one's own: docs/reference/PLANNERS.md.
 let library: [String] = [
-    "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation", "ControllerHost",
+    "ResourceModel", "Objects", "Environment", "Planning", "APIClient", "Reconciliation",
+    "ControllerHost",
 ].filter { name in modules.contains { $0.name == name } }
 
 /// docs/guides/CONTROLLERS.md.

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// The LimitRanges of one namespace.
@@ -45,9 +46,7 @@ package struct LimitRanges: Sendable {
         let spec: JSON? = pod["spec"]
         return limits.flatMap { limit -> [String] in
             if limit["type"] == "Pod" {
-                return Self.problems(
-                    limit, ResourceAmounts(pod: spec, "requests"),
-                    ResourceAmounts(pod: spec, "limits"))
+                return Self.problems(limit, Pod(pod).spec.requests, Pod(pod).spec.limits)
             }
             guard limit["type"] == "Container" else { return [] }
             return (spec["containers"].items + spec["initContainers"].items).flatMap {

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// Gives a new pod the overhead and the scheduling constraints of its RuntimeClass.

@@ -1,3 +1,4 @@
+package import Objects
 package import ResourceModel
 
 /// A ResourceQuota: what it counts, and whether there is room.
@@ -52,17 +53,16 @@ package struct ResourceQuota: Sendable {
         let spec: JSON? = object["spec"]
         usage["count/\(resource)"] = Quantity(Int64(1))
         guard resource.group.isEmpty, countedByName.contains(resource.name) else { return usage }
-        if resource.name == "pods", hasEnded(object) { return usage }
+        if resource.name == "pods", Pod(object).isFinished { return usage }
         usage[resource.name] = Quantity(Int64(1))
         switch resource.name {
         case "pods":
-            let overhead: ResourceAmounts = ResourceAmounts(spec["overhead"])
-            for (name, amount) in (ResourceAmounts(pod: spec, "requests") + overhead).amounts {
+            for (name, amount) in Pod(object).effectiveRequests.amounts {
                 usage[name] = amount
                 usage["requests.\(name)"] = amount
             }
-            for (name, amount) in ResourceAmounts(pod: spec, "limits").amounts {
-                usage["limits.\(name)"] = overhead[name].map { amount + $0 } ?? amount
+            for (name, amount) in Pod(object).effectiveLimits.amounts {
+                usage["limits.\(name)"] = amount
             }
         case "services":
             let isBalancer: Bool = spec["type"] == "LoadBalancer"
@@ -81,10 +81,6 @@ package struct ResourceQuota: Sendable {
         return usage
     }
 
-    package static func hasEnded(_ pod: JSON) -> Bool {
-        pod["status"]["phase"] == "Succeeded" || pod["status"]["phase"] == "Failed"
-    }
-
     private func isInScope(_ object: JSON, _ resource: GroupName) -> Bool {
         let scopes: [JSON] =
             json["spec"]["scopes"].items.map { ["scopeName": $0, "operator": "Exists"] }
@@ -92,20 +88,18 @@ package struct ResourceQuota: Sendable {
         return scopes.allSatisfy { scope in
             let wanted: String =
                 scope["scopeName"] == "VolumeAttributesClass" ? "persistentvolumeclaims" : "pods"
-            return resource == GroupName(wanted, group: "") && Self.matches(scope, object["spec"])
+            return resource == GroupName(wanted, group: "") && Self.matches(scope, object)
         }
     }
 
-    private static func matches(_ scope: JSON, _ spec: JSON?) -> Bool {
+    private static func matches(_ scope: JSON, _ object: JSON) -> Bool {
+        let spec: JSON? = object["spec"]
         let name: String = scope["scopeName"].text
         switch name {
         case "Terminating", "NotTerminating":
             return (spec["activeDeadlineSeconds"] != nil) == (name == "Terminating")
         case "BestEffort", "NotBestEffort":
-            let all: ResourceAmounts =
-                ResourceAmounts(pod: spec, "requests") + ResourceAmounts(pod: spec, "limits")
-            return ["cpu", "memory"].allSatisfy { all[$0]?.billionths ?? 0 == 0 }
-                == (name == "BestEffort")
+            return (Pod(object).qosClass == .bestEffort) == (name == "BestEffort")
         case "CrossNamespacePodAffinity":
             return ["podAffinity", "podAntiAffinity"].map { spec["affinity"][$0] }.flatMap {
                 affinity in

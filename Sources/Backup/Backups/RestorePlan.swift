@@ -1,3 +1,4 @@
+import Objects
 package import Primitives
 package import ResourceModel
 package import StoreModel
@@ -255,8 +256,7 @@ package struct RestorePlan {
         if object["metadata"]["labels"][RestoreSelection.statusLabel] != nil { return true }
         // They name no owner, but their Service's controller makes them again.
         if object["metadata"]["labels"]["endpoints.kubernetes.io/managed-by"] != nil { return true }
-        let owners = object.value(at: "metadata.ownerReferences")?.arrayValue ?? []
-        return owners.contains { $0["controller"].boolValue == true && recreates($0, name) }
+        return Resource(object).controller.map { recreates($0.json, name) } ?? false
     }
 
     /// Whether one of Keelson's controllers makes an object again from its owner. An operator may not

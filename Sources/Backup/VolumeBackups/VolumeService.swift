@@ -3,6 +3,7 @@ internal import BackupPolicies
 internal import Backups
 internal import HostSystem
 package import Logging
+internal import Objects
 package import Primitives
 package import ResourceModel
 package import StoreModel
@@ -129,9 +130,7 @@ package struct VolumeService: Sendable {
 
     static func isReady(_ node: String, in store: any KeyValueClient) async throws -> Bool {
         let object: JSON? = try await store.document("/registry/core/nodes/" + node).value
-        return (object["status"]["conditions"].arrayValue ?? []).contains {
-            $0["type"] == "Ready" && $0["status"] == "True"
-        }
+        return Node(object ?? .null).isReady
     }
 
     static func key(ofVolume name: String) -> String { "/registry/core/persistentvolumes/" + name }
@@ -177,7 +176,7 @@ package struct VolumeService: Sendable {
         let pods: [JSON] = try await list("/api/v1/namespaces/\(claim.namespace)/pods").filter {
             pod in
             let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
-            return !["Succeeded", "Failed"].contains(pod["status"]["phase"].stringValue)
+            return !Pod(pod).isFinished
                 && volumes.contains {
                     let parts: [String] = [pod["metadata"]["name"], $0["name"]].compactMap(
                         \.stringValue)
@@ -187,8 +186,7 @@ package struct VolumeService: Sendable {
                 }
         }
         for pod in pods where pod["metadata"]["deletionTimestamp"] == nil {
-            let owners: [JSON] = pod["metadata"]["ownerReferences"].arrayValue ?? []
-            guard !owners.contains(where: { $0["controller"] == true }) else { continue }
+            guard Pod(pod).controller == nil else { continue }
             throw VolumeError(
                 "pod \(pod["metadata"]["name"].stringValue ?? "") uses the claim, and no controller "
                     + "would recreate it: delete it first")

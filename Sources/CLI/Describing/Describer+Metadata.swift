@@ -1,3 +1,4 @@
+import Objects
 import ResourceModel
 
 extension Describer {
@@ -80,7 +81,7 @@ extension Describer {
 
 extension JSON {
     /// The owner that manages the object.
-    var controller: JSON? { items("metadata.ownerReferences").first { $0["controller"] == true } }
+    var controller: JSON? { Resource(self).controller?.json }
 
     /// Labels, or what else there is in a map, on one line.
     var labelText: String {

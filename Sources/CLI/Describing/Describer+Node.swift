@@ -1,3 +1,4 @@
+import Objects
 import ResourceModel
 
 extension Describer {
@@ -96,35 +97,26 @@ extension Describer {
         for member in members { pair(1, member.name, member.value.quantityText) }
     }
 
-    private var allocatable: ResourceAmounts {
-        let own = ResourceAmounts(object.value(at: "status.allocatable"))
-        return own.isEmpty ? ResourceAmounts(object.value(at: "status.capacity")) : own
-    }
-
     private mutating func writePods(_ pods: [JSON]) {
         pair(0, "Non-terminated Pods", "(\(pods.count) in total)")
         let headings = [
             "Namespace", "Name", "", "CPU Requests", "CPU Limits", "Memory Requests",
             "Memory Limits", "Age",
         ]
-        let total = allocatable
-        var sums: [String: ResourceAmounts] = [:]
+        let total = Node(object).allocatable
+        var sums = (requests: ResourceAmounts(), limits: ResourceAmounts())
         var lines: [[String]] = []
         for pod in pods {
             var line = [pod.text("metadata.namespace"), pod.text("metadata.name"), ""]
+            let (requests, limits) = (Pod(pod).effectiveRequests, Pod(pod).effectiveLimits)
             for resource in ["cpu", "memory"] {
-                for field in ["requests", "limits"] {
-                    let amounts = PodResources.amounts(field, of: pod)
-                    line.append(amounts.share(resource, of: total, isGuarded: false))
-                }
+                line += [requests, limits].map { $0.share(resource, of: total, isGuarded: false) }
             }
-            for field in ["requests", "limits"] {
-                sums[field, default: ResourceAmounts()].add(PodResources.amounts(field, of: pod))
-            }
+            sums = (sums.requests + requests, sums.limits + limits)
             lines.append(line + [age(pod.value(at: "metadata.creationTimestamp"))])
         }
         table(1, headings, lines)
-        writeSums(sums["requests"] ?? .init(), sums["limits"] ?? .init(), of: total)
+        writeSums(sums.requests, sums.limits, of: total)
     }
 
     private mutating func writeSums(
@@ -139,7 +131,7 @@ extension Describer {
             [name, requests.share(name, of: total), limits.share(name, of: total)]
         }
         for name in names where !usual.contains(name) && !pages.contains(name) && name != "pods" {
-            lines.append([name, requests[name].description, limits[name].description])
+            lines.append([name, requests.text(of: name), limits.text(of: name)])
         }
         table(1, ["Resource", "Requests", "Limits"], lines)
     }

@@ -1,3 +1,4 @@
+import Objects
 import ResourceModel
 
 extension Describer {
@@ -23,7 +24,7 @@ extension Describer {
         writePodContainers()
         writePodConditions()
         writeVolumes(object["spec"], margin: "")
-        pair(0, "QoS Class", PodResources.qualityOfService(of: object))
+        pair(0, "QoS Class", Pod(object).qosClass.rawValue)
         labels("Node-Selectors", object.value(at: "spec.nodeSelector"))
         writeTolerations(object["spec"], margin: "")
         writeTopology(object["spec"], margin: "")
@@ -31,7 +32,7 @@ extension Describer {
 
     private mutating func writePodStatus() {
         let phase = object.text("status.phase")
-        let hasEnded = phase == "Failed" || phase == "Succeeded"
+        let hasEnded = Pod(object).isFinished
         if let deleted = object.value(at: "metadata.deletionTimestamp"), !hasEnded {
             pair(0, "Status", "Terminating (lasts \(age(deleted)))")
             let grace = object.count("metadata.deletionGracePeriodSeconds")

@@ -118,11 +118,8 @@ struct LoadBalancerPlanner: Planner {
 
     private static func address(of node: Resource) -> String? {
         let status: JSON? = node.json["status"]
-        let isReady: Bool = (status["conditions"].arrayValue ?? []).contains {
-            $0["type"] == "Ready" && $0["status"] == "True"
-        }
         let entry: JSON? = status["addresses"].arrayValue?.first { $0["type"] == "InternalIP" }
-        guard isReady, node.labels[exclusionLabel] == nil,
+        guard Node(node.json).isReady, node.labels[exclusionLabel] == nil,
             let address = IPv4Address(entry["address"].stringValue ?? ""), !address.isLoopback
         else { return nil }
         return "\(address)"

@@ -1,4 +1,3 @@
-internal import Primitives
 public import ResourceModel
 
 /// Decides what is to be done about objects of one kind. Pure: equal inputs give equal plans.
@@ -107,37 +106,4 @@ extension Observed {
     package mutating func forget(_ name: GroupName) {
         if let old = custom.removeValue(forKey: name) { caches[old.kind] = nil }
     }
-}
-
-/// A time of day, in whole seconds: what the API's timestamps hold.
-public struct WallTime: Hashable, Comparable, Sendable {
-    /// Seconds since 1970.
-    public var seconds: Int64
-
-    /// Wraps a reading.
-    public init(seconds: Int64) {
-        self.seconds = seconds
-    }
-
-    /// Reads a timestamp; nil if it is none.
-    public init?(_ timestamp: JSON?) {
-        guard let seconds = timestamp.stringValue.flatMap(Timestamp.seconds) else { return nil }
-        self.seconds = seconds
-    }
-
-    /// As a timestamp of the API.
-    public var json: JSON { .string(Timestamp.text(seconds: seconds)) }
-
-    /// Later by some seconds, and at most as late as can be told.
-    public func adding(seconds: Int64) -> WallTime {
-        WallTime(seconds: self.seconds.saturatingAdding(seconds))
-    }
-
-    /// Seconds from an earlier time to this one.
-    public func seconds(since earlier: WallTime) -> Int64 {
-        seconds.saturatingSubtracting(earlier.seconds)
-    }
-
-    /// Orders by time.
-    public static func < (left: Self, right: Self) -> Bool { left.seconds < right.seconds }
 }

@@ -1,4 +1,5 @@
 internal import Kinds
+internal import Objects
 package import ResourceModel
 
 extension KindDefinition {
@@ -14,9 +15,7 @@ extension KindDefinition {
         columns: [
             .text("URL", at: "status.url", "The endpoint URL."),
             .shown("Ready", "The Ready condition.") { object in
-                let conditions = object.value(at: "status.conditions").arrayValue ?? []
-                let ready = conditions.first { $0["type"] == "Ready" }
-                return ready["status"].stringValue ?? "Unknown"
+                Conditions(of: object)["Ready"]["status"].stringValue ?? "Unknown"
             },
             .shown("Model", "The model that is served.") { object in
                 let model = object.value(at: "spec.model")

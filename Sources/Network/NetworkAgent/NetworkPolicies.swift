@@ -158,13 +158,8 @@ struct NetworkPolicies: Sendable {
         }
         guard let port = entry["port"] else { return PodIsolation.Ports(transport, 0...65_535) }
         var number: Int64? = port.integerValue
-        if number == nil, let spec = pod?.json["spec"] {
-            let containers: [JSON] =
-                (spec["containers"].arrayValue ?? []) + (spec["initContainers"].arrayValue ?? [])
-            let declared: JSON? = containers.flatMap { $0["ports"].arrayValue ?? [] }.first {
-                $0["name"] == port && ($0["protocol"].stringValue ?? "TCP") == name
-            }
-            number = declared["containerPort"].integerValue
+        if let pod, let named = port.stringValue {
+            number = Pod(pod.json).spec.port(named: named, transport: name).map { Int64($0) }
         }
         guard let low = number.flatMap({ UInt16(exactly: $0) }) else { return nil }
         let high: UInt16 = entry["endPort"].integerValue.flatMap { UInt16(exactly: $0) } ?? low

@@ -2,6 +2,7 @@ internal import FoundationEssentials
 internal import Glibc
 internal import Logging
 internal import NodeMetrics
+internal import Objects
 internal import Planning
 internal import PodModel
 internal import ResourceModel
@@ -111,9 +112,9 @@ actor NodePressure {
 extension PodWorker {
     /// Nil for a pod that is ending or over.
     func usedBytes(_ signal: Eviction.Signal) async -> Int64? {
-        let phase: JSON? = life.pod["status"]["phase"]
-        guard life.rejection == nil, !life.isTerminating, phase != "Succeeded", phase != "Failed"
-        else { return nil }
+        guard life.rejection == nil, !life.isTerminating, !Pod(life.pod).isFinished else {
+            return nil
+        }
         let runs: [ContainerRun] = await running()
         guard signal == .memory else { return await factory.ephemeralStorage(of: runs).totalBytes }
         guard !runs.isEmpty else { return nil }

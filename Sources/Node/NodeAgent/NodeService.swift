@@ -3,6 +3,7 @@ package import Logging
 internal import Mounting
 package import NetworkAgent
 internal import NodeMetrics
+internal import Objects
 internal import Planning
 package import PodModel
 internal import Primitives

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -233,7 +234,7 @@ package enum PodContainers {
 
     /// The initial ones that go on beside the main ones.
     package static func sidecars(of pod: JSON) -> [JSON] {
-        initial(of: pod).filter { $0["restartPolicy"].stringValue == "Always" }
+        initial(of: pod).filter { Container($0).isSidecar }
     }
 
     /// Those that run together.

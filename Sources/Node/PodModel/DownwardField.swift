@@ -45,7 +45,8 @@ package enum DownwardField {
         let resources = holder["resources"]
         let given = resources[parts[0]][parts[1]]
         let isLimit = parts[0] == "limits"
-        let amount = quantity(given ?? (isLimit ? surroundings.allocatable[parts[1]] : nil))
+        let bound = pod["spec"]["resources"]["limits"][parts[1]] ?? surroundings.allocatable[parts[1]]
+        let amount = quantity(given ?? (isLimit ? bound : nil))
         let divisor = quantity(reference["divisor"])
         if parts[1] == "cpu" {
             return quotient(

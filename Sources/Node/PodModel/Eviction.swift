@@ -64,11 +64,8 @@ package struct Eviction: Sendable, Equatable {
             pods[index].pod["spec"]["priority"].integerValue ?? 0
         }
         func rank(_ index: Int) -> (Int, Int64, Int64) {
-            let requests: [Double] = (pods[index].pod["spec"]["containers"].arrayValue ?? []).map {
-                let request: JSON? = $0["resources"]["requests"][signal.resource]
-                return Double(request.flatMap { try? Quantity($0) }?.roundedUp ?? 0)
-            }
-            let spare: Int64 = Int64(min(requests.reduce(0, +), 1e18)) - pods[index].usedBytes
+            let request: Int64 = PodResources.request(signal.resource, of: pods[index].pod)
+            let spare: Int64 = request - pods[index].usedBytes
             return (spare < 0 ? 0 : 1, priority(index), spare)
         }
         return pods.indices

@@ -1,12 +1,8 @@
+package import Objects
 package import ResourceModel
 
 /// A pod's phase, computed from its containers as kubelet does.
-package enum PodPhase: String, Sendable {
-    case pending = "Pending"
-    case running = "Running"
-    case succeeded = "Succeeded"
-    case failed = "Failed"
-
+extension PodPhase {
     /// The phase of a pod whose containers are these; those not among them were never started.
     package init(of pod: JSON, _ containers: [ContainerObservation]) {
         let policy = RestartPolicy(of: pod)
@@ -61,7 +57,7 @@ package enum PodPhase: String, Sendable {
         _ spec: JSON, of pod: JSON, _ found: [String: ContainerObservation]
     ) -> Initialization {
         guard let container = found[spec["name"].stringValue ?? ""] else { return .underWay }
-        if spec["restartPolicy"].stringValue == "Always" {
+        if Container(spec).isSidecar {
             // One that ends later on is started again, and nothing else begins anew.
             return container.isStarted || hasBegun(pod, found) ? .done : .underWay
         }

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// What a node has to do next for a pod.
@@ -86,7 +87,7 @@ package enum PodPlan {
         }
         for spec in PodContainers.initial(of: pod) {
             let name = spec["name"].stringValue ?? ""
-            let goesOn = spec["restartPolicy"].stringValue == "Always"
+            let goesOn = Container(spec).isSidecar
             let container = found[name]
             if !goesOn, let container, situation.inLostSandbox.contains(name) {
                 // What it set up in the sandbox is gone.

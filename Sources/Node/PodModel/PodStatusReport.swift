@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// A pod's `status` as its node reports it.
@@ -67,7 +68,7 @@ package enum PodStatusReport {
             var listed: JSON = statuses(initial, containers, pod, facts)
             // An init container counts as ready once it has done its work.
             listed.withItems { items in
-                for (index, spec) in initial.enumerated() where spec["restartPolicy"] != "Always" {
+                for (index, spec) in initial.enumerated() where !Container(spec).isSidecar {
                     items[index]["ready"] = .bool(items[index]["state"]["terminated"]["exitCode"] == 0)
                 }
             }

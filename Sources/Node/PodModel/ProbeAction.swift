@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -58,10 +59,7 @@ package enum ProbeAction: Sendable, Equatable {
     ) throws(ConfigurationFailure) -> Int {
         if let number = port.integerValue, (1...65535).contains(number) { return Int(number) }
         if let name = port.stringValue {
-            let named = (container["ports"].arrayValue ?? []).first {
-                $0["name"].stringValue == name
-            }
-            if let number = named["containerPort"].integerValue { return Int(number) }
+            if let number = Container(container).port(named: name) { return number }
             if let number = Int(name), (1...65535).contains(number) { return number }
             throw ConfigurationFailure("couldn't find port: \(GoText.quoted(name))")
         }

@@ -1,3 +1,4 @@
+import Objects
 import PodModel
 import Primitives
 import ResourceModel

@@ -1,3 +1,4 @@
+import Objects
 import PodModel
 import ResourceModel
 import Testing

@@ -1,4 +1,5 @@
 internal import AdmissionControl
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -131,9 +132,8 @@ struct MutatingAdmission: Sendable {
         throws(APIFailure)
     {
         let problem: String = "serviceaccount \(GoText.quoted(name)) not found"
-        let owners: [JSON] = request.object["metadata"]["ownerReferences"].arrayValue ?? []
         guard request.object["spec"]["automountServiceAccountToken"] == nil else { return }
-        if owners.contains(where: { $0["controller"] == true }) {
+        if Resource(request.object ?? .null).controller != nil {
             throw request.forbidden(
                 "error looking up service account \(request.namespace)/\(name): \(problem)")
         }

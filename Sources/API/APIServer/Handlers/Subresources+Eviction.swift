@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -54,10 +55,7 @@ extension Subresources {
 
     /// The budget that the eviction of a pod counts against, if any.
     private func budget(protecting pod: JSON) async throws(APIFailure) -> Budget? {
-        let phase: String = pod["status"]["phase"].stringValue ?? "Pending"
-        guard !["Pending", "Succeeded", "Failed"].contains(phase),
-            pod["metadata"]["deletionTimestamp"].stringValue == nil
-        else { return nil }
+        guard Pod(pod).phase != .pending, Pod(pod).isActive else { return nil }
         var found: [Budget] = []
         try await store.forEachObject(
             RegistryKeys(group: "policy", resource: "poddisruptionbudgets", isNamespaced: true),
@@ -77,10 +75,7 @@ extension Subresources {
                     + "does not support.")
         }
         guard let budget = found.first else { return nil }
-        let isReady: Bool = (pod["status"]["conditions"].arrayValue ?? []).contains {
-            $0["type"] == "Ready" && $0["status"] == "True"
-        }
-        guard !isReady else { return budget }
+        guard !Pod(pod).isReady else { return budget }
         let desired: Int64 = budget.json["status"]["desiredHealthy"].integerValue ?? 0
         let healthy: Int64 = budget.json["status"]["currentHealthy"].integerValue ?? 0
         let isAlwaysAllowed: Bool =

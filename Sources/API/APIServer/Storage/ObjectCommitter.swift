@@ -1,6 +1,7 @@
 internal import AdmissionControl
 internal import Logging
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -129,6 +130,7 @@ struct ObjectCommitter: Sendable {
             admission.hasQuotas(in: namespace)
         else {
             if isDryRun { return nil }
+            defer { recountIfResized(object, old: old, call) }
             return try await call.store.write(
                 stored, to: key, expecting: stored.revision, lease: lease, given: conditions,
                 with: more)
@@ -161,6 +163,16 @@ struct ObjectCommitter: Sendable {
             }
         }
         throw .busy
+    }
+
+    /// A pod's status is never refused, but it ends a resize and so changes what the pod takes.
+    private func recountIfResized(_ object: JSON, old: JSON?, _ call: ResourceCall) {
+        guard call.address.subresource == "status", call.resource.kind.kind == "Pod", let old,
+            let namespace = call.address.namespace, admission.hasQuotas(in: namespace),
+            Pod(old).effectiveRequests != Pod(object).effectiveRequests
+                || Pod(old).effectiveLimits != Pod(object).effectiveLimits
+        else { return }
+        admission.recount(in: namespace)
     }
 
     /// The quotas whose usage a write raises, raised; and whether an update may lower any.

@@ -1,6 +1,7 @@
 internal import AdmissionControl
 internal import Authorization
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -106,7 +107,7 @@ struct WriteObserver: Sendable {
                 source, place: namespace.map { "\($0)/\(name)" } ?? name, isGone ? nil : object,
                 at: revision)
         }
-        let hasEnded: Bool = resource.kind.kind == "Pod" && ResourceQuota.hasEnded(object)
+        let hasEnded: Bool = resource.kind.kind == "Pod" && Pod(object).isFinished
         if isGone || hasEnded, let namespace, admission.hasQuotas(in: namespace) {
             admission.recount(in: namespace)
         }

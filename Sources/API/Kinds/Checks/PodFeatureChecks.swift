@@ -1,3 +1,4 @@
+internal import Objects
 import ResourceModel
 
 /// The `typeChecks` of a pod's parts.
@@ -16,6 +17,7 @@ extension Findings {
             forbidden(
                 path + ".resources.claims", "claims may not be set for Resources at pod-level")
         }
+        podLevelResources(path + ".resources", PodSpec(spec))
         let claims: [JSON?] = spec["resourceClaims"].list.map { $0["name"] }
         let grace: Int64 = spec["terminationGracePeriodSeconds"].integerValue ?? 30
         for list in ["containers", "initContainers"] {

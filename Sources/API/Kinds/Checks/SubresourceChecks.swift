@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// What may change through the subresources that have rules of their own.
@@ -62,9 +63,12 @@ package enum SubresourceChecks {
             }
         }
         return Findings.collect { findings in
-            if pod.qosClass != old.qosClass {
+            guard !Pod(old).spec.hasPodLevelResources else {
+                return findings.forbidden("spec", "pods with pod-level resources cannot be resized")
+            }
+            if Pod(pod).spec.qosClass != Pod(old).spec.qosClass {
                 findings.invalid(
-                    "spec", .string(old.qosClass),
+                    "spec", .string(Pod(old).spec.qosClass.rawValue),
                     "Pod QOS Class may not change as a result of resizing")
             }
             for list in ["containers", "initContainers"] {

@@ -1,3 +1,4 @@
+internal import Objects
 import ResourceModel
 
 extension JSON {
@@ -47,11 +48,7 @@ extension JSON {
         setLabelsFromTemplate()
     }
 
-    private func hasCondition(_ type: String) -> Bool {
-        (value(at: "status.conditions").arrayValue ?? []).contains {
-            $0["type"].stringValue == type && $0["status"] == "True"
-        }
-    }
+    private func hasCondition(_ type: String) -> Bool { Conditions(of: self).isTrue(type) }
 
     /// How far a job is, as `kubectl get jobs` shows it.
     var jobState: String {

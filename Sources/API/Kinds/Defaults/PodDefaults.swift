@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 // What Kubernetes fills into pods beyond the defaults of single fields.
@@ -82,27 +83,22 @@ extension JSON {
         }
     }
 
-    /// How a pod is treated when resources run short: `Guaranteed` if every container is limited
-    /// to what it asks for, `BestEffort` if none asks for anything.
-    var qosClass: String {
-        let containers =
-            (value(at: "spec.containers").arrayValue ?? [])
-            + (value(at: "spec.initContainers").arrayValue ?? [])
-        let names = ["cpu", "memory"]
-        let resources = containers.map { $0["resources"] }
-        let asksNothing = resources.allSatisfy { resource in
-            names.allSatisfy {
-                resource["limits"][$0].isUnset && resource["requests"][$0].isUnset
-            }
+    /// Completes pod-level resources. With a limit for any resource, missing requests are those of
+    /// the containers together, or else the limit.
+    mutating func setPodLevelResourceDefaults() {
+        let spec: PodSpec = PodSpec(self)
+        guard spec.hasPodLevelResources else { return }
+        var (requests, limits) = (spec.podLevelRequests, spec.podLevelLimits)
+        for (name, amount) in spec.containerLimits.sorted
+        where name.hasPrefix("hugepages-") && limits[name] == nil && requests[name] == nil {
+            limits[name] = amount
+            self["resources"]["limits"][name] = .string(amount.description)
         }
-        if asksNothing { return "BestEffort" }
-        let isGuaranteed = resources.allSatisfy { resource in
-            names.allSatisfy { name in
-                !resource["limits"][name].isUnset
-                    && (resource["requests"][name] ?? resource["limits"][name])
-                        == resource["limits"][name]
-            }
+        guard !limits.isEmpty else { return }
+        let shared = spec.containerRequests.sorted.filter { ["cpu", "memory"].contains($0.key) }
+        for (name, amount) in shared + limits.sorted where requests[name] == nil {
+            requests[name] = amount
+            self["resources"]["requests"][name] = .string(amount.description)
         }
-        return isGuaranteed ? "Guaranteed" : "Burstable"
     }
 }

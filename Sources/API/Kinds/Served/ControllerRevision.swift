@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 extension KindDefinition {
@@ -6,10 +7,7 @@ extension KindDefinition {
         "apps.v1.ControllerRevision",
         columns: [
             .shown("Controller", "The workload that owns this revision.") { object in
-                let owners = object.value(at: "metadata.ownerReferences").arrayValue ?? []
-                guard let owner = owners.first(where: { $0["controller"] == true }) else {
-                    return "<none>"
-                }
+                guard let owner = Resource(object).controller?.json else { return "<none>" }
                 let version = GroupVersion(apiVersion: owner["apiVersion"].stringValue ?? "")
                 let kind = GroupName(
                     (owner["kind"].stringValue ?? "").lowercased(), group: version?.group ?? "")

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// Kinds that extend or configure the API server.
@@ -57,10 +58,7 @@ extension KindDefinition {
                     ?? "Local"
             },
             .shown("Available", "Whether the API responds.") { object in
-                let found: JSON? = object["status"]["conditions"].list.first {
-                    $0["type"] == "Available"
-                }
-                return found["status"].stringValue ?? "Unknown"
+                Conditions(of: object)["Available"]["status"].stringValue ?? "Unknown"
             },
             .age,
         ],
@@ -112,8 +110,7 @@ extension KindDefinition {
                 "How requests are divided into flows."),
             .age,
             .shown("MissingPL", "Whether its priority level does not exist.") { object in
-                object["status"]["conditions"].list.first { $0["type"] == "Dangling" }["status"]
-                    .stringValue ?? "?"
+                Conditions(of: object)["Dangling"]["status"].stringValue ?? "?"
             },
         ])
 

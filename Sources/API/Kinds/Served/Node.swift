@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 extension KindDefinition {
@@ -69,8 +70,7 @@ extension Findings {
 
 extension JSON {
     fileprivate var nodeState: String {
-        let conditions = value(at: "status.conditions").arrayValue ?? []
-        let ready = conditions.first { $0["type"] == "Ready" }
+        let ready = Conditions(of: self)["Ready"]
         let state: String
         switch ready["status"].stringValue {
         case nil: state = "Unknown"

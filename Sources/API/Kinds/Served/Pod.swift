@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 extension KindDefinition {
@@ -31,7 +32,10 @@ extension KindDefinition {
                 object["spec"]?.setPodDefaults()
             },
             prepareForCreate: { object in
-                object["status"] = ["phase": "Pending", "qosClass": .string(object.qosClass)]
+                // Not among the defaults, which would change a stored pod's spec in an update.
+                object["spec"]?.setPodLevelResourceDefaults()
+                let qosClass: String = Pod(object).spec.qosClass.rawValue
+                object["status"] = ["phase": "Pending", "qosClass": .string(qosClass)]
                 if object.value(at: "spec.serviceAccountName") == nil {
                     object.setValue("default", at: "spec.serviceAccountName")
                     object.setValue("default", at: "spec.serviceAccount")
@@ -55,8 +59,7 @@ extension KindDefinition {
             },
             deletionGraceSeconds: { object in
                 // Nobody runs a pod without a node, and nothing is left of one that has ended.
-                let hasEnded = ["Failed", "Succeeded"].contains(object["status"]["phase"])
-                if hasEnded || object["spec"]["nodeName"].isUnset { return 0 }
+                if Pod(object).isFinished || object["spec"]["nodeName"].isUnset { return 0 }
                 return object["spec"]["terminationGracePeriodSeconds"].integerValue ?? 30
             }))
 }
@@ -65,12 +68,8 @@ extension JSON {
     fileprivate var readinessGates: String {
         let gates = value(at: "spec.readinessGates").arrayValue ?? []
         guard !gates.isEmpty else { return "<none>" }
-        let conditions = value(at: "status.conditions").arrayValue ?? []
-        let holding = gates.filter { gate in
-            conditions.contains {
-                $0["type"] == gate["conditionType"] && $0["status"] == "True"
-            }
-        }
+        let conditions = Conditions(of: self)
+        let holding = gates.filter { conditions.isTrue($0["conditionType"].string) }
         return "\(holding.count)/\(gates.count)"
     }
 }

@@ -1,3 +1,4 @@
+import Objects
 import ResourceModel
 
 /// What `kubectl get pods` shows of a pod, by the rules of Kubernetes' printer.
@@ -20,9 +21,7 @@ struct PodSummary {
         self.pod = pod
         self.nowSeconds = nowSeconds
         initContainers = pod["spec"]["initContainers"].arrayValue ?? []
-        containerCount =
-            (pod["spec"]["containers"].arrayValue ?? []).count
-            + initContainers.filter { $0["restartPolicy"] == "Always" }.count
+        containerCount = Pod(pod).spec.longRunningContainers.count
         let status = pod["status"]
         let ownReason = status["reason"].stringValue ?? ""
         reason = ownReason.isEmpty ? status["phase"].stringValue ?? "Unknown" : ownReason
@@ -30,10 +29,9 @@ struct PodSummary {
         let isInitializing = readInitContainers()
         if !isInitializing || condition("Initialized")["status"] == "True" { readContainers() }
         if pod["metadata"]["deletionTimestamp"] != nil {
-            let phase = status["phase"].stringValue ?? ""
             if ownReason == "NodeLost" {
                 reason = "Unknown"
-            } else if phase != "Failed", phase != "Succeeded" {
+            } else if !Pod(pod).isFinished {
                 reason = "Terminating"
             }
         }
@@ -45,11 +43,7 @@ struct PodSummary {
         return "\(restartCount) (\(Age.text(seconds: nowSeconds - lastRestart)) ago)"
     }
 
-    private func condition(_ type: String) -> JSON? {
-        (pod["status"]["conditions"].arrayValue ?? []).first {
-            $0["type"].stringValue == type
-        }
-    }
+    private func condition(_ type: String) -> JSON? { Conditions(of: pod)[type] }
 
     /// Goes through the init containers up to the one that is not done; whether there is one.
     private mutating func readInitContainers() -> Bool {
@@ -64,7 +58,7 @@ struct PodSummary {
         {
             countRestarts(of: status)
             let isSidecar = initContainers.contains {
-                $0["name"] == status["name"] && $0["restartPolicy"] == "Always"
+                $0["name"] == status["name"] && Container($0).isSidecar
             }
             if isSidecar {
                 sidecarRestarts += status["restartCount"].integerValue ?? 0
@@ -107,7 +101,7 @@ struct PodSummary {
             }
         }
         if reason == "Completed", isRunning {
-            reason = condition("Ready")["status"] == "True" ? "Running" : "NotReady"
+            reason = Pod(pod).isReady ? "Running" : "NotReady"
         }
     }
 

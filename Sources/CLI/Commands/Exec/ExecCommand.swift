@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Objects
 internal import ResourceModel
 
 /// `keelson exec`.
@@ -30,7 +31,7 @@ struct ExecCommand: ClusterCommand {
             throw CommandFailure("you must specify at least one command for the container")
         }
         let pod = try PodChoice.pod(target, session)
-        if let phase = pod["status"]["phase"].stringValue, ["Succeeded", "Failed"].contains(phase) {
+        if let phase = pod["status"]["phase"].stringValue, Pod(pod).isFinished {
             throw CommandFailure(
                 "cannot exec into a container in a completed pod; current phase is \(phase)")
         }

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Objects
 internal import ResourceModel
 
 /// `keelson node`: the machines of a cluster.
@@ -110,11 +111,9 @@ struct NodeRemoveCommand: ClusterCommand {
                 let owners: [JSON] = pod["metadata"]["ownerReferences"].arrayValue ?? []
                 return !owners.contains { $0["kind"] == "DaemonSet" || $0["kind"] == "Node" }
             }
-            let conditions: [JSON] =
-                try send(ClusterClient.Request("GET", nodePath), client)["status"]["conditions"]
-                .arrayValue ?? []
             // A node that is down will never confirm that its pods have ended.
-            let isUp: Bool = conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
+            let node: JSON? = try send(ClusterClient.Request("GET", nodePath), client)
+            let isUp: Bool = Node(node ?? .null).isReady
             guard isUp, !left.isEmpty else { return }
             for pod in left where pod["metadata"]["deletionTimestamp"] == nil {
                 try evict(pod, client)

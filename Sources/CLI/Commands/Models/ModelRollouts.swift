@@ -1,6 +1,7 @@
 internal import ClusterAccess
 internal import ModelKinds
 internal import ModelPlanning
+internal import Objects
 internal import Planning
 internal import Printing
 internal import ResourceModel
@@ -34,7 +35,7 @@ enum ModelRollouts {
             return .done(
                 "\(name) is a canary until it is promoted or aborted: \(revision) \(counts)")
         }
-        let loading: JSON? = status["conditions"].arrayValue?.first { $0["type"] == "ModelLoaded" }
+        let loading: JSON? = Conditions(of: object)["ModelLoaded"]
         let detail: String =
             failure ?? counts.map { "\(revision) \($0)" } ?? loading["message"].stringValue ?? ""
         return .waiting("Waiting for \(name) rollout to finish: \(detail)")

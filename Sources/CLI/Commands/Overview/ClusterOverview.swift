@@ -1,5 +1,6 @@
 internal import MachineChecks
 internal import ModelKinds
+internal import Objects
 internal import ResourceModel
 
 /// What a cluster looks like, from its objects.
@@ -25,7 +26,7 @@ struct ClusterOverview {
             let addresses = (node["status"]["addresses"].arrayValue ?? [])
                 .filter { $0["type"] == "InternalIP" }.compactMap { $0["address"].stringValue }
             let count = pods.count {
-                $0["spec"]["nodeName"].stringValue == node.objectName && !ObjectState.isOver($0)
+                $0["spec"]["nodeName"].stringValue == node.objectName && !Pod($0).isFinished
             }
             let version = node["status"]["nodeInfo"]["kubeletVersion"].stringValue ?? ""
             return [
@@ -105,7 +106,7 @@ struct ClusterOverview {
         let failing = pods.compactMap { pod -> String? in
             guard !told.contains(pod["metadata"]["uid"].stringValue) else { return nil }
             // Somebody has seen to it that another one takes its place.
-            guard !ObjectState.isOver(pod) || !ObjectState.isControlled(pod) else { return nil }
+            guard !Pod(pod).isFinished || Pod(pod).controller == nil else { return nil }
             guard let trouble = ObjectState.trouble(pod) ?? longUnready(pod) else { return nil }
             return "\(Self.place(pod)): \(trouble)"
         }
@@ -190,18 +191,18 @@ struct ClusterOverview {
         let own = ownPods(of: workload)
         guard !own.isEmpty else { return "it has no pods" }
         // What has ended was the reason once.
-        let present = own.filter { !ObjectState.isOver($0) }
+        let present = own.filter { !Pod($0).isFinished }
         let troubles =
             present.compactMap(ObjectState.trouble)
             + present.compactMap { ObjectState.unready($0)?.text }
-            + own.filter(ObjectState.isOver).compactMap(ObjectState.trouble)
+            + own.filter { Pod($0).isFinished }.compactMap(ObjectState.trouble)
         return troubles.first ?? (Readiness.stall(workload) == nil ? "its pods are starting" : "")
     }
 
     private func isInTrouble(job: JSON) -> Bool {
         Readiness.hasCondition(job, "Failed", "True")
             || ownPods(of: job).contains {
-                !ObjectState.isOver($0) && ObjectState.trouble($0) != nil
+                !Pod($0).isFinished && ObjectState.trouble($0) != nil
             }
     }
 
@@ -217,8 +218,7 @@ struct ClusterOverview {
     }
 
     private func condition(_ type: String, of object: JSON) -> String {
-        let conditions = object["status"]["conditions"].arrayValue ?? []
-        let found = conditions.first { $0["type"].stringValue == type }
+        let found = Conditions(of: object)[type]
         return found["message"].stringValue ?? found["reason"].stringValue ?? ""
     }
 }

@@ -1,5 +1,6 @@
 internal import Kinds
 internal import ModelKinds
+internal import Objects
 internal import ResourceModel
 
 /// How an object is, in a few words.
@@ -27,18 +28,6 @@ enum ObjectState {
         guard let counts = BuiltInKinds.traits(of: object).replicaCounts else { return nil }
         let desired: [Int64] = counts.desired.compactMap { object.value(at: $0).integerValue }
         return (desired.first ?? counts.fallback, object.value(at: counts.ready).integerValue ?? 0)
-    }
-
-    /// Whether a pod has ended and will not come back.
-    static func isOver(_ pod: JSON) -> Bool {
-        let phase = pod["status"]["phase"]
-        return phase == "Succeeded" || phase == "Failed"
-    }
-
-    /// Whether something sees to it that there are as many of its kind as there are to be.
-    static func isControlled(_ object: JSON) -> Bool {
-        object["metadata"]["ownerReferences"].arrayValue?.contains { $0["controller"] == true }
-            ?? false
     }
 
     /// What keeps a pod from being ready, beyond that it starts; nil if nothing does.
@@ -71,7 +60,7 @@ enum ObjectState {
     /// Names a container that has started and is not ready; nil if there is none.
     /// - Returns: also from when on, in seconds since 1970, its probe could have succeeded.
     static func unready(_ pod: JSON) -> (text: String, sinceSeconds: Int64)? {
-        guard !isOver(pod), pod["metadata"]["deletionTimestamp"] == nil else { return nil }
+        guard Pod(pod).isActive else { return nil }
         let container = pod["status"]["containerStatuses"].arrayValue?.first {
             $0["state"]["running"] != nil && $0["started"] != false && $0["ready"] != true
         }
@@ -79,7 +68,7 @@ enum ObjectState {
         func seconds(_ time: JSON?) -> Int64 { time.stringValue.flatMap(Timestamp.seconds) ?? 0 }
         let spec = pod["spec"]["containers"].arrayValue?.first { $0["name"].stringValue == name }
         let delay = spec["readinessProbe"]["initialDelaySeconds"].integerValue ?? 0
-        let ready = pod["status"]["conditions"].arrayValue?.first { $0["type"] == "Ready" }
+        let ready = Conditions(of: pod)["Ready"]
         let started = seconds(container["state"]["running"]["startedAt"])
         let why =
             spec["readinessProbe"] == nil ? "is not ready" : "has not passed its readiness probe"

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Objects
 internal import ResourceModel
 
 /// `keelson tree`.
@@ -52,9 +53,7 @@ private struct Family {
     }
 
     func owner(of object: JSON) -> JSON? {
-        let owners = object["metadata"]["ownerReferences"].arrayValue ?? []
-        let controller = owners.first { $0["controller"] == true } ?? owners.first
-        return controller["uid"].stringValue.flatMap { byUID[$0] }
+        (Resource(object).controller ?? Resource(object).owners.first).flatMap { byUID[$0.uid] }
     }
 
     /// The object and all below it, each on a line with its state.

@@ -93,7 +93,7 @@ package struct ReplicaProposal: Sendable {
             if !tolerated.contains(sum / (target * count)) { replicas = Self.whole(sum / target) }
         } else if let target = metric.target("value"), target > 0 {
             status = metric.status(["value": Self.quantity(sum)])
-            let ready: Int = pods.count { $0.phase == "Running" && $0.isReady }
+            let ready: Int = pods.count { $0.phase == .running && $0.isReady }
             if !tolerated.contains(sum / target) {
                 replicas = Self.whole(sum / target * Double(ready))
             }
@@ -117,9 +117,9 @@ package struct ReplicaProposal: Sendable {
         // A pod's weight is its request for a utilization, and 1 for an average value.
         var (usage, weight, count): (Double, Double, Int) = (0, 0, 0)
         var (missing, unready): ([Double], [Double]) = ([], [])
-        for pod in pods where !pod.isTerminating && pod.phase != "Failed" {
+        for pod in pods where !pod.isTerminating && pod.phase != .failed {
             let own: Double = percent == nil ? 1 : try Self.request(of: pod, metric)
-            if pod.phase == "Pending" {
+            if pod.phase == .pending {
                 unready.append(own)
             } else if let item = byPod[pod.name], let value = Self.value(in: item, metric) {
                 if metric.isResource, metric.name == "cpu", Self.isWarmingUp(pod, item, at: now) {
@@ -169,9 +169,11 @@ package struct ReplicaProposal: Sendable {
     private static func request(of pod: Pod, _ metric: MetricSpec) throws(AutoscalingFailure)
         -> Double
     {
-        let sidecars: [JSON] = pod.initContainers.filter { $0["restartPolicy"] == "Always" }
+        if metric.source["container"] == nil, pod.spec.podLevelRequests[metric.name] != nil {
+            return Double(pod.spec.effectiveRequests[metric.name]?.thousandthsRoundedUp ?? 0)
+        }
         var sum: Double = 0
-        for container in containers(in: pod.containers + sidecars, metric) {
+        for container in containers(in: pod.spec.longRunningContainers.map(\.json), metric) {
             let given: JSON? = container["resources"]["requests"][metric.name]
             guard let request = MetricSpec.thousandths(given) else {
                 let name: String = container["name"].stringValue ?? ""
@@ -184,7 +186,7 @@ package struct ReplicaProposal: Sendable {
     }
 
     private static func isWarmingUp(_ pod: Pod, _ item: JSON, at now: WallTime) -> Bool {
-        guard let start = WallTime(pod.json["status"]["startTime"]),
+        guard let start = pod.status.startTime,
             let change = pod.readinessChange
         else { return true }
         guard now < start.adding(seconds: warmUpSeconds) else {

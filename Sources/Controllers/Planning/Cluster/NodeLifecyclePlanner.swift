@@ -45,7 +45,7 @@ package struct NodeLifecyclePlanner: Planner {
     /// Whether nothing about a node concerns its pods.
     private func isQuiet(_ node: Resource) -> Bool {
         Conditions(node).isTrue("Ready")
-            && !Taint.all(of: node).contains { $0.effect == "NoExecute" }
+            && !Node(node.json).spec.taints.contains { $0.effect == .noExecute }
     }
 
     /// What is to be said about a node, and what becomes of its pods.
@@ -200,22 +200,22 @@ package struct NodeLifecyclePlanner: Planner {
         of pod: Pod, under json: JSON, _ listening: WallTime?, at now: WallTime
     ) -> WallTime? {
         let taint = Taint(json)
-        guard taint.effect == "NoExecute" else { return nil }
-        let tolerations = Toleration.all(of: pod).filter { $0.tolerates(taint) }
+        guard taint.effect == .noExecute else { return nil }
+        let tolerations = pod.spec.tolerations.filter { $0.tolerates(taint) }
         // A pod that came later has its time as well: whoever keeps pods there, as a daemon set
         // does, would make and lose them without a pause.
-        var since = max(WallTime(json["timeAdded"]) ?? now, min(pod.creation, now))
+        var since = max(taint.timeAdded ?? now, min(pod.creation, now))
         let isOwn = EvictionBrake.evicts(json)
         // The node may have come back unheard, and needs the time to say so.
         if isOwn, let listening {
             since = max(since, listening)
-            if now.seconds(since: listening) < gracePeriodSeconds, tolerations.allSatisfy({ $0.seconds != nil }) {
+            if now.seconds(since: listening) < gracePeriodSeconds, tolerations.allSatisfy({ $0.tolerationSeconds != nil }) {
                 return listening.adding(seconds: gracePeriodSeconds)
             }
         }
         if tolerations.isEmpty {
             return isOwn ? since.adding(seconds: tolerationSeconds) : now
         }
-        return tolerations.compactMap(\.seconds).min().map { since.adding(seconds: max(0, $0)) }
+        return tolerations.compactMap(\.tolerationSeconds).min().map { since + max(0, $0) }
     }
 }

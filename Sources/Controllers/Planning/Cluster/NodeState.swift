@@ -29,7 +29,7 @@ final class SchedulingPod: Sendable {
         terms = AffinityTerm.all(of: pod)
         priority = pod.priority
         choosesNodes = spec["nodeSelector"] != nil || spec["affinity"]["nodeAffinity"] != nil
-        tolerations = isPlaced ? [] : Toleration.all(of: pod)
+        tolerations = isPlaced ? [] : pod.spec.tolerations
     }
 
     func tolerates(_ taint: Taint) -> Bool { tolerations.contains { $0.tolerates(taint) } }
@@ -46,9 +46,9 @@ final class SchedulingNode: Sendable {
     init(_ node: Resource) {
         self.node = node
         name = node.name
-        allocatable = Amounts(node.json["status"]["allocatable"] ?? node.json["status"]["capacity"])
-        taints = Taint.all(of: node)
-        isCordoned = node.json["spec"]["unschedulable"] == true
+        allocatable = Amounts(Node(node.json).allocatable)
+        taints = Node(node.json).spec.taints
+        isCordoned = Node(node.json).spec.unschedulable
     }
 }
 
@@ -90,7 +90,7 @@ final class NodeLoad: Sendable {
 /// A node and what is in use on it.
 struct NodeState {
     private static let cordon: Taint = Taint(
-        key: "node.kubernetes.io/unschedulable", effect: "NoSchedule")
+        ["key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"])
 
     let traits: SchedulingNode
     private(set) var load: NodeLoad
@@ -108,7 +108,7 @@ struct NodeState {
 
     func untoleratedTaint(for pod: SchedulingPod) -> Taint? {
         traits.taints.first {
-            ($0.effect == "NoSchedule" || $0.effect == "NoExecute") && !pod.tolerates($0)
+            ($0.effect == .noSchedule || $0.effect == .noExecute) && !pod.tolerates($0)
         }
     }
 
@@ -145,6 +145,6 @@ struct NodeState {
 
     /// The number of PreferNoSchedule taints that a pod does not tolerate.
     func reluctance(for pod: SchedulingPod) -> Int {
-        traits.taints.count { $0.effect == "PreferNoSchedule" && !pod.tolerates($0) }
+        traits.taints.count { $0.effect == .preferNoSchedule && !pod.tolerates($0) }
     }
 }

@@ -109,5 +109,5 @@ package struct SchedulerPlanner: Planner {
 
 extension Pod {
     /// Pods of a higher one are placed first.
-    var priority: Int { integer("spec.priority") ?? 0 }
+    var priority: Int { spec.priority ?? 0 }
 }

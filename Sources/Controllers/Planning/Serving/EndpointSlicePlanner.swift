@@ -118,10 +118,7 @@ struct EndpointPorts: Hashable {
         guard let name = port["targetPort"].stringValue else {
             return port["targetPort"].integerValue ?? port["port"].integerValue
         }
-        let sidecars = pod.initContainers.filter { $0["restartPolicy"] == "Always" }
-        return (pod.containers + sidecars).flatMap { $0["ports"].arrayValue ?? [] }.first {
-            $0["name"].stringValue == name && $0["protocol"].stringValue ?? "TCP" == transport
-        }["containerPort"].integerValue
+        return pod.spec.port(named: name, transport: transport).map { Int64($0) }
     }
 
     /// Any fixed order does.

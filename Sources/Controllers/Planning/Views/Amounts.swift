@@ -11,28 +11,20 @@ struct Amounts {
 
     init() {}
 
-    /// Reads a list such as `status.allocatable`. What is no quantity counts as nothing: admission
-    /// lets none through.
-    init(_ list: JSON?) {
-        for member in list.objectValue?.members ?? [] {
-            // See above.
-            guard let quantity = try? Quantity(member.value) else { continue }
-            switch member.name {
-            case "cpu": cpu = quantity.thousandthsRoundedUp
-            case "memory": memory = quantity.roundedUp
-            case "pods": pods = quantity.roundedUp
-            default: others[member.name] = quantity.roundedUp
+    init(_ list: ResourceAmounts) {
+        for name in list.amounts.keys {
+            let amount: Int64 = list.units(of: name)
+            switch name {
+            case "cpu": cpu = amount
+            case "memory": memory = amount
+            case "pods": pods = amount
+            default: others[name] = amount
             }
         }
     }
 
     static func + (left: Amounts, right: Amounts) -> Amounts {
         left.merging(right) { $0.saturatingAdding($1) }
-    }
-
-    /// The larger amount of each resource.
-    static func larger(_ left: Amounts, _ right: Amounts) -> Amounts {
-        left.merging(right) { max($0, $1) }
     }
 
     private func merging(_ other: Amounts, _ combine: (Int64, Int64) -> Int64) -> Amounts {
@@ -46,42 +38,15 @@ struct Amounts {
 }
 
 extension Pod {
-    /// What it asks for: the containers together, or the init container that needs most, as they
-    /// run one after the other. Init containers that keep running count among the containers.
-    var requests: Amounts {
-        // After a resize that its node has turned down for good, what it has stays what it takes.
-        let isInfeasible: Bool = (json["status"]["conditions"].arrayValue ?? []).contains {
-            $0["reason"] == "Infeasible"
-        }
-        let request = { (container: JSON) -> Amounts in
-            guard isInfeasible else { return Amounts(container["resources"]["requests"]) }
-            let status: JSON? = ["containerStatuses", "initContainerStatuses"]
-                .flatMap { json["status"][$0].arrayValue ?? [] }.first { $0["name"] == container["name"] }
-            return Amounts((status["resources"] ?? container["resources"])["requests"])
-        }
-        var running = Amounts()
-        var most = Amounts()
-        for container in initContainers {
-            if container["restartPolicy"] == "Always" {
-                running = running + request(container)
-                most = Amounts.larger(most, running)
-            } else {
-                most = Amounts.larger(most, running + request(container))
-            }
-        }
-        for container in containers { running = running + request(container) }
-        return Amounts.larger(most, running) + Amounts(json["spec"]["overhead"])
-    }
+    var requests: Amounts { Amounts(effectiveRequests) }
 
     /// The ports of its node that it needs.
     var hostPorts: Set<HostPortClaim> {
         Set(
-            (containers + initContainers.filter { $0["restartPolicy"] == "Always" }).flatMap { $0["ports"].arrayValue ?? [] }.compactMap { port in
-                guard let number = port["hostPort"].integerValue, number > 0 else { return nil }
-                let address: String? = port["hostIP"].stringValue
-                return HostPortClaim(
-                    port: "\(port["protocol"].stringValue ?? "TCP")/\(number)",
-                    address: address == "0.0.0.0" || address == "" ? nil : address)
+            spec.longRunningContainers.flatMap(\.ports).filter { $0.hostPort > 0 }.map { port in
+                HostPortClaim(
+                    port: "\(port.transport)/\(port.hostPort)",
+                    address: port.hostIP == "0.0.0.0" || port.hostIP == "" ? nil : port.hostIP)
             })
     }
 }

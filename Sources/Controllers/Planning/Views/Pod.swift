@@ -1,52 +1,13 @@
-package import ResourceModel
+import ResourceModel
 
 /// What planners ask of a pod.
-package struct Pod: ObjectView {
-    /// The object.
-    package let json: JSON
-
-    /// Looks at an object.
-    package init(_ json: JSON) {
-        self.json = json
-    }
-
-    /// Looks at a pod.
-    package init(_ object: Resource) {
-        json = object.json
-    }
-
-    /// Where it is in its life.
-    package var phase: String { json["status"]["phase"].stringValue ?? "Pending" }
-    /// Whether its containers have ended for good.
-    package var isFinished: Bool { phase == "Succeeded" || phase == "Failed" }
-    /// Whether it counts as a replica.
-    package var isActive: Bool { !isFinished && !isTerminating }
-    /// The node that runs it; nil while it has none.
-    package var nodeName: String? {
-        guard let name = json["spec"]["nodeName"].stringValue, !name.isEmpty else {
-            return nil
-        }
-        return name
-    }
-    /// Its address; nil while it has none.
-    package var address: String? {
-        guard let address = json["status"]["podIP"].stringValue, !address.isEmpty else {
-            return nil
-        }
-        return address
-    }
-
-    /// Whether it serves.
-    package var isReady: Bool { Conditions(self).isTrue("Ready") }
-
+extension Pod {
     /// Since when its readiness is what it is.
     var readinessChange: WallTime? { WallTime(Conditions(self)["Ready"]["lastTransitionTime"]) }
 
     /// How often its containers were started again.
     package var restartCount: Int64 {
-        (json["status"]["containerStatuses"].arrayValue ?? []).reduce(0) {
-            $0 + ($1["restartCount"].integerValue ?? 0)
-        }
+        status.containerStatuses.reduce(0) { $0 + Int64($1.restartCount) }
     }
 
     /// In how many seconds it will have been ready for long enough; 0 if it is available, nil if
@@ -57,11 +18,6 @@ package struct Pod: ObjectView {
         guard let since = readinessChange else { return nil }
         return max(0, since.adding(seconds: Int64(minReadySeconds)).seconds(since: now))
     }
-
-    /// The containers, those aside that run first.
-    var containers: [JSON] { json["spec"]["containers"].arrayValue ?? [] }
-    /// The containers that run first.
-    var initContainers: [JSON] { json["spec"]["initContainers"].arrayValue ?? [] }
 }
 
 extension Pod {

@@ -165,7 +165,7 @@ extension Resource {
     }
 
     fileprivate var isOutOfService: Bool {
-        Taint.all(of: self).contains { $0.key == "node.kubernetes.io/out-of-service" }
+        Node(json).spec.taints.contains { $0.key == "node.kubernetes.io/out-of-service" }
             && !Conditions(self).isTrue("Ready")
     }
 }

@@ -2,26 +2,18 @@ internal import Primitives
 package import ResourceModel
 
 /// What planners and nodes ask of a PersistentVolume.
-package struct PersistentVolume: ObjectView {
+extension PersistentVolume {
     /// Holds a volume as long as a claim has it.
     static let protection = "kubernetes.io/pv-protection"
 
-    /// The object.
-    package let json: JSON
-
-    /// Looks at an object.
-    package init(_ json: JSON) {
-        self.json = json
-    }
-
     /// The claim that has it, or is to have it; nil if it is free.
-    var claimReference: JSON? { json.value(at: "spec.claimRef") }
+    var claimReference: JSON? { spec.claimRef }
     /// The uid of the claim that has it; empty if none does.
     var claimUID: String { claimReference["uid"].stringValue ?? "" }
 
     /// Whether it goes when its claim is gone.
     package var goesWithClaim: Bool {
-        json.value(at: "spec.persistentVolumeReclaimPolicy") == "Delete"
+        spec.persistentVolumeReclaimPolicy == "Delete"
     }
 
     /// Whether it is deleted with a claim. Of storage that somebody made by hand nothing is.
@@ -126,7 +118,7 @@ extension [PersistentVolume] {
 extension PersistentVolume {
     fileprivate func suits(_ claim: VolumeClaim) -> Bool {
         guard claimReference == nil, !isTerminating else { return false }
-        let className = json.value(at: "spec.storageClassName").stringValue ?? ""
+        let className = spec.storageClassName
         guard className == claim.className ?? "" else { return false }
         let modes = json.value(at: "spec.accessModes").arrayValue ?? []
         guard claim.accessModes.allSatisfy({ modes.contains($0) }) else { return false }
@@ -139,9 +131,9 @@ extension PersistentVolume {
         return claim.selector?.matches(labels) ?? true
     }
 
-    package var isBlock: Bool { json.value(at: "spec.volumeMode") == "Block" }
+    package var isBlock: Bool { spec.volumeMode == "Block" }
 
-    package var capacity: Quantity { Self.amount(json.value(at: "spec.capacity.storage")) }
+    package var capacity: Quantity { spec.capacity["storage"] ?? Quantity(billionths: 0) }
 
     package static func amount(_ value: JSON?) -> Quantity {
         // Admission lets nothing through that is no quantity.

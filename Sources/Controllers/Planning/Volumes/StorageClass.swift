@@ -1,19 +1,13 @@
 import ResourceModel
 
 /// What planners ask of a storage class.
-struct StorageClass: ObjectView {
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
+extension StorageClass {
     /// Whether its volumes are folders of the nodes.
-    var isLocal: Bool { json["provisioner"] == .string(LocalStorage.provisioner) }
+    var isLocal: Bool { provisioner == LocalStorage.provisioner }
 
     /// Whether claims get their volumes only once a pod that uses them has a node. Without a node
     /// there is no place for a folder, whatever the class says.
-    var waitsForPod: Bool { isLocal || json["volumeBindingMode"] == "WaitForFirstConsumer" }
+    var waitsForPod: Bool { isLocal || volumeBindingMode == "WaitForFirstConsumer" }
 
     /// Whether claims get it that name none.
     var isDefault: Bool { annotation("storageclass.kubernetes.io/is-default-class") == "true" }
@@ -23,8 +17,6 @@ struct StorageClass: ObjectView {
         // Who selects volumes by their labels wants one that is there.
         isLocal ? claim.selector == nil && obstacle(to: claim) == nil : isExternal
     }
-
-    var provisioner: String { json["provisioner"].stringValue ?? "" }
 
     /// Whether a program outside the control plane makes its volumes. The prefix is that of
     /// `no-provisioner` and of Kubernetes' former built-in provisioners.

@@ -1,30 +1,19 @@
 package import ResourceModel
 
+package typealias VolumeClaim = PersistentVolumeClaim
+
 /// What planners and nodes ask of a PersistentVolumeClaim.
-package struct VolumeClaim: ObjectView {
+extension VolumeClaim {
     /// Holds a claim as long as pods use it.
     static let protection = "kubernetes.io/pvc-protection"
     /// Names the node of the first pod that uses a claim.
     static let nodeAnnotation = "volume.kubernetes.io/selected-node"
 
-    /// The object.
-    package let json: JSON
-
-    /// Looks at an object.
-    package init(_ json: JSON) {
-        self.json = json
-    }
-
     /// The volume that is bound to it, or is to be; nil if none is named.
-    package var volumeName: String? {
-        guard let name = json.value(at: "spec.volumeName").stringValue, !name.isEmpty else {
-            return nil
-        }
-        return name
-    }
+    package var volumeName: String? { spec.volumeName.isEmpty ? nil : spec.volumeName }
 
     /// Its class: nil if it takes the default, empty if it wants none.
-    var className: String? { json.value(at: "spec.storageClassName").stringValue }
+    var className: String? { spec.storageClassName }
     /// Where the first pod that uses it is to run; nil if that is open.
     var selectedNode: String? { annotation(Self.nodeAnnotation) }
     /// Pending, Bound or Lost.
@@ -33,7 +22,7 @@ package struct VolumeClaim: ObjectView {
     var accessModes: [JSON] { json.value(at: "spec.accessModes").arrayValue ?? [] }
     /// How much storage it asks for.
     var storage: JSON? { json.value(at: "spec.resources.requests.storage") }
-    var isBlock: Bool { json.value(at: "spec.volumeMode") == "Block" }
+    var isBlock: Bool { spec.volumeMode == "Block" }
     /// The volume that is made for it if it gets none that is there.
     var ownVolumeName: String { "pvc-" + uid }
 

@@ -1,38 +1,32 @@
 import ResourceModel
 
 /// What planners ask of a cron job.
-struct CronJob: ObjectView {
+extension CronJob {
     /// Tells of a job for which time it was made.
     static let timeAnnotation = "batch.kubernetes.io/cronjob-scheduled-timestamp"
 
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
     /// When jobs are started, in cron's columns.
-    var schedule: String { json.value(at: "spec.schedule").stringValue ?? "" }
+    var schedule: String { spec.schedule }
     /// The time zone in which that is meant; nil if nobody says.
-    var timeZone: String? { json.value(at: "spec.timeZone").stringValue }
+    var timeZone: String? { spec.timeZone }
     /// Whether it is held.
-    var isSuspended: Bool { json.value(at: "spec.suspend") == true }
+    var isSuspended: Bool { spec.suspend == true }
     /// What happens when a job still runs: `Allow`, `Forbid` or `Replace`.
     var concurrencyPolicy: String {
         json.value(at: "spec.concurrencyPolicy").stringValue ?? "Allow"
     }
     /// How late a job may be started; nil if it is never too late.
-    var startingDeadlineSeconds: Int? { integer("spec.startingDeadlineSeconds") }
+    var startingDeadlineSeconds: Int? { spec.startingDeadlineSeconds?.count }
     /// How many jobs that succeeded are kept.
-    var successfulJobsHistoryLimit: Int { integer("spec.successfulJobsHistoryLimit") ?? 3 }
+    var successfulJobsHistoryLimit: Int { spec.successfulJobsHistoryLimit ?? 3 }
     /// How many jobs that failed are kept.
-    var failedJobsHistoryLimit: Int { integer("spec.failedJobsHistoryLimit") ?? 1 }
+    var failedJobsHistoryLimit: Int { spec.failedJobsHistoryLimit ?? 1 }
     /// The jobs that run, as references.
-    var active: [JSON] { json.value(at: "status.active").arrayValue ?? [] }
+    var active: [JSON] { status.active }
 
     /// After which moment times have had no job yet.
     var handledUntil: WallTime {
-        WallTime(json.value(at: "status.lastScheduleTime")) ?? creation
+        status.lastScheduleTime ?? creation
     }
 
     /// The name of the job for a time, of which there can be one alone.

@@ -1,17 +1,11 @@
 import ResourceModel
 
 /// What planners ask of a daemon set.
-struct DaemonSet: ObjectView {
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
+extension DaemonSet {
     /// What the pods run.
-    var template: JSON? { json.value(at: "spec.template") }
+    var template: JSON? { spec.template }
     /// How long a pod must be ready to count as available.
-    var minReadySeconds: Int { integer("spec.minReadySeconds") ?? 0 }
+    var minReadySeconds: Int { spec.minReadySeconds.count }
     /// Whether pods of earlier templates stay until somebody deletes them.
     var updatesOnDelete: Bool { json.value(at: "spec.updateStrategy.type") == "OnDelete" }
     /// Whether a new pod comes before the old one of its node goes.
@@ -110,17 +104,17 @@ struct DaemonPlacement {
     init(of set: DaemonSet) {
         let model: JSON = ["spec": set.podSpec]
         pod = Pod(model)
-        tolerations = Toleration.all(of: pod)
+        tolerations = pod.spec.tolerations
     }
 
     func answer(of node: Resource) -> Answer {
         guard pod.nodeName == nil || pod.nodeName == node.name, NodeChoice.allows(node, for: pod)
         else { return .refuses }
-        let taints = Taint.all(of: node).filter { taint in
+        let taints = Node(node.json).spec.taints.filter { taint in
             !tolerations.contains { $0.tolerates(taint) }
         }
-        if taints.contains(where: { $0.effect == "NoExecute" }) { return .refuses }
-        let isClosed = node.isTerminating || taints.contains { $0.effect == "NoSchedule" }
+        if taints.contains(where: { $0.effect == .noExecute }) { return .refuses }
+        let isClosed = node.isTerminating || taints.contains { $0.effect == .noSchedule }
         return isClosed ? .keeps : .takes
     }
 }

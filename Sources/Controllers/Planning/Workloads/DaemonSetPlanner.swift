@@ -178,7 +178,7 @@ extension DaemonStep {
     private mutating func replaceEnded(_ pod: Pod, on node: String) {
         let wait = pod.secondsUntilReplaced(at: now)
         guard wait == 0 else { return plan.append(.requeue(afterSeconds: wait)) }
-        if pod.phase == "Failed" {
+        if pod.phase == .failed {
             tell(
                 "FailedDaemonPod",
                 "Found failed daemon pod \(pod.key) on node \(node), will try to kill it", .warning)

@@ -20,7 +20,7 @@ enum DeletionOrder {
 
     /// Numbers to compare in order; the lower one goes first.
     private static func rank(_ pod: Pod, _ countOnNode: Int) -> [Int64] {
-        let phases: [String: Int64] = ["Pending": 0, "Unknown": 1]
+        let phases: [PodPhase: Int64] = [.pending: 0, .unknown: 1]
         let isReady = pod.isReady
         let cost = pod.annotation(costAnnotation).flatMap { Int64($0) } ?? 0
         // Of pods that are ready, those that became so last; of all, those made last.

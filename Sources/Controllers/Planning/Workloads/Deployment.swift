@@ -3,7 +3,7 @@ internal import Primitives
 import ResourceModel
 
 /// What planners ask of a deployment.
-struct Deployment: ObjectView {
+extension Deployment {
     static let revisionAnnotation = "deployment.kubernetes.io/revision"
     /// Of a replica set: what `spec.replicas` of the deployment was when it got its size.
     static let desiredAnnotation = "deployment.kubernetes.io/desired-replicas"
@@ -11,30 +11,24 @@ struct Deployment: ObjectView {
     static let maxAnnotation = "deployment.kubernetes.io/max-replicas"
     static let hashLabel = "pod-template-hash"
 
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
     /// How many pods there are to be.
-    var replicas: Int { integer("spec.replicas") ?? 1 }
+    var replicas: Int { spec.replicas ?? 1 }
     /// What the pods run.
-    var template: JSON? { json.value(at: "spec.template") }
+    var template: JSON? { spec.template }
     /// Whether changes of the template are held back.
-    var isPaused: Bool { json.value(at: "spec.paused") == true }
+    var isPaused: Bool { spec.paused }
     /// Whether all pods go before new ones come.
     var recreates: Bool { json.value(at: "spec.strategy.type") == "Recreate" }
     /// How long a pod must be ready to count as available.
-    var minReadySeconds: Int { integer("spec.minReadySeconds") ?? 0 }
+    var minReadySeconds: Int { spec.minReadySeconds.count }
     /// How many old replica sets are kept.
-    var revisionHistoryLimit: Int { integer("spec.revisionHistoryLimit") ?? 10 }
+    var revisionHistoryLimit: Int { spec.revisionHistoryLimit ?? 10 }
     /// How often the name of a replica set was taken.
-    var collisionCount: Int { integer("status.collisionCount") ?? 0 }
+    var collisionCount: Int { status.collisionCount ?? 0 }
 
     /// How long a roll-out may stand still; nil if for ever.
     var progressDeadlineSeconds: Int? {
-        let seconds = integer("spec.progressDeadlineSeconds") ?? 600
+        let seconds = spec.progressDeadlineSeconds?.count ?? 600
         return seconds == Int(Int32.max) ? nil : seconds
     }
 

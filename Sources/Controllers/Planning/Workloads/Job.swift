@@ -1,40 +1,34 @@
 import ResourceModel
 
 /// What planners ask of a job.
-struct Job: ObjectView {
+extension Job {
     /// Keeps an ended pod until it is counted.
     static let trackingFinalizer = "batch.kubernetes.io/job-tracking"
     /// Names its job; on every pod, unless the job's selector was given by hand.
     static let nameLabel = "batch.kubernetes.io/job-name"
 
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
     /// How many pods must succeed; nil if the pods decide among themselves.
-    var completions: Int? { integer("spec.completions") }
+    var completions: Int? { spec.completions }
     /// How many pods run at a time.
-    var parallelism: Int { integer("spec.parallelism") ?? 1 }
+    var parallelism: Int { spec.parallelism ?? 1 }
     /// How many pods may fail.
-    var backoffLimit: Int { integer("spec.backoffLimit") ?? 6 }
+    var backoffLimit: Int { spec.backoffLimit ?? 6 }
     /// How long it may be active.
-    var activeDeadlineSeconds: Int? { integer("spec.activeDeadlineSeconds") }
+    var activeDeadlineSeconds: Int? { spec.activeDeadlineSeconds?.count }
     /// How long it is kept once it has ended.
     var ttlSeconds: Int? { integer("spec.ttlSecondsAfterFinished") }
     /// Whether it is held.
-    var isSuspended: Bool { json.value(at: "spec.suspend") == true }
+    var isSuspended: Bool { spec.suspend == true }
     /// Whether its pods are numbered.
-    var isIndexed: Bool { json.value(at: "spec.completionMode") == "Indexed" }
+    var isIndexed: Bool { spec.completionMode == "Indexed" }
     /// What the pods run.
-    var template: JSON? { json.value(at: "spec.template") }
+    var template: JSON? { spec.template }
     /// Since when it is active.
-    var startTime: WallTime? { WallTime(json.value(at: "status.startTime")) }
+    var startTime: WallTime? { status.startTime }
 
     /// Whether somebody else runs it.
     var isForeign: Bool {
-        let manager = json.value(at: "spec.managedBy").stringValue
+        let manager = spec.managedBy
         return manager != nil && manager != "kubernetes.io/job-controller"
     }
 
@@ -64,8 +58,8 @@ struct JobTally {
     ///   - isComplete: whether those are all that were there when the job became what it is; else
     ///     what is missing may not have been seen yet.
     init(of job: Job, pods: [Pod], isComplete: Bool, _ plan: inout Plan) {
-        succeeded = job.integer("status.succeeded") ?? 0
-        failed = job.integer("status.failed") ?? 0
+        succeeded = job.status.succeeded
+        failed = job.status.failed
         let tracked = pods.filter { $0.finalizers.contains(Job.trackingFinalizer) }
         let byUID = Dictionary(uniqueKeysWithValues: tracked.map { ($0.uid, $0) })
         let status = job.json.value(at: "status.uncountedTerminatedPods")
@@ -102,8 +96,8 @@ struct JobTally {
 
     /// How a pod has ended; one that was deleted before has failed.
     static func outcome(of pod: Pod, in job: Job) -> Outcome? {
-        if pod.phase == "Succeeded" { return .succeeded }
-        return pod.phase == "Failed" || pod.isTerminating && !job.awaitsEnd(of: pod) ? .failed : nil
+        if pod.phase == .succeeded { return .succeeded }
+        return pod.phase == .failed || pod.isTerminating && !job.awaitsEnd(of: pod) ? .failed : nil
     }
 
     /// Lets a pod go that has been counted, or is not to be.

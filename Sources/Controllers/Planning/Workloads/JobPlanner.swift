@@ -375,7 +375,7 @@ extension JobStep {
     /// since a pod succeeded.
     private func secondsOfBackoff(after pods: [Pod]) -> Int64 {
         let ended = pods.filter(\.isFinished).sorted { ($0.end, $0.name) < ($1.end, $1.name) }
-        let failures = ended.reversed().prefix { $0.phase == "Failed" }
+        let failures = ended.reversed().prefix { $0.phase == .failed }
         guard let last = failures.first else { return 0 }
         let delay = min(Self.backoffSecondsMax, 10 << min(failures.count - 1, 10))
         return max(0, last.end.adding(seconds: delay).seconds(since: now))

@@ -8,7 +8,7 @@ struct PodFailure {
 
     /// The first rule that matches decides.
     init(of pod: Pod, in job: Job) {
-        guard pod.phase == "Failed" || pod.isTerminating && !pod.isFinished else { return }
+        guard pod.phase == .failed || pod.isTerminating && !pod.isFinished else { return }
         for (index, rule) in (job.json.value(at: "spec.podFailurePolicy.rules").arrayValue ?? [])
             .enumerated()
         {

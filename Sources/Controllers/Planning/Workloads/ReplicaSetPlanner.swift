@@ -115,23 +115,17 @@ package struct ReplicaSetPlanner: Planner {
 }
 
 /// What planners ask of a replica set.
-struct ReplicaSet: ObjectView {
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
+extension ReplicaSet {
     /// How many pods there are to be.
-    var replicas: Int { integer("spec.replicas") ?? 1 }
+    var replicas: Int { spec.replicas ?? 1 }
     /// What the pods run.
-    var template: JSON? { json.value(at: "spec.template") }
+    var template: JSON? { spec.template }
     /// How long a pod must be ready to count as available.
-    var minReadySeconds: Int { integer("spec.minReadySeconds") ?? 0 }
+    var minReadySeconds: Int { spec.minReadySeconds.count }
     /// How many pods it had when it last looked.
-    var observedReplicas: Int { integer("status.replicas") ?? 0 }
+    var observedReplicas: Int { status.replicas }
     /// How many of them were ready.
-    var readyReplicas: Int { integer("status.readyReplicas") ?? 0 }
+    var readyReplicas: Int { status.readyReplicas }
     /// How many of them were available.
-    var availableReplicas: Int { integer("status.availableReplicas") ?? 0 }
+    var availableReplicas: Int { status.availableReplicas }
 }

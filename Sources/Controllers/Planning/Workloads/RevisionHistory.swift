@@ -124,15 +124,9 @@ struct RevisionHistory {
 }
 
 /// A version that a stateful set or a daemon set has had of its template.
-struct ControllerRevision: ObjectView {
+extension ControllerRevision {
     /// Of revisions and pods: tells of which version they are.
     static let hashLabel = "controller-revision-hash"
-
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
 
     /// What the pods of this version run; the object holds it as a patch that puts it back.
     var template: JSON {
@@ -144,7 +138,7 @@ struct ControllerRevision: ObjectView {
     /// Tells its template from others, whoever has named the object.
     var hash: String { Self.hash(of: template) }
     /// Counts up from version to version.
-    var number: Int64 { json["revision"].integerValue ?? 0 }
+    var number: Int64 { Int64(revision) }
 
     /// Pods bear it, so it must not change from one release to the next: all would be replaced.
     static func hash(of template: JSON?) -> String {

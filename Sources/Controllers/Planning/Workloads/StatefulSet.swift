@@ -1,26 +1,20 @@
 import ResourceModel
 
 /// What planners ask of a stateful set.
-struct StatefulSet: ObjectView {
+extension StatefulSet {
     /// On each pod: its own name, so that a service can select it alone.
     static let podNameLabel = "statefulset.kubernetes.io/pod-name"
     /// On each pod: its number.
     static let podIndexLabel = "apps.kubernetes.io/pod-index"
 
-    let json: JSON
-
-    init(_ json: JSON) {
-        self.json = json
-    }
-
     /// How many pods there are to be.
-    var replicas: Int { max(0, integer("spec.replicas") ?? 1) }
+    var replicas: Int { max(0, spec.replicas ?? 1) }
     /// What the pods run.
-    var template: JSON? { json.value(at: "spec.template") }
+    var template: JSON? { spec.template }
     /// How long a pod must be ready to count as available.
-    var minReadySeconds: Int { integer("spec.minReadySeconds") ?? 0 }
+    var minReadySeconds: Int { spec.minReadySeconds.count }
     /// Whether each pod waits for those before it.
-    var isOrdered: Bool { json.value(at: "spec.podManagementPolicy") != "Parallel" }
+    var isOrdered: Bool { spec.podManagementPolicy != "Parallel" }
     /// Whether pods of an old version are left until somebody deletes them.
     var updatesOnDelete: Bool { json.value(at: "spec.updateStrategy.type") == "OnDelete" }
     /// How many pods, from the first one on, keep their version.
@@ -29,12 +23,7 @@ struct StatefulSet: ObjectView {
     var currentRevision: String? { json.value(at: "status.currentRevision").stringValue }
 
     /// The service under whose name the pods are found; nil if there is none.
-    var serviceName: String? {
-        guard let name = json.value(at: "spec.serviceName").stringValue, !name.isEmpty else {
-            return nil
-        }
-        return name
-    }
+    var serviceName: String? { spec.serviceName.isEmpty ? nil : spec.serviceName }
 
     /// The numbers of the pods that there are to be.
     var ordinals: Range<Int> {

@@ -112,7 +112,7 @@ private struct StatefulSetStep {
 
     /// Whether a pod has been ready for long enough.
     private func isAvailable(_ pod: Pod) -> Bool {
-        pod.phase == "Running"
+        pod.phase == .running
             && pod.secondsUntilAvailable(minReadySeconds: set.minReadySeconds, at: now) == 0
     }
 
@@ -341,7 +341,7 @@ extension StatefulSetStep {
 extension StatefulSetStep {
     private mutating func writeStatus() {
         let all = Array(pods.values)
-        let ready = all.filter { $0.phase == "Running" && $0.isReady }
+        let ready = all.filter { $0.phase == .running && $0.isReady }
         let staying = all.filter { !$0.isTerminating }
         let updated = staying.count { isOfRevision($0, revision) }
         var current = set.currentRevision ?? revision

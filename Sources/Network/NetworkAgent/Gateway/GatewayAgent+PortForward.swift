@@ -9,7 +9,7 @@ extension GatewayAgent {
     /// replica that was ready when the session began stands for its Service, even after it has gone.
     package func listener(forPort port: Int, of json: JSON) -> (address: String, port: Int)? {
         let pod: Resource = Resource(json)
-        guard Conditions(pod).isTrue("Ready"), let name = policy.service(ofReplica: pod),
+        guard Pod(pod.json).isReady, let name = policy.service(ofReplica: pod),
             let service = caches[.service]?[ObjectKey(pod.namespace, name)], policy.serves(service)
         else { return nil }
         let number: JSON = .integer(Int64(port))

@@ -73,11 +73,14 @@ actor ContainerFactory: VolumeInputs {
             throw ConfigurationFailure(refusal.message)
         }
         for finding in findings { warnOnce("FieldIgnored", finding.message) }
-        guard isProcess, let limits = container["resources"]["limits"] else { return }
+        let limits: [JSON] = [container, pod["spec"]].compactMap { $0["resources"]["limits"] }
+        guard isProcess, !limits.isEmpty else { return }
         let name: String = container["name"].stringValue ?? ""
         let resources: [String: String] = ["MemoryLimits": "memory", "CPULimits": "cpu"]
         for feature in await runtime.status().features where !feature.isAvailable {
-            guard let resource = resources[feature.name], limits[resource] != nil else { continue }
+            guard let resource = resources[feature.name],
+                limits.contains(where: { $0[resource] != nil })
+            else { continue }
             warnOnce(
                 "FieldIgnored",
                 "resources.limits.\(resource) of container \(name) is not enforced: "

@@ -2,6 +2,7 @@ internal import APIClient
 internal import FoundationEssentials
 internal import HostSystem
 internal import Logging
+internal import Objects
 internal import Planning
 internal import PodModel
 internal import Reconciliation
@@ -139,7 +140,7 @@ actor DeviceManager {
     func grant(to container: JSON, of pod: JSON) async throws -> DeviceGrant {
         var grant: DeviceGrant = DeviceGrant()
         let isTemporary: Bool =
-            container["restartPolicy"] != "Always"
+            !Container(container).isSidecar
             && PodContainers.initial(of: pod).contains { $0["name"] == container["name"] }
         for limit in container["resources"]["limits"].objectValue?.members ?? []
         where ledger.health[limit.name] != nil {

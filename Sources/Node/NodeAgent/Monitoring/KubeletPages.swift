@@ -1,6 +1,7 @@
 internal import Glibc
 internal import HostSystem
 internal import NodeMetrics
+internal import Objects
 internal import PodModel
 internal import Primitives
 internal import PrometheusText
@@ -111,8 +112,7 @@ package struct KubeletPages: Sendable {
             ])
         let created: Set<String> = Set(records.compactMap { $0.spec.labels[PodWorker.uidLabel] })
         var (desired, actual): (Int, Int) = (0, 0)
-        for pod in await pods()
-        where pod["status"]["phase"] != "Succeeded" && pod["status"]["phase"] != "Failed" {
+        for pod in await pods() where !Pod(pod).isFinished {
             let count: Int = pod["spec"]["volumes"].arrayValue?.count ?? 0
             desired += count
             if created.contains(pod["metadata"]["uid"].stringValue ?? "") { actual += count }

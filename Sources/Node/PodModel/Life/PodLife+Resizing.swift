@@ -11,11 +11,11 @@ package struct ResizeRefusal: Sendable, Equatable {
     /// - Parameter others: the node's other pods that have not ended.
     package init?(_ wanted: JSON, present: JSON, beside others: [JSON], allocatable: JSON) {
         for name in ["cpu", "memory"] {
-            let request: Int64 = PodResources.total("requests", name, of: wanted)
-            guard request > PodResources.total("requests", name, of: present) else { continue }
+            let request: Int64 = PodResources.request(name, of: wanted)
+            guard request > PodResources.request(name, of: present) else { continue }
             let capacity: Int64 = PodResources.amount(allocatable, name)
             let used: Int64 = others.reduce(0) {
-                min($0 + PodResources.total("requests", name, of: $1), 1 << 61)
+                min($0 + PodResources.request(name, of: $1), 1 << 61)
             }
             if request > capacity {
                 reason = "Infeasible"

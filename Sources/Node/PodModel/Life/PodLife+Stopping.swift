@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 extension PodLife {

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// A pod on its node, as a pure state machine: `take` is told what happens, and `nextEffect` says

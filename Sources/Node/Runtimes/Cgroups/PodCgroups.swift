@@ -1,5 +1,6 @@
 internal import Glibc
 internal import HostSystem
+package import Objects
 package import PodModel
 internal import Primitives
 
@@ -37,11 +38,11 @@ package struct PodCgroups: Sendable {
     static func isSlice(_ parent: String) -> Bool { parent.hasSuffix(".slice") }
 
     /// The pod's cgroup, as CRI's `cgroup_parent` names it.
-    package func name(ofPod uid: String, _ qosClass: PodResources.QOSClass) -> String {
+    package func name(ofPod uid: String, _ qosClass: QOSClass) -> String {
         name(Self.levels(qosClass) + ["pod" + uid])
     }
 
-    private static func levels(_ qosClass: PodResources.QOSClass) -> [String] {
+    private static func levels(_ qosClass: QOSClass) -> [String] {
         qosClass == .guaranteed ? root : root + [qosClass.rawValue.lowercased()]
     }
 

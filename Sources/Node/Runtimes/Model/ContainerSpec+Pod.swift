@@ -1,5 +1,6 @@
 internal import Glibc
 package import HostSystem
+internal import Objects
 package import PodModel
 internal import Primitives
 package import ResourceModel
@@ -103,10 +104,10 @@ extension ContainerSpec {
         cpuRequestThousandths = request("cpu")?.thousandthsRoundedUp ?? 0
         let share = (request("memory")?.roundedUp ?? 0) / max(1, nodeMemoryBytes / 1_000)
         oomScoreAdjustment =
-            switch pod.value(at: "status.qosClass").stringValue {
-            case "Guaranteed": -997
-            case "Burstable": min(999, max(3, 1_000 - share))
-            default: 1_000
+            switch Pod(pod).qosClass {
+            case .guaranteed: -997
+            case .burstable: min(999, max(3, 1_000 - share))
+            case .bestEffort: 1_000
             }
         if pod.value(at: "spec.priorityClassName") == "system-node-critical" {
             oomScoreAdjustment = -997

@@ -1,3 +1,4 @@
+internal import Objects
 internal import PodModel
 internal import Primitives
 internal import ResourceModel
@@ -108,7 +109,7 @@ extension SandboxSpec {
             name: name, namespace: namespace, uid: uid, attempt: Int(attempt), address: address,
             labels: json["labels"].stringMap)
         resources.qosClass =
-            json["qosClass"].stringValue.flatMap(PodResources.QOSClass.init) ?? .bestEffort
+            json["qosClass"].stringValue.flatMap(QOSClass.init) ?? .bestEffort
         resources.cpuRequestThousandths = json["cpuRequestThousandths"].integerValue ?? 0
         resources.cpuThousandthsMax = json["cpuThousandths"].integerValue
         resources.memoryBytesMax = json["memoryBytes"].integerValue

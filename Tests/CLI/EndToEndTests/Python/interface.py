@@ -10,8 +10,8 @@ import subprocess
 import sys
 import tempfile
 
-LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Planning", "APIClient", "Reconciliation",
-           "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
+LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Objects", "Planning", "APIClient",
+           "Reconciliation", "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
            "KeelsonOperatorTesting"]
 
 

@@ -20,7 +20,7 @@ struct PodAgent: Planner {
             }
             return plan
         }
-        guard Pod(pod).phase == "Pending" else { return plan }
+        guard Pod(pod).phase == .pending else { return plan }
         let succeeds = pod.labels["succeeds"] == "yes"
         let number = abs(pod.uid.hashValue % 60_000)
         let status: JSON = [

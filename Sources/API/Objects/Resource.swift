@@ -19,29 +19,6 @@ public struct Resource: ObjectView {
     }
 }
 
-/// An entry of `metadata.ownerReferences`.
-public struct OwnerReference: Sendable, Equatable {
-    /// The entry.
-    public var json: JSON
-    /// The owner's uid.
-    public var uid: String { json["uid"].stringValue ?? "" }
-    /// Whether the owner is the one that manages the object.
-    public var isController: Bool { json["controller"] == true }
-    /// Whether a deletion of the owner in the foreground waits for the object.
-    public var blocksOwnerDeletion: Bool { json["blockOwnerDeletion"] == true }
-    /// The owner's name.
-    public var name: String { json["name"].stringValue ?? "" }
-
-    /// The owner's kind; nil if it is none.
-    public var kind: GroupVersionKind? {
-        guard
-            let version = json["apiVersion"].stringValue.flatMap(GroupVersion.init(apiVersion:)),
-            let kind = json["kind"].stringValue
-        else { return nil }
-        return GroupVersionKind(group: version.group, version: version.version, kind: kind)
-    }
-}
-
 extension ObjectView {
     /// Its metadata.
     public var metadata: JSON? { json["metadata"] }
@@ -71,12 +48,6 @@ extension ObjectView {
     public var finalizers: [String] {
         (metadata["finalizers"].arrayValue ?? []).compactMap(\.stringValue)
     }
-    /// Its owners.
-    public var owners: [OwnerReference] {
-        (metadata["ownerReferences"].arrayValue ?? []).map(OwnerReference.init)
-    }
-    /// The owner that manages it.
-    public var controller: OwnerReference? { owners.first(where: \.isController) }
 
     /// Its kind.
     public var kind: GroupVersionKind {
@@ -97,24 +68,5 @@ extension ObjectView {
     /// A whole number at a path; nil if there is none.
     package func integer(_ path: String) -> Int? {
         json.value(at: path).integerValue.map { Int(clamping: $0) }
-    }
-
-    /// The entry by which an object names this one as the owner that manages it.
-    public var controllerReference: JSON {
-        [
-            "apiVersion": .string(kind.groupVersion.description), "kind": .string(kind.kind),
-            "name": .string(name), "uid": .string(uid), "controller": true,
-            "blockOwnerDeletion": true,
-        ]
-    }
-
-    /// The selector at `spec.selector`; nil if there is none or it is none.
-    var selector: LabelSelector? {
-        guard let object = json.value(at: "spec.selector"), !object.isNull else { return nil }
-        if json["kind"] == "ReplicationController" {
-            return try? LabelSelector(object: ["matchLabels": object])
-        }
-        // Admission refuses what is no selector; such an object selects nothing.
-        return try? LabelSelector(object: object)
     }
 }

@@ -1,26 +1,28 @@
-package import ResourceModel
+public import ResourceModel
 
 /// The conditions of a status, by the rules of Kubernetes: the transition time changes only with
 /// the status.
-package struct Conditions {
-    package private(set) var list: [JSON]
+public struct Conditions: Sendable {
+    public private(set) var list: [JSON]
 
-    package init(_ object: some ObjectView) {
-        list = object.json["status"]["conditions"].arrayValue ?? []
+    public init(_ object: some ObjectView) { self.init(of: object.json) }
+
+    public init(of object: JSON?) {
+        list = object["status"]["conditions"].arrayValue ?? []
     }
 
-    package subscript(type: String) -> JSON? { list.first { $0["type"].stringValue == type } }
+    public subscript(type: String) -> JSON? { list.first { $0["type"].stringValue == type } }
 
-    package func isTrue(_ type: String) -> Bool { self[type]["status"] == "True" }
+    public func isTrue(_ type: String) -> Bool { self[type]["status"] == "True" }
 
     /// Sets a condition. Nothing changes if status, reason and message are as they were, unless
     /// `refreshes` asks for a new update time.
-    package mutating func set(
+    public mutating func set(
         _ type: String, _ status: String, _ reason: String, _ message: String, at now: WallTime,
         hasUpdateTime: Bool = false, refreshes: Bool = false
     ) {
-        let old = self[type]
-        let isSame =
+        let old: JSON? = self[type]
+        let isSame: Bool =
             old["status"].stringValue == status && old["reason"].stringValue == reason
             && old["message"].stringValue == message
         if isSame && !refreshes { return }
@@ -28,14 +30,14 @@ package struct Conditions {
         if hasUpdateTime { condition["lastUpdateTime"] = now.json }
         // Kubernetes' controllers leave the time alone at which a node last spoke for itself.
         condition["lastHeartbeatTime"] = old["lastHeartbeatTime"]
-        let since = old["status"].stringValue == status ? old["lastTransitionTime"] : nil
+        let since: JSON? = old["status"].stringValue == status ? old["lastTransitionTime"] : nil
         condition["lastTransitionTime"] = since ?? now.json
         condition["reason"] = .string(reason)
         condition["message"] = .string(message)
         put(condition, type)
     }
 
-    package mutating func remove(_ type: String) {
+    public mutating func remove(_ type: String) {
         list.removeAll { $0["type"].stringValue == type }
     }
 
@@ -47,5 +49,5 @@ package struct Conditions {
         }
     }
 
-    package var json: JSON { .array(list) }
+    public var json: JSON { .array(list) }
 }
