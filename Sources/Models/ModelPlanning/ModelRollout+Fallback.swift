@@ -7,52 +7,48 @@ internal import ResourceModel
 /// A version may fail only when it has run for a while, or when its first requests come. Until
 /// traffic has cleared it, the fallback also stays through later rollouts.
 extension ModelRollout {
-    var fallbackName: String? { fallback["revision"].stringValue }
-
     /// What the gateways count under. A trial against an uncleared revision has an ID of its own, so
     /// that nothing which that revision has excused counts once the fallback takes its place.
-    static func trialID(progress: JSON?, fallback: JSON?) -> String? {
-        guard fallback != nil else { return progress["id"].stringValue }
-        guard progress["percent"] != nil else { return fallback["id"].stringValue }
-        return progress["id"].stringValue.map { $0 + "-uncleared" }
+    static func trialID(progress: RolloutState?, fallback: RolloutFallback?) -> String? {
+        guard fallback != nil else { return progress?.id }
+        guard progress?.percent != nil else { return fallback?.id }
+        return progress?.id.map { $0 + "-uncleared" }
     }
 
     /// The fallback of the candidate, if it is promoted now.
-    func nextFallback(of candidate: String) -> JSON? {
+    func nextFallback(of candidate: String) -> RolloutFallback? {
         let seconds: Int = deployment.integer("spec.rollout.fallbackSeconds") ?? 600
         let isCleared: Bool = trialReport.map { RolloutAnalysis.clearsStable($0, margins) } ?? false
-        let kept: String? = isCleared ? nil : fallbackName
+        let kept: String? = isCleared ? nil : fallback?.revision
         // Against the same revision the counting goes on.
         let id: String? = Self.trialID(progress: progress, fallback: kept == nil ? fallback : nil)
         guard seconds > 0, !preparesStable, let id, let revision = kept ?? stable,
             revision != candidate
         else { return nil }
-        return [
-            "id": .string(id), "revision": .string(revision),
-            "startTime": progress["startTime"] ?? now.json,
-            "endTime": now.adding(seconds: Int64(seconds)).json,
-        ]
+        return RolloutFallback(
+            id: id, revision: revision, startTime: progress?.startTime ?? now,
+            endTime: now.adding(seconds: Int64(seconds)))
     }
 
     /// Goes back to the fallback if the promoted revision fails, or gives the fallback up.
     mutating func watchPromoted() {
-        guard let previous = fallbackName, revisions[previous] != nil, let name = stable,
-            let id = fallback["id"], deployment.integer("spec.rollout.fallbackSeconds") != 0
+        guard let previous = fallback?.revision, revisions[previous] != nil, let name = stable,
+            let id = fallback?.id, deployment.integer("spec.rollout.fallbackSeconds") != 0
         else {
             fallback = nil
             return
         }
-        let left: Int64 = WallTime(fallback["endTime"])?.seconds(since: now) ?? 0
-        let report: TrialReport? = load.trial?.id == id.stringValue ? load.trial : nil
+        let left: Int64 = fallback?.endTime?.seconds(since: now) ?? 0
+        let report: TrialReport? = load.trial?.id == id ? load.trial : nil
         var trouble: Trouble? = verdict(on: report) ?? tokenVerdict(on: name, against: previous)
-        let ends: [Trouble?] = crashes(of: name, since: WallTime(fallback["startTime"]) ?? now)
+        let ends: [Trouble?] = crashes(of: name, since: fallback?.startTime ?? now)
         // While another replica is sound, a crash is no reason to make all requests wait.
         if left > 0, let first = ends.first, !ends.contains(where: { $0 == nil }) {
             trouble = first
         }
         if let trouble, name == targetName {
-            progress = ["id": id, "revision": .string(name)]
-            progress["startTime"] = fallback["startTime"]
+            progress = RolloutState(
+                id: id, revision: name, phase: .rolledBack, startTime: fallback?.startTime)
             (stable, fallback) = (previous, nil)
             return block(name, for: previous, because: trouble)
         }

@@ -21,8 +21,8 @@ extension ModelRollout {
         let waiting: String =
             "it waits for the webhook, a ready pod behind port \(webhook["port"].integerValue ?? 80) "
             + "of Service \(webhook["service"].stringValue ?? "")"
-        let before: String = progress["message"].stringValue ?? ""
-        progress["message"] = .string(before + "; " + (answer?.describing("holds it") ?? waiting))
+        let before: String = progress?.message ?? ""
+        progress?.message = before + "; " + (answer?.describing("holds it") ?? waiting)
         return false
     }
 
@@ -32,10 +32,9 @@ extension ModelRollout {
         var body: JSON = [
             "namespace": .string(deployment.namespace), "name": .string(deployment.name),
         ]
-        for field in ["id", "revision", "phase", "step", "percent"] {
-            body[field] = progress[field]
-        }
-        body["version"] = progress["revision"].stringValue.flatMap { revisions[$0]?.version }
+        let state: JSON? = progress?.json
+        for field in ["id", "revision", "phase", "step", "percent"] { body[field] = state[field] }
+        body["version"] = progress.flatMap { revisions[$0.revision]?.version }
             .map(JSON.string)
         body["stableRevision"] = stable.map(JSON.string)
         body["stableVersion"] = stable.flatMap { revisions[$0]?.version }.map(JSON.string)
@@ -54,15 +53,16 @@ extension ModelRollout {
         }
         scale(name, to: max(1, scaling.replicas))
         let gates: JSON = [rolloutSpec["checks"] ?? .null, rolloutSpec["webhook"] ?? .null]
-        let id: JSON = .string(present.resource.uid + "-" + ChildNames.hash(gates, collisions: 0))
-        if progress["id"] != id {
-            if progress["phase"] == "RolledBack" { (failure, isBlocked) = (nil, false) }
-            progress = ["id": id, "revision": .string(name), "phase": "Loading"]
+        let id: String = present.resource.uid + "-" + ChildNames.hash(gates, collisions: 0)
+        if progress?.id != id {
+            if progress?.phase == .rolledBack { (failure, isBlocked) = (nil, false) }
+            progress = RolloutState(id: id, revision: name, phase: .loading)
         }
-        guard progress["phase"] != "RolledBack" else { return }
+        guard progress?.phase != .rolledBack else { return }
         if let trouble = objection(to: name) ?? verdict(on: trialReport) {
             note(trouble, of: name)
-            (isBlocked, progress["phase"], progress["percent"]) = (true, "RolledBack", nil)
+            isBlocked = true
+            progress?.rollBack()
             return
         }
         guard present.available > 0 else {
@@ -71,10 +71,9 @@ extension ModelRollout {
             return
         }
         (failure, isBlocked) = (nil, false)
-        progress = [
-            "id": id, "revision": .string(name), "phase": "Checking", "step": 0, "percent": 0,
-            "message": "is being checked",
-        ]
+        progress = RolloutState(
+            id: id, revision: name, phase: .checking, step: 0, percent: 0,
+            message: "is being checked")
         if isRequested(ModelDeploymentPlanner.promoteAnnotation) { return promote(name) }
         if havePassedChecks, webhookPasses(step: 0) { promote(name) }
     }

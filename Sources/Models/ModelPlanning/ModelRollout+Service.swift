@@ -74,13 +74,15 @@ extension ModelRollout {
         }
         addServingSettings(to: &settings)
         let id: JSON? = Self.trialID(progress: progress, fallback: fallback).map(JSON.string)
-        if let id, progress["percent"] != nil {
+        if let id, let progress, progress.percent != nil {
             settings["trial"] = [
-                "id": id, "candidate": progress["revision"] ?? "", "stable": .string(stable ?? ""),
-                "shadows": .bool(progress["phase"] == "Shadowing"),
+                "id": id, "candidate": .string(progress.revision), "stable": .string(stable ?? ""),
+                "shadows": .bool(progress.phase == .shadowing),
             ]
-        } else if let stable, let id, let previous = fallback["revision"] {
-            settings["trial"] = ["id": id, "candidate": .string(stable), "stable": previous]
+        } else if let stable, let id, let previous = fallback?.revision {
+            settings["trial"] = [
+                "id": id, "candidate": .string(stable), "stable": .string(previous),
+            ]
         } else {
             return settings
         }
@@ -88,7 +90,7 @@ extension ModelRollout {
         settings["trial"]["analysis"] = rollout["analysis"]
         settings["trial"]["sessionHeader"] = rollout["sessionHeader"]
         settings["trial"]["webhook"] = webhookSettings
-        if progress["phase"] == "Checking", !asksWebhook {
+        if progress?.phase == .checking, !asksWebhook {
             settings["trial"]["checks"] = rollout["checks"]
         }
         // With Recreate the old revision cannot run beside the new one.

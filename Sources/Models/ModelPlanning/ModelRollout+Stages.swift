@@ -5,14 +5,13 @@ internal import ResourceModel
 
 /// A period of a rollout during which the candidate has a fixed share of the requests.
 private struct RolloutStage {
-    /// As in `status.rollout.phase`. A `Paused` stage, the manual canary, never ends by itself.
-    var phase: String
+    var phase: RolloutState.Phase
     var percent: Int
     var requests: Int = 0
     var seconds: Int = 0
 
     static func all(of deployment: ModelDeployment, isPlain: Bool) -> [RolloutStage] {
-        func held(_ phase: String, _ json: JSON) -> RolloutStage {
+        func held(_ phase: RolloutState.Phase, _ json: JSON) -> RolloutStage {
             let stage: Resource = Resource(json)
             return RolloutStage(
                 phase: phase, percent: stage.integer("percent") ?? 0,
@@ -21,17 +20,17 @@ private struct RolloutStage {
         }
         let rollout: JSON? = deployment.json["spec"]["rollout"]
         let last: RolloutStage = RolloutStage(
-            phase: "Verifying", percent: 100,
+            phase: .verifying, percent: 100,
             seconds: deployment.integer("spec.rollout.verifySeconds") ?? 30)
         guard !isPlain else { return [last] }
-        var first: [RolloutStage] = rollout["shadow"].map { [held("Shadowing", $0)] } ?? []
+        var first: [RolloutStage] = rollout["shadow"].map { [held(.shadowing, $0)] } ?? []
         if rollout["checks"][0] != nil || (rollout["webhook"] != nil && !deployment.recreates) {
-            first.insert(RolloutStage(phase: "Checking", percent: 0), at: 0)
+            first.insert(RolloutStage(phase: .checking, percent: 0), at: 0)
         }
         if let percent = deployment.canaryPercent {
-            return first + [RolloutStage(phase: "Paused", percent: percent)]
+            return first + [RolloutStage(phase: .paused, percent: percent)]
         }
-        return first + (rollout["steps"].arrayValue ?? []).map { held("Progressing", $0) } + [last]
+        return first + (rollout["steps"].arrayValue ?? []).map { held(.progressing, $0) } + [last]
     }
 }
 
@@ -42,23 +41,24 @@ extension ModelRollout {
         let present: Revision? = revisions[name]
         traffic = [stable: 100]
         // A candidate's Deployment is new for each attempt, so its UID identifies the rollout.
-        if progress["revision"].stringValue != name
-            || progress["id"].stringValue != present?.resource.uid
+        if progress?.revision != name
+            || progress?.id != present?.resource.uid
         {
-            progress = ["revision": .string(name), "phase": isBlocked ? "RolledBack" : "Loading"]
-            progress["id"] = present.map { .string($0.resource.uid) }
-            progress["progressDeadlineSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
+            progress = RolloutState(
+                id: present?.resource.uid, revision: name,
+                phase: isBlocked ? .rolledBack : .loading,
+                progressDeadlineSeconds: deployment.progressDeadlineSeconds)
         }
         guard !isBlocked else { return stayRolledBack(from: name, to: stable) }
         let stages: [RolloutStage] = RolloutStage.all(
             of: deployment, isPlain: preparesStable || scaling.isStopped)
-        let index: Int = min(max(0, progressNumber("step") ?? 0), stages.count - 1)
+        let index: Int = min(max(0, progress?.step ?? 0), stages.count - 1)
         let isForced: Bool = isRequested(ModelDeploymentPlanner.promoteAnnotation)
         let stage: RolloutStage = stages[index]
-        let hasBegun: Bool = progress["startTime"] != nil
+        let hasBegun: Bool = progress?.startTime != nil
         var wanted: Int = replicas(atPercent: isForced ? 100 : stage.percent)
         // A model that sleeps is still loaded once, to prove that it can be.
-        if !hasBegun || stage.phase == "Checking", !scaling.isStopped { wanted = max(1, wanted) }
+        if !hasBegun || stage.phase == .checking, !scaling.isStopped { wanted = max(1, wanted) }
         if let trouble = objection(to: name) {
             return rollBack(from: name, to: stable, because: trouble)
         }
@@ -83,20 +83,20 @@ extension ModelRollout {
         scale(name, to: wanted)
         followDeadline(of: present)
         let isReady: Bool = present.isReady && present.replicas == wanted
-        if isReady, isForced || scaling.isStopped && stage.phase != "Paused" {
+        if isReady, isForced || scaling.isStopped && stage.phase != .paused {
             return promote(name, fallback: isForced ? nil : nextFallback(of: name))
         }
         let isEntered: Bool =
-            progress["phase"].stringValue == stage.phase
-            && progressNumber("percent") == stage.percent
+            progress?.phase == stage.phase
+            && progress?.percent == stage.percent
         // A manual canary that serves takes a new share at once, while its replicas follow.
-        if !isEntered, isReady || (hasBegun && stage.phase == "Paused" && present.available > 0) {
+        if !isEntered, isReady || (hasBegun && stage.phase == .paused && present.available > 0) {
             enter(stage, index)
         }
-        guard let percent = progressNumber("percent") else { return }
+        guard let percent = progress?.percent else { return }
         traffic = percent == 100 ? [name: 100] : [stable: 100 - percent, name: percent]
         describe(stage)
-        if progress["phase"].stringValue == stage.phase, percent == stage.percent {
+        if progress?.phase == stage.phase, percent == stage.percent {
             advance(from: stage, index, isLast: index == stages.count - 1, name)
         }
     }
@@ -105,12 +105,8 @@ extension ModelRollout {
         scaling.replicas == 0 ? 0 : max(1, (percent * scaling.replicas + 99) / 100)
     }
 
-    private func progressNumber(_ name: String) -> Int? {
-        progress[name].integerValue.map { Int($0) }
-    }
-
     func isRequested(_ annotation: String) -> Bool {
-        progress["id"] != nil && deployment.annotation(annotation) == progress["id"].stringValue
+        progress?.id != nil && deployment.annotation(annotation) == progress?.id
     }
 
     private func hasPods(_ name: String) -> Bool {
@@ -119,7 +115,7 @@ extension ModelRollout {
 
     var trialReport: TrialReport? {
         let isCurrent: Bool =
-            progress["percent"] != nil
+            progress?.percent != nil
             && load.trial?.id == Self.trialID(progress: progress, fallback: fallback)
         return isCurrent ? load.trial : nil
     }
@@ -135,47 +131,46 @@ extension ModelRollout {
     }
 
     private mutating func enter(_ stage: RolloutStage, _ index: Int) {
-        progress["phase"] = .string(stage.phase)
-        progress["step"] = JSON(count: index)
-        progress["percent"] = JSON(count: stage.percent)
-        progress["startTime"] = progress["startTime"] ?? now.json
-        progress["stepStartTime"] = now.json
-        progress["stepStartRequests"] = JSON(count: candidateRequests)
+        guard var state = progress else { return }
+        (state.phase, state.step, state.percent) = (stage.phase, index, stage.percent)
+        (state.startTime, state.stepStartTime) = (state.startTime ?? now, now)
+        state.stepStartRequests = candidateRequests
+        progress = state
     }
 
     private mutating func advance(
         from stage: RolloutStage, _ index: Int, isLast: Bool, _ name: String
     ) {
         // The webhook can fail a manual canary, but not promote it.
-        guard stage.phase != "Paused" else {
+        guard stage.phase != .paused else {
             asksWebhook = hasWebhook
             return
         }
         // A gateway that was restarted counts from zero again.
-        let start: Int = min(progress["stepStartRequests"].count, candidateRequests)
-        progress["stepStartRequests"] = JSON(count: start)
-        let since: WallTime = WallTime(progress["stepStartTime"]) ?? now
+        let start: Int = min(progress?.stepStartRequests ?? 0, candidateRequests)
+        progress?.stepStartRequests = start
+        let since: WallTime = progress?.stepStartTime ?? now
         let left: Int64 = Int64(stage.seconds) - now.seconds(since: since)
         guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
         guard candidateRequests - start >= stage.requests, !isInDoubt,
-            stage.phase != "Checking" || havePassedChecks, webhookPasses(step: index)
+            stage.phase != .checking || havePassedChecks, webhookPasses(step: index)
         else { return }
         guard !isLast else {
             guard scaling.replicas == 0 || revisions[name]?.available ?? 0 > 0 else { return }
             return promote(name, fallback: nextFallback(of: name))
         }
         // The next stage is entered even if it has the same share.
-        progress["step"] = JSON(count: index + 1)
-        progress["phase"] = "Loading"
+        progress?.step = index + 1
+        progress?.phase = .loading
     }
 
     private mutating func describe(_ stage: RolloutStage) {
         let report: TrialReport = trialReport ?? TrialReport(id: "")
         var text: String =
-            progress["phase"] == "Shadowing"
-            ? "gets copies of requests" : "gets \(progressNumber("percent") ?? 0)% of requests"
-        guard progress["phase"] != "Checking" else {
-            progress["message"] = "is being checked"
+            progress?.phase == .shadowing
+            ? "gets copies of requests" : "gets \(progress?.percent ?? 0)% of requests"
+        guard progress?.phase != .checking else {
+            progress?.message = "is being checked"
             return
         }
         text += "; \(report.main.blamed) of \(report.main.telling) failed"
@@ -190,10 +185,10 @@ extension ModelRollout {
             text += "; \(report.disagreements) of \(report.compared) shadowed responses differ"
         }
         if stage.requests > 0 { text += "; this step needs \(stage.requests) requests" }
-        if isInDoubt, stage.phase != "Paused" {
+        if isInDoubt, stage.phase != .paused {
             text += "; more requests must outweigh its failures"
         }
-        progress["message"] = .string(text)
+        progress?.message = text
     }
 
     /// Why the candidate must go now; nil if nothing speaks against it.
@@ -201,7 +196,7 @@ extension ModelRollout {
         if isRequested(ModelDeploymentPlanner.abortAnnotation) {
             return Trouble(reason: "RolloutAborted", message: "the rollout was aborted")
         }
-        guard let start = WallTime(progress["startTime"]) else { return nil }
+        guard let start = progress?.startTime else { return nil }
         return crashes(of: name, since: start).compactMap { $0 }.first ?? verdict(on: trialReport)
             ?? tokenVerdict(on: name, against: stable)
     }
@@ -221,8 +216,7 @@ extension ModelRollout {
     mutating func block(_ name: String, for stable: String, because trouble: Trouble?) {
         if let trouble { note(trouble, of: name) }
         isBlocked = true
-        progress["phase"] = "RolledBack"
-        progress["percent"] = nil
+        progress?.rollBack()
         let what: String =
             trouble == nil && !deployment.recreates
             ? "did not become ready in time" : "was rolled back"
@@ -233,18 +227,20 @@ extension ModelRollout {
         traffic = [stable: 100]
         scale(stable, to: deployment.recreates && hasPods(name) ? 0 : scaling.replicas)
         // A longer deadline asks for another attempt at a revision that never became ready.
-        guard let present = revisions[name], progress["startTime"] == nil,
-            deployment.progressDeadlineSeconds > progressNumber("progressDeadlineSeconds") ?? .max
+        guard let present = revisions[name], progress?.startTime == nil,
+            deployment.progressDeadlineSeconds > progress?.progressDeadlineSeconds ?? .max
         else { return scale(name, to: 0) }
         plan.append(.delete(present.resource.reference, uid: present.resource.uid, .background))
         (failure, progress, isBlocked) = (nil, nil, false)
     }
 
     private mutating func followDeadline(of present: Revision) {
-        let seconds: JSON = JSON(count: deployment.progressDeadlineSeconds)
-        guard progress["progressDeadlineSeconds"] != seconds else { return }
-        progress["progressDeadlineSeconds"] = seconds
+        let seconds: Int = deployment.progressDeadlineSeconds
+        guard progress?.progressDeadlineSeconds != seconds else { return }
+        progress?.progressDeadlineSeconds = seconds
         plan.append(
-            .patch(present.resource.reference, ["spec": ["progressDeadlineSeconds": seconds]]))
+            .patch(
+                present.resource.reference,
+                ["spec": ["progressDeadlineSeconds": JSON(count: seconds)]]))
     }
 }

@@ -16,8 +16,8 @@ extension ModelRollout {
         status["modelStatus"] = modelStatus
         status["conditions"] = conditions
         status["traffic"] = trafficTargets
-        status["rollout"] = progress
-        status["fallback"] = fallback
+        status["rollout"] = progress?.json
+        status["fallback"] = fallback?.json
         status["scaling"] = scaling.status
         status["apiKeys"] = apiKeys?.status
         status["latestReadyRevision"] = stable.map(JSON.string)

@@ -47,9 +47,8 @@ struct ModelRollout {
     /// The target was given up, and is not tried again until the spec changes.
     var isBlocked: Bool
     /// `status.rollout`; nil unless a revision is being tried or was rolled back.
-    var progress: JSON?
-    /// `status.fallback`.
-    var fallback: JSON?
+    var progress: RolloutState?
+    var fallback: RolloutFallback?
     /// The present step waits only for the webhook.
     var asksWebhook: Bool = false
     /// Nil unless requests need a key.
@@ -68,8 +67,8 @@ struct ModelRollout {
         let status: JSON? = deployment.json["status"]
         failure = status["modelStatus"]["lastFailureInfo"]
         isBlocked = status["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad"
-        progress = status["rollout"]
-        fallback = status["fallback"]
+        progress = RolloutState(status["rollout"])
+        fallback = RolloutFallback(status["fallback"])
         load = GatewayContract.total(
             of: observed[.leaseResource].owned(by: deployment.uid),
             trial: Self.trialID(progress: progress, fallback: fallback), at: now)
@@ -143,7 +142,7 @@ struct ModelRollout {
     /// A candidate that has all the traffic, and has done nothing wrong, keeps it when a third
     /// revision is asked for. Otherwise clients would see the old version again.
     private mutating func settleSupersededTrial() {
-        guard progress["phase"] == "Verifying", let name = progress["revision"].stringValue,
+        guard progress?.phase == .verifying, let name = progress?.revision,
             name != targetName, stable != targetName, revisions[name]?.available ?? 0 > 0,
             objection(to: name) == nil, !hasWebhook,
             load.trial.map({ RolloutAnalysis.allowsNextStep($0, margins) }) != false
@@ -171,7 +170,7 @@ struct ModelRollout {
         }
     }
 
-    mutating func promote(_ name: String, fallback: JSON? = nil) {
+    mutating func promote(_ name: String, fallback: RolloutFallback? = nil) {
         traffic = [name: 100]
         (stable, self.fallback) = (name, fallback)
         (failure, progress, isBlocked) = (nil, nil, false)
@@ -194,7 +193,7 @@ struct ModelRollout {
     private mutating func forgetOthers(than revision: ModelRevision) {
         // A promotion counts once it is in the status, which is written last.
         let kept: [String?] = [
-            revision.name, stable, deployment.latestReadyRevision, fallbackName,
+            revision.name, stable, deployment.latestReadyRevision, fallback?.revision,
         ]
         for (name, other) in revisions.sorted(by: { $0.key < $1.key }) where !kept.contains(name) {
             plan.append(.delete(other.resource.reference, uid: other.resource.uid, .background))
