@@ -140,12 +140,26 @@ private actor Freeze {
     func during(
         atMost timeout: Duration, _ pass: @escaping @Sendable () async throws -> String
     ) async throws -> String {
-        defer { thaw() }
-        return try await withThrowingTaskGroup(of: String.self) { group in
+        let snapshot: String
+        do {
+            snapshot = try await run(pass, atMost: timeout)
+        } catch {
+            // Frozen pods matter more than the failed pass.
+            try thaw()
+            throw error
+        }
+        try thaw()
+        return snapshot
+    }
+
+    private func run(
+        _ pass: @escaping @Sendable () async throws -> String, atMost timeout: Duration
+    ) async throws -> String {
+        try await withThrowingTaskGroup(of: String.self) { group in
             group.addTask(operation: pass)
             group.addTask {
                 while await !self.exceeds(timeout) { try await Task.sleep(for: .milliseconds(100)) }
-                await self.thaw()
+                try await self.thaw()
                 throw VolumeError(
                     "the files that had changed could not be saved within the "
                         + "\(timeout.components.seconds)s that its pods may be frozen: raise the "
@@ -174,7 +188,7 @@ private actor Freeze {
             // Their mapped pages may still be dirty, so the next backup has to read them too.
             try await blocking(mark)
             guard let began, freezer != nil else { return }
-            thaw()
+            try thaw()
             let length: Duration = began.duration(to: .now)
             let isStill: Bool = try await job.users.containers().allSatisfy {
                 $0.state == .created || containers.contains($0.id)
@@ -187,9 +201,17 @@ private actor Freeze {
         began.map { $0.duration(to: .now) > timeout } ?? false
     }
 
-    private func thaw() {
-        freezer?.thaw()
-        if began != nil { job.activity.noteThaw(for: job.name) }
-        (freezer, began) = (nil, nil)
+    private func thaw() throws {
+        defer {
+            if began != nil { job.activity.noteThaw(for: job.name) }
+            (freezer, began) = (nil, nil)
+        }
+        do throws(HostFailure) {
+            try freezer?.thaw()
+        } catch {
+            throw VolumeError(
+                "its pods may still be frozen (\(error)): the next backup tries to thaw them "
+                    + "again, or delete them")
+        }
     }
 }

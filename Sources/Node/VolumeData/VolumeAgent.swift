@@ -52,7 +52,13 @@ package actor VolumeAgent {
     /// - Parameter pods: those of this node.
     package func run(eviction: Eviction, pods: @escaping @Sendable () async -> [JSON]) async {
         for name in HostFiles.names(in: directory + "/restic") where name.hasPrefix("frozen") {
-            Freezer.thaw(journal: "\(directory)/restic/\(name)")
+            do {
+                try Freezer.thaw(journal: "\(directory)/restic/\(name)")
+            } catch {
+                log.error(
+                    "failed to thaw containers",
+                    metadata: ["journal": "\(name)", "error": "\(error)"])
+            }
         }
         // Each restore cleans its own place as well.
         try? await VolumeFolders().remove(directory + "/volumes/.restoring")

@@ -19,9 +19,11 @@ package final class Freezer: Sendable {
     private let watchdog: Int32
     private let pipe: Descriptor
 
-    /// - Parameter journal: a file for this freezer alone.
+    /// - Parameter journal: a file for this freezer alone. What a failed thaw has left in it is
+    ///   thawed first.
     package init(_ containers: [ContainerRecord], journal: String) throws(HostFailure) {
         self.journal = journal
+        try Self.replay(journal)
         try HostFiles.write([], at: journal, mode: 0o600)
         let ends: Pipe = try Pipe()
         let nothing: Descriptor = try HostFiles.open("/dev/null", O_WRONLY)
@@ -37,32 +39,47 @@ package final class Freezer: Sendable {
             }
             for container in containers { try freeze(container, groups) }
         } catch {
-            thaw()
+            try thaw()
             throw error
         }
     }
 
     /// To be called once.
-    package func thaw() {
-        Self.thaw(journal: journal)
-        kill(watchdog, SIGKILL)
-        _ = Spawn.wait(for: watchdog)
+    package func thaw() throws(HostFailure) {
+        defer {
+            kill(watchdog, SIGKILL)
+            _ = Spawn.wait(for: watchdog)
+        }
+        try Self.thaw(journal: journal)
     }
 
-    /// Thaws what a journal names, and removes it.
-    package static func thaw(journal: String) {
-        for line in (HostFiles.text(journal) ?? "").split(separator: "\n").reversed() {
+    /// Thaws all that a journal names, and removes it.
+    /// - Throws: the first failure. The journal then stays, for another attempt.
+    package static func thaw(journal: String) throws(HostFailure) {
+        try replay(journal)
+        try HostFiles.remove(journal)
+    }
+
+    private static func replay(_ journal: String) throws(HostFailure) {
+        guard HostFiles.status(journal) != nil else { return }
+        let text: String = String(
+            decoding: try HostFiles.read(journal, bytesMax: 16 << 20), as: UTF8.self)
+        var failures: [HostFailure] = []
+        for line in text.split(separator: "\n").reversed() {
             let step: [String] = line.split(separator: " ", maxSplits: 1).map(String.init)
             guard step.count == 2 else { continue }
-            if step[0] == "CONT", let process = Int32(step[1]), process > 1 {
-                kill(process, SIGCONT)
-            } else {
-                // The container may have ended.
-                try? HostFiles.append(step[0], to: step[1])
+            do throws(HostFailure) {
+                if step[0] != "CONT" {
+                    try HostFiles.append(step[0], to: step[1])
+                } else if let process = Int32(step[1]), process > 1, kill(process, SIGCONT) != 0 {
+                    throw HostFailure("send SIGCONT to process", step[1], errno)
+                }
+            } catch {
+                // These mean that the container has ended.
+                if ![ENOENT, ENODEV, ESRCH].contains(error.code) { failures.append(error) }
             }
         }
-        // Thawing twice does no harm.
-        try? HostFiles.remove(journal)
+        if let failure = failures.first { throw failure }
     }
 
     private func note(_ value: String, _ target: String) throws(HostFailure) {
