@@ -200,6 +200,7 @@ extension Controller {
                 try await reconcile(&object, context: context)
             }
         } catch {
+            // The reconciler's error is the one to report, and its retry saves the status again.
             _ = try? await context.saveStatus(of: try object.encoded(), over: object.resource)
             throw error
         }

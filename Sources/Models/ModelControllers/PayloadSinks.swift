@@ -120,6 +120,7 @@ package actor PayloadSinks {
             log.all.withLock { $0[destination.description] = .some(filter(destination)) }
             return "it is only resolved"
         }
+        // So the request always fails.
         _ = try? await HTTPConnectionPool(identity).send(
             HTTPRequest("HEAD", url, connectTimeout: .seconds(3)))
         let verdicts: [String: String?] = log.all.withLock { $0 }

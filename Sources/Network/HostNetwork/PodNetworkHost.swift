@@ -117,6 +117,7 @@ package struct PodNetworkHost: Sendable {
             throw HostNetworkError("cannot set the sysctl net.ipv4.ip_forward")
         }
         let filter: String = "/proc/sys/net/bridge/bridge-nf-call-iptables"
+        // Without the module the sysctl is missing, which the result tells the caller.
         if Self.read(filter).isEmpty { _ = try? HostCommand.run(["modprobe", "br_netfilter"]) }
         return Self.enable(filter)
     }
@@ -218,6 +219,7 @@ package struct PodNetworkHost: Sendable {
     }
 
     private static func enable(_ sysctl: String) -> Bool {
+        // Reading it back tells whether the write worked.
         if read(sysctl).hasPrefix("0") { try? Data("1".utf8).write(to: URL(filePath: sysctl)) }
         return read(sysctl).hasPrefix("1")
     }

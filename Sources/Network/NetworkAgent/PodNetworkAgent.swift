@@ -324,6 +324,7 @@ actor PodNetworkAgent {
             }
             wanted[record.key] = record
         }
+        // The proxy's futures fail only when its event loop has shut down.
         for key in relays.keys where wanted[key] == nil { try? await proxy.remove(key).get() }
         for (key, record) in wanted where relays[key] != record {
             for problem in (try? await proxy.update(record).get()) ?? [] {

@@ -49,6 +49,7 @@ struct AdmissionFeed: Sendable {
             }
             watch.close()
             try? await surroundings.clock.sleep(for: CacheFeed.pause)
+            // Without the reload, the next watch resumes at the last revision that was seen.
             if !Task.isCancelled { try? await load(source) }
         }
     }

@@ -52,6 +52,7 @@ extension ClusterService {
             if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
             let pause: Duration = isPublished ? Self.checkInterval : .seconds(1)
             guard (try? await surroundings.clock.sleep(for: pause)) != nil else { return }
+            // Repeated in each round until the certificates are published.
             if !(await cluster.certificates.isPublished) { try? await cluster.settle(store) }
             await cluster.certificates.renewIfDue()
             let status: MemberStatus? = try? await cluster.hooks.administration?.status()

@@ -52,6 +52,7 @@ extension Bootstrap {
                 continue
             }
             if network.services.contains(address) {
+                // It fails for an address that is taken or reserved, which stays unavailable.
                 try? pool.allocate(address)
             } else {
                 outside.append((found, json, address))

@@ -157,6 +157,7 @@ actor PluginRegistry {
             // A registrar exits when it hears this, which is no use while only the API is away.
             let code: Int = (error as? APIFailure).map { Int($0.code) } ?? 400
             if [400, 403, 422].contains(code) {
+                // The error that is thrown below is the one to report.
                 try? await notify(MountFailure(error).description)
             }
             throw error
