@@ -10,8 +10,8 @@ import subprocess
 import sys
 import tempfile
 
-LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Objects", "Planning", "APIClient",
-           "Reconciliation", "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
+LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Objects", "Planning",
+           "APIClient", "Reconciliation", "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
            "KeelsonOperatorTesting"]
 
 
@@ -44,6 +44,7 @@ def commands(keelson):
 def library(modules, sources):
     maps = glob.glob(sources + "/*/C*/module.modulemap")
     maps += glob.glob(modules + "/../CNIO*.build/module.modulemap")
+    maps += glob.glob(modules + "/../CJournal.build/module.modulemap")
     maps += glob.glob(modules + "/../../../checkouts/*/Sources/*/include/module.modulemap")
     flags = [word for path in maps for word in ("-Xcc", "-fmodule-map-file=" + path)]
     for path in glob.glob(sources + "/*/KeelsonOperator*/*.swift"):
