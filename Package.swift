@@ -22,7 +22,8 @@ enum Subject: String {
         case .base: []
         case .store: [.base]
         case .api: [.base, .store]
-        case .cluster: [.base, .api]
+        // ClusterHost wires the others together; they import its Supervision and Quarantine.
+        case .cluster: [.base, .store, .api, .controllers, .node, .network, .backup, .models]
         case .controllers: [.base, .api, .cluster]
         case .network: [.base, .api, .cluster, .controllers]
         case .node: [.base, .api, .cluster, .controllers, .network]
@@ -269,6 +270,19 @@ let cluster: [Module] = [
         ResourceModel Supervision
         """,
         release: "-Osize"),
+    module(.cluster, "Startup", .pure, release: "-Osize"),
+    module(
+        .cluster, "ClusterHost", .library,
+        """
+        APIClient APIServer BackupArchive BackupPolicies BackupService Certificates ChildProcesses
+        Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer
+        EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging ModelControllers
+        ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore NetworkAgent
+        NodeAgent Planning PodModel Primitives Quarantine Reconciliation ResourceModel Runtimes
+        ServiceModel Startup Storage StoreModel Supervision Transport VolumeBackups Wire
+        """,
+        release: "-Onone"),
+    module(.cluster, "ClusterHostTests", .tests, "ClusterHost ModelKinds PodModel Startup"),
     module(
         .cluster, "ClusterTests", .liveTests,
         "APIClient ChildProcesses HostSystem Logging Quarantine ResourceModel Supervision"),
@@ -577,16 +591,12 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
-        CBuildInfo Certificates ChildProcesses Console Containerd Controllers Encryption Environment EtcdAPI
-        EtcdClient EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining
-        Logging MachineChecks MachineInspection Manifests ModelControllers ModelGateway ModelKinds
-        ModelPlanning ModelSources ModelStorage NIOCore NameServer NetworkAgent NodeAgent
-        OpenIDConnect Planning PodModel Primitives Quarantine Reconciliation ResourceModel Runtimes
-        ServiceModel Storage StoreCommands StoreModel Supervision Transport VolumeBackups Wire
+        APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console
+        Containerd Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging
+        MachineChecks MachineInspection Manifests ModelGateway NameServer OpenIDConnect PodModel
+        ResourceModel Runtimes ServiceModel StoreCommands Transport
         """,
         release: "-Onone"),
-    module(.cli, "ServerTests", .tests, "ModelKinds PodModel Server"),
     module(
         .cli, "keelson", .executable,
         "ArgumentParser Commands Console EtcdServer Server StoreCommands",

@@ -1,8 +1,12 @@
 package import ArgumentParser
+internal import ClusterHost
+internal import Console
 internal import Gateway
+internal import Glibc
 internal import ModelGateway
 internal import NameServer
 internal import Runtimes
+internal import StoreCommands
 
 /// The commands that run a machine's part of a cluster.
 package enum ServerCommands {
@@ -21,6 +25,17 @@ package enum ServerCommands {
         ContainerShim.runIfAsked(arguments)
         GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
-        Component.runIfAsked(arguments)
+        guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else { return }
+        do {
+            try runToEnd(
+                component.prepare { given in
+                    var flags: [String] = given
+                    return try MachineSettings(taking: &flags)
+                })
+            exit(0)
+        } catch {
+            LogQueue.standardError.append("keelson \(component.rawValue): \(error)\n")
+            exit(1)
+        }
     }
 }

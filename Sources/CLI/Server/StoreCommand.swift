@@ -1,12 +1,12 @@
 internal import ArgumentParser
 internal import BackupService
+internal import ClusterHost
 internal import Console
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
 internal import Logging
 internal import Runtimes
-internal import Storage
 
 /// `keelson store`: a member of a replicated store with etcd's API and etcd's flags.
 struct StoreCommand: ParsableCommand {
@@ -47,17 +47,7 @@ struct StoreCommand: ParsableCommand {
         let log = LineLog.logger(for: settings)
         // Only `wait` below sees these, on whichever thread they arrive.
         let signals = TerminationSignals()
-        let node = StoreNode(settings: settings, disk: PosixDisk(), log: log) { [log] ending in
-            switch ending {
-            case .removed:
-                log.error("the member has been permanently removed from the cluster")
-                Glibc.exit(0)
-            case .failed(let reason):
-                log.critical("the member failed", metadata: ["reason": "\(reason)"])
-                Glibc.exit(1)
-            }
-        }
-        node.allowEtcdSnapshots(log)
+        let node = StoreNode.ofProcess(settings, log)
         let backups: BackupService?
         do {
             backups = try BackupService(settings, log: log)

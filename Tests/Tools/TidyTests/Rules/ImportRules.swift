@@ -50,7 +50,9 @@ let importRules: [Rule] = [
         good: ["let a: PodModel.Pod // Model", "let a = \"keelson.dev\""],
         bad: ["let a = ModelVolume()", "f(.servingRuntime)", "let a = \"models.keelson.dev/x\""],
         inFile: { file in
-            let isAbove = ["Models", "CLI", "Tools"].contains { file.path.hasPrefix("Sources/\($0)/") }
+            let isAbove = ["Models", "Cluster/ClusterHost", "CLI", "Tools"].contains {
+                file.path.hasPrefix("Sources/\($0)/")
+            }
             guard file.path.hasPrefix("Sources/"), !isAbove,
                 !file.path.hasSuffix("/ReleasedNames.swift")
             else { return [] }

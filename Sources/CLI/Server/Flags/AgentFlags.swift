@@ -1,0 +1,44 @@
+internal import APIServer
+internal import ClusterHost
+internal import Joining
+internal import ServiceModel
+
+/// The flags of `keelson agent`.
+extension AgentSettings {
+    init(_ given: [String]) throws {
+        var arguments: [String] = try DefaultRuntime.resolved(in: given) {
+            try Self.ranProcesses(in: $0 ?? "agent.keelson")
+        }
+        let join: JoinClient? = try JoinFlags.client(taking: &arguments)
+        let machine: MachineSettings = try MachineSettings(taking: &arguments)
+        let (values, rest): ([String: String], [String]) = try OwnFlags.take(
+            ["data-dir", "listen", "log-level"], from: arguments)
+        if let unknown = rest.first {
+            throw FlagError(
+                "unknown flag \(unknown.prefix { $0 != "=" }); see keelson agent --help")
+        }
+        self.init(machine: machine, dataDirectory: values["data-dir"] ?? "agent.keelson")
+        self.join = join
+        logLevel = values["log-level"] ?? "info"
+        guard ["debug", "info", "warn", "error"].contains(logLevel) else {
+            throw FlagError(
+                "invalid --log-level \"\(logLevel)\": expected debug, info, warn or error")
+        }
+        let request: NetworkRequest = try machine.network.request(
+            usesPodNetwork: machine.runtime.usesContainerd, hasNode: true,
+            dataDirectory: dataDirectory)
+        guard request.pods == nil, request.services == nil, request.nodePrefixBits == nil,
+            !request.migrates
+        else { throw FlagError("an agent takes the network's ranges from the cluster's servers") }
+        networkMode = request.mode ?? .loopback
+        guard let text = values["listen"] else { return }
+        let parts: [Substring] = text.split(separator: ":")
+        guard parts.count == 2, let address = IPv4Address(parts[0]), address.bits != 0,
+            let number = UInt16(parts[1])
+        else {
+            throw FlagError(
+                "invalid --listen \"\(text)\": expected IPV4:PORT, at which the servers reach it")
+        }
+        (host, port) = (address, Int(number))
+    }
+}

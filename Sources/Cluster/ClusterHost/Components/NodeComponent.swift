@@ -1,0 +1,198 @@
+internal import APIClient
+internal import APIServer
+internal import ChildProcesses
+internal import Containerd
+internal import EtcdServer
+internal import FoundationEssentials
+internal import Gateway
+internal import Glibc
+internal import HTTPClient
+internal import HostSystem
+internal import Logging
+internal import ModelControllers
+internal import ModelGateway
+internal import ModelSources
+internal import ModelStorage
+internal import NetworkAgent
+internal import NodeAgent
+internal import Planning
+internal import Reconciliation
+internal import ResourceModel
+internal import Runtimes
+internal import ServiceModel
+
+/// The process of a machine's node agent, with its part of the network and the node's port.
+struct NodeComponent: ComponentWork {
+    private let context: ComponentContext
+    private let pods: LocalPods = LocalPods()
+    private let kubelet: KubeletEndpoint = KubeletEndpoint()
+    private let clockwork: Clockwork = ControlPlane.clockwork
+    /// The binary that the gateway and the shims are started from. This process may have been
+    /// started after an upgrade replaced the file.
+    private let program: String = (HostFiles.link("/proc/self/exe") ?? "/proc/self/exe")
+        .replacing(#/ \(deleted\)$/#, with: "")
+
+    init(_ context: ComponentContext) { self.context = context }
+
+    private var machine: MachineSettings { context.machine }
+    private var directory: String { context.nodeDirectory }
+    private var log: Logger { context.log }
+
+    func run(until stop: AsyncStream<Void>) async {
+        await removeOrphanedPods()
+        let (api, network): (any APITransport, ServiceAgentSettings) = (
+            context.api, context.network
+        )
+        let sinks: PayloadSinks = PayloadSinks(clockwork: clockwork, log: log)
+        var policy: ModelRoutePolicy = ModelRoutePolicy(node: machine.nodeName)
+        policy.sink = { sinks.sink(of: $0) }
+        let gateway: GatewayAgent = GatewayAgent(
+            api, node: machine.nodeName, directory: directory + "/gateway", program: program,
+            policy: policy, clockwork: clockwork, log: log)
+        pods.forward(through: gateway)
+        let services: ServiceAgent = ServiceAgent(
+            api, settings: network, clockwork: clockwork, log: log, gateway: gateway)
+        let outbound: OutboundGuard = OutboundGuard(api) { (pod) async throws(APIFailure) in
+            try await services.reach(of: pod)
+        }
+        await withDiscardingTaskGroup { group in
+            group.addTask { await servePort() }
+            group.addTask { await services.run() }
+            group.addTask { await gateway.run(beside: services) }
+            group.addTask {
+                await sinks.run(outbound, node: machine.nodeName) {
+                    await gateway.refresh(services)
+                }
+            }
+            group.addTask { await runNode(services, settings.on(network)) }
+            for await _ in stop { break }
+            group.cancelAll()
+        }
+        guard context.endsPods.load(ordering: .relaxed) else { return }
+        GatewayProcess.stop(directory: directory + "/gateway")
+        GatewayProcess.stop(directory: directory + "/dns")
+        await pods.endAll(log)
+    }
+
+    func respond() async { await (try? pods.node())?.respond() }
+
+    func shutDown() async { await pods.shutDown(within: machine.shutdownGracePeriod) }
+
+    private func removeOrphanedPods() async {
+        do throws(RuntimeFailure) {
+            if try await OrphanedPods.remove(nodeDirectory: directory) {
+                log.warning("removed the pods of an earlier node whose data directory is gone")
+            }
+        } catch {
+            log.error("failed to remove an earlier node's pods", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    /// Serves logs, exec and the kubelet's pages, and tells the parent where.
+    private func servePort() async {
+        let certificate: NodeCertificate =
+            context.isAgent
+            ? .agent(dataDirectory: context.dataDirectory, clusterAuthority: context.caCertificate)
+            : .server(dataDirectory: context.dataDirectory)
+        let server: PodStreamServer = PodStreamServer(
+            node: machine.nodeName, certificate: certificate, api: context.api, podStreams: pods,
+            surroundings: ControlPlane.surroundings, log: log)
+        let port: Int = Int(context.parent.settings["nodePort"].integerValue ?? 0)
+        repeat {
+            do {
+                try await server.run(port: port, hosts: { context.addresses("portHosts") }) {
+                    kubelet.listens(on: $1)
+                    // It fails only if the parent is gone.
+                    _ = try? await LinkCall.announce.make($0, on: context.parent.link)
+                }
+            } catch {
+                kubelet.listens(on: 0)
+                guard !Task.isCancelled else { return }
+                log.error("cannot serve the node's port", metadata: ["reason": "\(error)"])
+            }
+        } while (try? await Task.sleep(for: .seconds(10))) != nil
+    }
+
+    private func runNode(_ services: ServiceAgent, _ settings: NodeSettings) async {
+        let processes: ProcessRuntime = ProcessRuntime(dataFolder: directory, shimProgram: program)
+        {
+            UUID().uuidString.lowercased()
+        }
+        var engine: (runtime: CRIRuntime, daemon: ContainerdDaemon?)?
+        do {
+            try await processes.recover()
+            if machine.runtime.usesContainerd {
+                engine = try ContainerdHost.open(
+                    nodeDirectory: directory, endpoint: machine.runtime.endpoint,
+                    settings: machine.runtime.containerd, hosts: processes, log: log)
+            }
+        } catch {
+            log.error("failed to start the container runtime", metadata: ["reason": "\(error)"])
+            // The supervisor tries again, and reports it.
+            if !Task.isCancelled { exit(1) }
+            return
+        }
+        let runtime: any ContainerRuntime = engine?.runtime ?? processes
+        var bounds: ModelShelf.Bounds = ModelShelf.Bounds(
+            bytesMax: machine.modelBytesMax ?? 64 << 30)
+        bounds.followsDisk = machine.modelBytesMax == nil
+        let models: ModelCache = ModelCache(
+            folder: directory + "/models", bounds: bounds, web: HTTPConnectionPool(),
+            clockwork: clockwork, log: log)
+        let node: NodeService = NodeService(
+            settings, context.api, runtime: runtime,
+            driver: ModelVolumeDriver(
+                models, context.api, network: services, node: machine.nodeName),
+            services: services, clockwork: clockwork, log: log)
+        pods.serve(node, runtime, engine?.daemon)
+        await kubelet.awaitFirstAttempt()
+        await withDiscardingTaskGroup { [engine] group in
+            group.addTask { await engine?.runtime.run() }
+            await node.run()
+        }
+    }
+
+    private var settings: NodeSettings {
+        let info: ProcessInfo = ProcessInfo.processInfo
+        var settings: NodeSettings = NodeSettings(
+            name: machine.nodeName, dataFolder: directory, processors: info.activeProcessorCount,
+            memoryBytes: Int64(clamping: info.physicalMemory), version: ServerVersion.keelson,
+            kernelVersion: Machine.line(of: "/proc/sys/kernel/osrelease"),
+            architecture: Machine.architecture, machineID: Machine.id,
+            bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
+        settings.osImage = Machine.osImage
+        settings.startSeconds = clockwork.wall().seconds
+        settings.kubeletPort = { kubelet.port }
+        settings.addedMetrics = [
+            { KubeletEndpoint.metrics(ofExpiries: context.fact("certificateExpiries")) },
+            { await GatewayMetricsSocket.read(directory: directory + "/gateway") },
+        ]
+        settings.podsMax = machine.podsMax
+        settings.pauseImage = PauseImage.name
+        settings.eviction = machine.eviction
+        settings.reserved = machine.reserved
+        return settings
+    }
+}
+
+extension PodStreamServer {
+    /// Serves until the task is cancelled, and moves whenever `hosts` changes.
+    fileprivate func run(
+        port: Int, hosts: @escaping @Sendable () -> [IPv4Address],
+        ready: @escaping @Sendable (JSON, Int) async -> Void
+    ) async throws {
+        while !Task.isCancelled {
+            let bound: [IPv4Address] = hosts()
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask {
+                    try await run(hosts: bound.map(\.octets), port: port, ready: ready)
+                }
+                group.addTask {
+                    while (try? await Task.sleep(for: .seconds(2))) != nil, hosts() == bound {}
+                }
+                try await group.next()
+                group.cancelAll()
+            }
+        }
+    }
+}

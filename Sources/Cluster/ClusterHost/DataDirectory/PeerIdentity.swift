@@ -1,0 +1,81 @@
+internal import Certificates
+internal import EtcdServer
+internal import FoundationEssentials
+internal import Logging
+internal import ResourceModel
+internal import ServiceModel
+
+/// The CA and the certificate with which the store members of joined servers know each other. The
+/// CA signs nothing else, so no API client can speak to the store.
+struct PeerIdentity: Sendable {
+    static let usualPort: Int = 2_380
+
+    let dataDirectory: String
+
+    private var authorityStem: String { dataDirectory + "/pki/peer-ca" }
+    private var stem: String { dataDirectory + "/pki/peer" }
+    private var now: Int64 { Int64(Date().timeIntervalSince1970) }
+
+    /// The CA's `certificate` and `key`, for a joining server.
+    var authority: JSON? {
+        guard let identity = (try? CertificateAuthority.load(authorityStem))?.identity else {
+            return nil
+        }
+        return ["certificate": .string(identity.certificate), "key": .string(identity.key)]
+    }
+
+    /// 2380, unless that is taken.
+    static func port(on host: IPv4Address) throws -> Int {
+        try (try? LocalAddress.probe(host, port: usualPort)) ?? LocalAddress.probe(host, port: 0)
+    }
+
+    func adopt(_ authority: JSON, host: IPv4Address) throws {
+        let identity: CertificateAuthority.Identity = CertificateAuthority.Identity(
+            certificate: authority["certificate"].stringValue ?? "",
+            key: authority["key"].stringValue ?? "")
+        try PrivateFiles.write(identity.files(authorityStem))
+        try issue(for: host)
+    }
+
+    /// Makes what is missing or due, and points the store at it.
+    func prepare(_ store: inout StoreSettings, host: IPv4Address) throws {
+        do {
+            try renewIfDue(host: host)
+        } catch {
+            // On a full disk the previous certificate serves on.
+            guard PrivateFiles.exists(stem + ".crt") else { throw error }
+        }
+        store.peerTLS.certificate = stem + ".crt"
+        store.peerTLS.key = stem + ".key"
+        store.peerTLS.trustedAuthorities = authorityStem + ".crt"
+    }
+
+    func issue(for host: IPv4Address) throws {
+        let found: CertificateAuthority? = try CertificateAuthority.load(authorityStem)
+        let signer: CertificateAuthority =
+            try found ?? CertificateAuthority(commonName: "keelson-peer-ca", now: now)
+        let own: CertificateAuthority.Identity = try signer.issue(
+            to: CertificateSubject(commonName: "keelson-peer"),
+            for: .peer(addresses: [host.octets]), now: now)
+        try PrivateFiles.write(
+            (found == nil ? signer.identity.files(authorityStem) : []) + own.files(stem))
+    }
+
+    /// Runs until the task is cancelled. The store reads the files again by itself.
+    func keepRenewed(_ log: Logger) async {
+        while (try? await Task.sleep(for: .seconds(60))) != nil {
+            do {
+                guard let url = try MembershipFile(in: dataDirectory)?.peerURL else { continue }
+                try renewIfDue(host: IPv4Address(url.host) ?? .localhost)
+            } catch {
+                log.error("failed to renew the peer certificate", metadata: ["reason": "\(error)"])
+            }
+        }
+    }
+
+    private func renewIfDue(host: IPv4Address) throws {
+        let present: String = try PrivateFiles.read(stem + ".crt") ?? ""
+        if CertificateAuthority.needsRenewal(present, now: now) { try issue(for: host) }
+    }
+}
+

@@ -1,0 +1,237 @@
+internal import APIServer
+internal import Certificates
+internal import FoundationEssentials
+internal import Joining
+internal import Logging
+internal import ResourceModel
+internal import ServiceModel
+
+/// An agent's membership: its credentials and the servers that it knows, kept in `agent.json`
+/// (docs/internals/formats/registry.md) so that it starts while servers are down.
+actor AgentSession {
+    private static let checkInInterval: Duration = .seconds(10)
+
+    nonisolated let transport: FailoverTransport
+    private let options: AgentSettings
+    private let log: Logger
+    private var state: JSON
+    /// Where logs and exec are served.
+    private var way: JSON = .emptyObject
+    /// The cluster CA's certificate for that address; empty until a server has issued one.
+    private var servingCertificate: String = ""
+    /// By `client` and `server`, in seconds since 1970.
+    private(set) var certificateExpiries: JSON = .emptyObject
+    private(set) var isRemoved: Bool = false
+
+    /// Joins the cluster, unless the data directory says that it has.
+    static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
+        let path: String = options.dataDirectory + "/agent.json"
+        let name: String = options.machine.nodeName
+        var state: JSON =
+            try state(in: options.dataDirectory)
+            ?? ["version": 1, "secret": .string(JoinToken.randomHex(64))]
+        let expiry: Int64 = CertificateAuthority.expiry(of: state["certificate"].stringValue ?? "")
+        if expiry > now {
+            guard state["node"].stringValue == name else {
+                throw LifecycleError(
+                    "\(options.dataDirectory) belongs to another node: start with --node-name "
+                        + (state["node"].stringValue ?? ""))
+            }
+            let session: AgentSession = AgentSession(state, options, log)
+            if let url = options.join?.url, url != state["joinURL"].stringValue {
+                await session.redirect(to: url)
+            }
+            return session
+        }
+        guard let join = options.join else {
+            throw LifecycleError(
+                "this machine is not in a cluster: run the command that keelson token create prints"
+            )
+        }
+        // The secret is saved first, so that a join that is cut short can be repeated.
+        try PrivateFiles.write([(path, state.encodedText + "\n")])
+        let (authority, response): (String, JSON) = try await join.join(
+            as: .agent, [("name", name), ("networkMode", options.networkMode.rawValue)],
+            nodeSecret: state["secret"].stringValue
+        ) { log.warning("cannot join yet; retrying", metadata: ["reason": "\($0)"]) }
+        state["node"] = .string(name)
+        state["joinURL"] = .string(join.url)
+        state["authority"] = .string(authority)
+        for member in response.objectValue?.members ?? [] { state[member.name] = member.value }
+        try PrivateFiles.write([(path, state.encodedText + "\n")])
+        log.info("joined the cluster", metadata: ["through": "\(join.url)"])
+        return AgentSession(state, options, log)
+    }
+
+    /// The content of `agent.json`; nil if there is none.
+    static func state(in directory: String) throws -> JSON? {
+        let path: String = directory + "/agent.json"
+        guard let text = try PrivateFiles.read(path) else { return nil }
+        guard let json = try? JSON(parsing: Array(text.utf8)), json["version"] == 1 else {
+            throw LifecycleError("\(path) is damaged or of a newer version")
+        }
+        return json
+    }
+
+    private init(_ state: JSON, _ options: AgentSettings, _ log: Logger) {
+        self.state = state
+        self.options = options
+        self.log = log
+        transport = FailoverTransport(
+            servers: Self.servers(in: state), authority: state["authority"].stringValue ?? "",
+            certificate: state["certificate"].stringValue ?? "", key: state["key"].stringValue ?? ""
+        ) { server, reason in
+            log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
+        }
+    }
+
+    /// A new `--join` leads to a server whose address has changed.
+    private func redirect(to url: String) async {
+        state["joinURL"] = .string(url)
+        transport.use(servers: Self.servers(in: state))
+        transport.reconnect(to: url)
+        // A check-in that fails is repeated, and logged then.
+        try? await checkIn(.emptyObject)
+    }
+
+    /// Takes the address at which the next check-in says that logs and exec are served.
+    private func serve(at way: JSON) {
+        servingCertificate = ""
+        // Connections from the address that the machine had before would hang.
+        let hosts: [Substring?] = [self.way, way].map {
+            $0["address"].stringValue?.prefix { $0 != ":" }
+        }
+        if hosts[0] != nil, hosts[0] != hosts[1] { transport.reconnect() }
+        self.way = way
+    }
+
+    private var certificate: NodeCertificate {
+        .agent(
+            dataDirectory: options.dataDirectory,
+            clusterAuthority: state["authority"].stringValue ?? "")
+    }
+
+    /// The listener takes new files for its next connection.
+    private func install(_ serving: JSON) {
+        let identity: CertificateAuthority.Identity = CertificateAuthority.Identity(
+            certificate: serving["certificate"].stringValue ?? "",
+            key: serving["key"].stringValue ?? "")
+        // On a full disk the present certificate serves on, and the next check-in asks again.
+        guard (try? PrivateFiles.write(identity.files(certificate.stem))) != nil else { return }
+        servingCertificate = identity.certificate
+        certificateExpiries["server"] = .integer(
+            CertificateAuthority.expiry(of: identity.certificate))
+    }
+
+    /// The cluster's network, and a server for pods in loopback mode.
+    func presence() async throws -> ServerPresence {
+        if state["network"]["mode"].stringValue != options.networkMode.rawValue {
+            // The cluster may have been migrated while the agent was down.
+            try? await checkIn(.emptyObject)
+        }
+        let place: [Substring] = (state["servers"].arrayValue?.first.stringValue ?? "")
+            .trimmingPrefix("https://").split(separator: ":")
+        guard let network = ClusterNetwork(described: state["network"]), place.count == 2,
+            let host = IPv4Address(place[0]), let port = UInt16(place[1])
+        else { throw LifecycleError("\(options.dataDirectory)/agent.json is damaged") }
+        guard network.mode == options.networkMode else {
+            let runtime: String = network.mode == .pod ? "containerd" : "process"
+            throw LifecycleError("this cluster's network needs --runtime \(runtime)")
+        }
+        var server: ServerPresence = ServerPresence()
+        (server.network, server.caCertificate) = (network, state["authority"].stringValue ?? "")
+        (server.host, server.port) = (host, port)
+        return server
+    }
+
+    /// Keeps the servers informed and the certificate renewed, until the node is removed or the
+    /// task cancelled.
+    /// - Parameter ready: is called after the first check-in that succeeds.
+    func checkInUntilRemoved(
+        _ address: NodeAddress, _ plane: ControlPlane, ready: @Sendable (_ way: JSON) -> Void
+    ) async throws {
+        let network: JSON? = state["network"]
+        var isReady: Bool = false
+        var problem: String?
+        _ = await plane.awaitWay()
+        while !Task.isCancelled {
+            if let new = plane.way, new != way { serve(at: new) }
+            let problems: [String] = plane.problems
+            do {
+                var body: JSON = way
+                body["staleAddresses"] = .array(address.problems.map(JSON.string))
+                body["componentProblems"] = .array(problems.map(JSON.string))
+                try await checkIn(body)
+                if !isReady, way != .emptyObject { ready(way) }
+                (isReady, problem) = (way != .emptyObject, nil)
+            } catch let failure as APIFailure where failure.message.hasSuffix("from the cluster") {
+                log.error("\(failure.message); stopping its pods")
+                isRemoved = true
+                state["certificate"] = nil
+                // The old registration is revoked for good.
+                state["secret"] = .string(JoinToken.randomHex(64))
+                return try save(state)
+            } catch {
+                let reason: String = (error as? APIFailure)?.message ?? "\(error)"
+                if problem == nil, !Task.isCancelled {
+                    log.warning(
+                        "cannot check in with a server",
+                        metadata: [
+                            "reason": "\(reason)",
+                            "hint":
+                                "if its address has changed, restart with --join and the new URL",
+                        ])
+                }
+                problem = reason
+            }
+            guard state["network"] == network else {
+                throw LifecycleError("the cluster network has changed: start the agent again")
+            }
+            // A node agent that has restarted has a new token, which the servers need at once.
+            let due: ContinuousClock.Instant =
+                .now + (problem == nil ? Self.checkInInterval : .zero)
+            while (try? await Task.sleep(for: .seconds(1))) != nil, .now < due,
+                plane.way ?? way == way, plane.problems == problems
+            {}
+        }
+    }
+
+    private func checkIn(_ way: JSON) async throws {
+        var body: JSON = way
+        body["renew"] = .bool(
+            CertificateAuthority.needsRenewal(state["certificate"].stringValue ?? "", now: Self.now)
+        )
+        body["certifyAddress"] = .bool(
+            CertificateAuthority.needsRenewal(servingCertificate, now: Self.now))
+        certificateExpiries["client"] = .integer(
+            CertificateAuthority.expiry(of: state["certificate"].stringValue ?? ""))
+        var response: JSON = try await transport.post("/keelson/v1/node", body)
+        if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
+        response["serving"] = nil
+        var next: JSON = state
+        for member in response.objectValue?.members ?? [] { next[member.name] = member.value }
+        guard next != state else { return }
+        transport.use(servers: Self.servers(in: next))
+        if let certificate = response["certificate"].stringValue,
+            let key = response["key"].stringValue
+        {
+            transport.use(certificate: certificate, key: key)
+            log.info("renewed the client certificate")
+        }
+        try save(next)
+        state = next
+    }
+
+    private func save(_ state: JSON) throws {
+        try PrivateFiles.write([(options.dataDirectory + "/agent.json", state.encodedText + "\n")])
+    }
+
+    /// The URL of `--join` comes first: it may be a load balancer's.
+    private static func servers(in state: JSON) -> [String] {
+        let first: String = state["joinURL"].stringValue ?? ""
+        let others: [String] = (state["servers"].arrayValue ?? []).compactMap(\.stringValue)
+        return [first] + others.filter { $0 != first }.sorted()
+    }
+
+    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+}

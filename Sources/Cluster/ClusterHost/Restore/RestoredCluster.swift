@@ -1,0 +1,108 @@
+internal import APIClient
+internal import APIServer
+internal import BackupPolicies
+internal import Console
+internal import EtcdServer
+internal import FoundationEssentials
+internal import HostNetwork
+internal import Primitives
+internal import ResourceModel
+internal import ServiceModel
+internal import StoreModel
+
+/// Takes over a restored store, once it runs and before the API does.
+struct RestoredCluster {
+    var settings: ServerSettings
+    let client: any KeyValueClient
+
+    /// - Returns: whether this start has ended a restore.
+    mutating func takeOver() async throws -> Bool {
+        let directory: StoreDirectory = settings.storeDirectory
+        let separation: Separation = Separation(storeID: try directory.clusterID(), client: client)
+        guard var marker = try directory.marker(), marker["isFinished"] != true else {
+            try await separation.run(marker: nil)
+            return false
+        }
+        let servers: [JSON] = Array(try await client.records("/keelson/servers/").values)
+        try adoptAddress(among: servers)
+        var names: Set<String> = Set(
+            servers.compactMap { ($0["node"] ?? $0["name"]).stringValue })
+        // A first server that was still alone has a Node and no record.
+        for (name, node) in try await client.records("/registry/core/nodes/")
+        where node["status"]["nodeInfo"]["kubeletVersion"].stringValue?.hasSuffix("-keelson")
+            == true
+        {
+            names.insert(name)
+        }
+        let agents: [String: JSON] = try await client.records("/keelson/agents/")
+        names.formUnion(agents.keys)
+        names.subtract([settings.machine.nodeName, settings.store.name])
+        var operations: [TransactionOperation] = names.sorted().map {
+            .put("/keelson/awaited/" + $0, ["role": agents[$0] == nil ? "server" : "agent"])
+        }
+        operations.append(.delete("/keelson/awaited/" + settings.machine.nodeName))
+        operations.append(.put("/keelson/restore", ["time": marker["time"] ?? 0]))
+        let reports: String = "/registry/core/configmaps/kube-system/keelson-backup-"
+        for (name, report) in try await client.records(reports)
+        where report["metadata"]["labels"]["keelson.dev/backup-status"] != nil {
+            operations.append(.delete(reports + name))
+        }
+        if var policy = try await client.document(BackupPolicy.key).value {
+            var annotations: JSON = policy["metadata"]["annotations"] ?? .emptyObject
+            annotations[BackupPolicy.restoredToAnnotation] = marker["restoredTo"]
+            policy["metadata"]["annotations"] = annotations
+            policy["status"]["errors"] = nil
+            operations.append(.put(BackupPolicy.key, policy))
+        }
+        for operation in operations {
+            _ = try await client.transaction(TransactionRequest(success: [operation]))
+        }
+        // Last, so that a repetition still finds the old servers.
+        try await separation.run(marker: marker)
+        marker["isFinished"] = true
+        try directory.write(marker: marker)
+        return true
+    }
+
+    /// Without `--api-listen`, serves where kubeconfigs and agents knew a server of this machine.
+    private mutating func adoptAddress(among servers: [JSON]) throws {
+        guard !settings.hasAPIAddress, var file = try MembershipFile(in: settings.api.dataDirectory),
+            file.apiHost == nil
+        else { return }
+        let own: [(host: IPv4Address, isNamed: Bool)] = servers.compactMap { server in
+            guard let url = try? ServerURL(server["url"].stringValue ?? ""), url.port == settings.api.port,
+                let host = IPv4Address(url.host), !StaleAddress.isMissing(host)
+            else { return nil }
+            return (host, (server["node"] ?? server["name"]).stringValue == settings.machine.nodeName)
+        }
+        guard let found = own.first(where: \.isNamed) ?? own.first(where: { !$0.host.isLoopback })
+        else { return }
+        (settings.api.host, file.apiHost) = ("\(found.host)", "\(found.host)")
+        try file.write(in: settings.api.dataDirectory)
+    }
+
+    /// Prints the command with which the other servers join the restored one.
+    static func inviteServers(_ transport: LocalTransport) async {
+        var text: String =
+            "The cluster is restored. Its other servers have to join again; agents need nothing."
+        // Under systemd this output is the journal, which is no place for a token.
+        if ProcessInfo.processInfo.environment["JOURNAL_STREAM"] == nil,
+            let made = try? await Self.createToken(transport), let url = made["url"].stringValue,
+            let token = made["token"].stringValue
+        {
+            text += " Within a day, run on each of them, with its usual flags:\n"
+            text += "keelson server --join \(url) --token \(token)"
+            text += made["networkMode"] == "pod" ? " --runtime containerd\n" : "\n"
+        } else {
+            text += " For their command, run: keelson token create --role server\n"
+        }
+        StandardStream.output.offer(text)
+    }
+
+    private static func createToken(_ transport: LocalTransport) async throws -> JSON {
+        let wish: JSON = ["role": "server", "ttlSeconds": 86_400]
+        let request: APIRequest = APIRequest(
+            "POST", "/keelson/v1/tokens", contentType: "application/json", body: wish.encoded)
+        return try JSON(parsing: try await transport.send(request).body())
+    }
+}

@@ -1,0 +1,65 @@
+internal import APIServer
+internal import Certificates
+internal import Console
+package import Logging
+internal import ResourceModel
+internal import Runtimes
+internal import ServiceModel
+internal import Synchronization
+
+/// The wiring of `keelson agent`: a session with the servers, and the node agent's process.
+package enum ClusterAgent {
+    /// Runs until a signal comes or the node is removed.
+    package static func run(
+        _ options: AgentSettings, until signals: TerminationSignals, _ log: Logger
+    ) async throws {
+        OpenFiles.allowMany()
+        OOMScore.protectSelf()
+        try PrivateFiles.makeDirectory(options.dataDirectory)
+        let lock: ServerLock = try ServerLock(taking: options.dataDirectory)
+        let session: AgentSession = try await signals.interruptible {
+            try await AgentSession.open(options, log)
+        }
+        let server: ServerPresence = try await session.presence()
+        let address: NodeAddress = options.nodeAddress(toward: server.host, log)
+        let machine: MachineSettings = options.machine
+        if server.network.mode == .loopback {
+            log.warning("in loopback mode, pods and Services are reachable only on their own node")
+        }
+        let port: ControlPlane.NodePort = ControlPlane.NodePort(
+            number: options.port, hosts: { options.hosts(address, toward: server.host) },
+            certificateExpiries: { await session.certificateExpiries })
+        let plane: ControlPlane = ControlPlane(
+            machine, dataDirectory: options.dataDirectory, address: address, port: port, log: log)
+        let (stopping, stop) = AsyncStream<Void>.makeStream()
+        // Each returns whether the others are to end as well.
+        try await withThrowingTaskGroup(of: Bool.self) { group in
+            group.addTask {
+                await address.run()
+                return true
+            }
+            group.addTask {
+                try await session.checkInUntilRemoved(address, plane) { way in
+                    SystemdNotifier.ready()
+                    lock.announce("https://\(way["address"].stringValue ?? "")")
+                    log.info("ready to run pods", metadata: ["node": "\(machine.nodeName)"])
+                }
+                if await session.isRemoved { plane.endsPods.store(true, ordering: .relaxed) }
+                stop.finish()
+                return false
+            }
+            group.addTask {
+                guard let signal = try? await signals.next() else { return true }
+                log.info("received signal", metadata: ["signal": "\(signal)"])
+                await plane.stopPodsIfMachineShutsDown()
+                stop.finish()
+                return false
+            }
+            group.addTask {
+                await plane.run(server, until: stopping) { _ in session.transport }
+                return true
+            }
+            for try await endsOthers in group where endsOthers { group.cancelAll() }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+import Foundation
+import ModelKinds
+import PodModel
+import ClusterHost
+import TestSupport
+import Testing
+
+@Suite struct NodePowersTests {
+    private func text(_ path: String) throws -> String {
+        try String(contentsOfFile: BuiltPrograms.root + "/" + path, encoding: .utf8)
+    }
+
+    private func volumeDrivers() throws -> [String] {
+        try FileManager.default.subpathsOfDirectory(atPath: BuiltPrograms.root + "/Sources")
+            .filter { $0.hasSuffix(".swift") }.map { try text("Sources/" + $0) }
+            .flatMap { $0.utf8.split(separator: 0x0A) }.map { String(decoding: $0, as: UTF8.self) }
+            .filter { ($0 as NSString).contains("VolumeDriver") }
+            .compactMap {
+                $0.firstMatch(of: /(?:actor|class|struct|enum|extension) (\w+):.*\bVolumeDriver\b/)
+            }
+            .map { String($0.1) }
+    }
+
+    private func routeKinds() throws -> [String] {
+        let source = try text("Sources/Network/GatewayModel/GatewayConfiguration.swift")
+        let body = try #require(source.firstMatch(of: /(?s)enum Target:.*?\n    \}/))
+        return body.0.matches(of: /\n {8}case (\w+)/).map { String($0.1) }
+    }
+
+    @Test func `every source, volume driver and route kind has a row`() throws {
+        let volumes = PodFieldSupport.table.filter {
+            $0.containerd == .honoured || $0.process == .honoured
+        }
+        .map { $0.path.split(separator: ".").map(String.init) }
+        .filter { $0.count == 2 && $0[0] == "volumes" && $0[1] != "name" }
+        var existing = Set(ModelVolume.schemes.map(NodePower.Mechanism.modelScheme))
+        existing.formUnion(volumes.map { .volumeSource($0[1]) })
+        existing.formUnion(try volumeDrivers().map { .volumeDriver($0) })
+        existing.formUnion(try routeKinds().map { .route($0) })
+        #expect(existing.symmetricDifference(NodePower.all.flatMap(\.covers)) == [])
+    }
+
+    @Test func `the manual has the same rows, and the tenant's scenario tries each`() throws {
+        let rows = try text("docs/reference/NODE-POWERS.md").split(separator: "\n").filter {
+            $0.hasPrefix("| `")
+        }
+        #expect(rows == NodePower.all.map { "| `\($0.name)` | \($0.power) | \($0.safeguard) |" })
+        let tried = try text("Tests/Network/PodNetworkTests/Scenarios/node-powers.sh")
+            .matches(of: /\ntry_(\w+)\(\)/).map { $0.1.replacing("_", with: "-") }
+        #expect(tried == NodePower.all.map { $0.name[...] })
+    }
+}
