@@ -317,8 +317,8 @@ let controllers: [Module] = [
     module(
         .controllers, "KeelsonOperator", .library,
         """
-        APIClient ArgumentParser ClusterConnection Console ControllerHost Environment Logging
-        Manifests NIOCore NIOHTTP1 NIOPosix Objects Operators Planning Reconciliation ResourceModel
+        APIClient ArgumentParser ClusterConnection Console ControllerHost Logging Manifests NIOCore
+        NIOHTTP1 NIOPosix Objects Operators Planning Reconciliation ResourceModel
         """,
         release: "-Osize"),
     module(

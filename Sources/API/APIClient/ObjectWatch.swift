@@ -19,7 +19,7 @@ package final class ObjectWatch: Sendable {
     private let answer: any APIAnswer
     private let lines = Mutex(LineBuffer())
 
-    init(_ answer: any APIAnswer) {
+    package init(_ answer: any APIAnswer) {
         self.answer = answer
     }
 
@@ -58,6 +58,13 @@ package final class ObjectWatch: Sendable {
         case "ERROR": throw ObjectClient.failure(500, object)
         default: throw .serviceUnavailable("unknown watch event type")
         }
+    }
+}
+
+extension APIFailure {
+    /// Whether a watch cannot resume at its resource version: compacted, or ahead of the server.
+    package var needsRelist: Bool {
+        code == 410 || (details?.causes ?? []).contains { $0.reason == "ResourceVersionTooLarge" }
     }
 }
 

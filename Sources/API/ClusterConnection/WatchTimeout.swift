@@ -1,5 +1,3 @@
-package import ResourceModel
-
 /// How long one watch request lasts: 5 to 10 minutes, at random so that clients do not reconnect
 /// together.
 package struct WatchTimeout: Sendable {
@@ -9,11 +7,4 @@ package struct WatchTimeout: Sendable {
 
     /// Ends a watch that the server, or a proxy in between, has forgotten.
     package var onClient: Duration { .seconds(seconds + 30) }
-}
-
-extension APIFailure {
-    /// Whether a watch cannot resume at its resource version: compacted, or ahead of the server.
-    package var needsRelist: Bool {
-        code == 410 || (details?.causes ?? []).contains { $0.reason == "ResourceVersionTooLarge" }
-    }
 }

@@ -38,7 +38,7 @@ public final class Operator: Sendable {
     /// Of the lease, and the field manager of the CRDs.
     private let name: String
     private let identity: String
-    private let queues: [ControllerQueue]
+    private let queues: [ControllerQueue<ObjectKey>]
     private let phase: Mutex<Phase> = Mutex(.starting)
 
     /// - Throws: `OperatorError` for settings or names that cannot work.
@@ -61,8 +61,8 @@ public final class Operator: Sendable {
         self.log = log
         name = first
         identity = "\(ProcessInfo.processInfo.hostName)_\(UUID().uuidString.lowercased())"
-        queues = names.map {
-            ControllerQueue(name: $0, workers: settings.workers, clockwork: .ofMachine)
+        queues = names.map { _ in
+            ControllerQueue(workers: settings.workers, clockwork: .ofMachine)
         }
     }
 
@@ -72,7 +72,7 @@ public final class Operator: Sendable {
     /// In Prometheus' text format.
     public var metrics: String {
         let isLeader: Bool = phase.withLock { $0 == .syncing || $0 == .leading }
-        return QueueMetrics.text(of: queues.map { ($0.name, $0.metrics) })
+        return QueueMetrics.text(of: zip(controllers, queues).map { ($0.name, $1.metrics) })
             + "# TYPE leader_election_master_status gauge\n"
             + "leader_election_master_status{name=\"\(name)\"} \(isLeader ? 1 : 0)\n"
     }
@@ -150,12 +150,13 @@ public final class Operator: Sendable {
                 AsyncStream.makeStream()
         await withDiscardingTaskGroup { group in
             for kind in engine.kinds {
-                let reflector: Reflector = Reflector(
-                    kind: kind, namespace: settings.namespace, engine: engine, log: log
-                ) { affected in
-                    for work in affected { self.queues[work.controller].add(work.key) }
+                group.addTask {
+                    await engine.follow(kind, namespace: self.settings.namespace, log: self.log) {
+                        for work in $0 { self.queues[work.controller].add([work.key]) }
+                    } onList: {
+                        listed.yield(kind)
+                    }
                 }
-                group.addTask { await reflector.run { listed.yield(kind) } }
             }
             var unlisted: Set<GroupVersionKind> = Set(engine.kinds)
             for await kind in lists {
@@ -169,7 +170,11 @@ public final class Operator: Sendable {
             for (index, queue) in queues.enumerated() {
                 group.addTask {
                     await queue.run {
-                        await engine.reconcile(Engine.Work(controller: index, key: $0))
+                        switch await engine.reconcile(Engine.Work(controller: index, key: $0)) {
+                        case .done: .done
+                        case .requeue(let delay): .requeue(after: delay)
+                        case .failed: .failed
+                        }
                     }
                 }
             }

@@ -27,6 +27,7 @@ extension ControllerLoop {
                     EventNote(
                         about: key, uid: uid, type: .warning, reason: "Quarantined",
                         message: message, component: "keelson-controllers"))
+                wake.yield()
             }
             return nil
         }

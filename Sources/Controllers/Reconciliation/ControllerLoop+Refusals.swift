@@ -31,18 +31,17 @@ extension ControllerLoop {
     }
 
     /// Called when a plan has gone through.
-    func clearRefusal(for work: Work, by planner: String) async {
+    /// - Returns: false if it has to be tried again.
+    func clearRefusal(for work: Work, by planner: String) async -> Bool {
         shownRefusals.remove(work)
         guard refusalKinds?.contains(work.key.kind) == true, let object = observed.object(work.key)
-        else { return }
+        else { return true }
         var conditions: Conditions = Conditions(object)
         guard conditions[Self.condition]["reason"].stringValue == Self.reason,
             !failures.keys.contains(where: { $0.key == work.key }), mayWrite()
-        else { return }
+        else { return true }
         conditions.remove(Self.condition)
-        if await !write(conditions, to: object, by: planner) {
-            queue.addAfterFailure(work, now: clockwork.monotonic())
-        }
+        return await write(conditions, to: object, by: planner)
     }
 
     private func write(_ conditions: Conditions, to object: Resource, by planner: String) async

@@ -39,17 +39,15 @@ public actor ControllerLoop {
     var custom = CustomWatches()
     /// Kinds that no list has come of yet: nothing is planned before.
     var unlisted: Set<GroupVersionKind>
-    var queue = WorkQueue<Work>()
+    let queue: ControllerQueue<Work>
     private var expectations: [Expectations]
     /// What waits for its own writes to be seen.
     var blocked: Set<Work> = []
-    var performed = 0
     let events: EventRecorder
     /// Events about quarantined objects, which the next round tells.
     var untold: [EventNote] = []
     private let wakes: AsyncStream<Void>
-    private let wake: AsyncStream<Void>.Continuation
-    private var alarms = Alarms()
+    let wake: AsyncStream<Void>.Continuation
     /// Why the last attempt at a plan failed.
     private(set) var failures: [Work: APIFailure] = [:]
     /// Nil unless refused writes are shown on their owners.
@@ -80,6 +78,7 @@ public actor ControllerLoop {
         self.log = log
         self.mayWrite = mayWrite
         unlisted = read
+        queue = ControllerQueue(workers: Self.performedMax, clockwork: clockwork)
         expectations = planners.map { _ in Expectations() }
         events = EventRecorder(
             client: client, instance: instance, clockwork: clockwork, log: log)
@@ -98,26 +97,12 @@ public actor ControllerLoop {
                 informer.keepsManagedFields = keepsManagedFields
                 group.addTask { [informer] in await informer.run { await self.learn($0, kind) } }
             }
+            group.addTask { await self.queue.run { await self.perform($0) } }
             for await _ in wakes {
                 for watch in custom.takeNew() { group.addTask { await self.follow(watch) } }
                 while let note = untold.popLast() { group.addTask { await self.events.tell(note) } }
-                while performed < Self.performedMax,
-                    let work = queue.take(now: clockwork.monotonic())
-                {
-                    performed += 1
-                    group.addTask { await self.work(on: work) }
-                }
-                if let next = queue.nextDeadline, alarms.add(next) {
-                    group.addTask { await self.sleep(until: next) }
-                }
             }
         }
-    }
-
-    private func sleep(until instant: MonotonicInstant) async {
-        await clockwork.wait(instant)
-        alarms.remove(instant)
-        wake.yield()
     }
 }
 
@@ -131,7 +116,10 @@ extension ControllerLoop {
             observed.heartbeats.note(change, at: wallNow)
             enqueue(change)
         }
-        if kind == .customResourceDefinition { heedDefinitions(haveChanged: !changes.isEmpty) }
+        if kind == .customResourceDefinition {
+            heedDefinitions(haveChanged: !changes.isEmpty)
+            wake.yield()
+        }
         if case .list = news, unlisted.remove(kind) != nil, unlisted.isEmpty {
             enqueueEverything()
         }
@@ -139,9 +127,8 @@ extension ControllerLoop {
         for work in blocked
         where expectations[work.planner].areMet(for: work.key, in: observed, now: now) {
             blocked.remove(work)
-            queue.add(work)
+            queue.add([work])
         }
-        wake.yield()
     }
 
     /// Notices that the time of day was set, or went on while the machine slept. What waits for a
@@ -154,7 +141,6 @@ extension ControllerLoop {
             observed.heartbeats.clockWasSet(bySeconds: gap - before)
             clockGapSeconds = gap
             if unlisted.isEmpty { enqueueEverything() }
-            wake.yield()
         } else {
             clockGapSeconds = before
         }
@@ -186,11 +172,12 @@ extension ControllerLoop {
             }
         readers[kind] = indices
         contained(Self.watchComponent, object.reference, object) {
-            for index in indices {
-                for key in planners[index].keys(affectedBy: object, in: observed) {
-                    queue.add(Work(planner: index, key: key))
-                }
-            }
+            queue.add(
+                indices.flatMap { index in
+                    planners[index].keys(affectedBy: object, in: observed).map {
+                        Work(planner: index, key: $0)
+                    }
+                })
         }
     }
 
@@ -203,15 +190,8 @@ extension ControllerLoop {
 
 /// Planning and performing.
 extension ControllerLoop {
-    private func work(on work: Work) async {
-        await perform(work)
-        queue.finish(work)
-        performed -= 1
-        wake.yield()
-    }
-
-    private func perform(_ work: Work) async {
-        guard !isBlocked(work) else { return }
+    private func perform(_ work: Work) async -> WorkOutcome {
+        guard !isBlocked(work) else { return .postponed }
         let planner = planners[work.planner]
         // What failed is the business of the planner that failed, not of others with this key.
         observed.failures = failures[work].map { [work.key: $0] } ?? [:]
@@ -220,28 +200,28 @@ extension ControllerLoop {
         let planned: Plan? = contained(type(of: planner).name, work.key, observed.object(work.key)) {
             planner.plan(work.key, in: observed, at: clockwork.wall())
         }
-        guard let plan = planned else { return }
+        guard let plan = planned else { return .postponed }
         var performer = PlanPerformer(client.asManager(type(of: planner).name))
         performer.usesBindings = planner is SchedulerPlanner
         do throws(APIFailure) {
             for stage in plan.stages {
-                guard try await perform(stage, for: work, performer) else { return }
+                guard try await perform(stage, for: work, performer) else { return .postponed }
             }
         } catch {
             if !Task.isCancelled { failed(work, error) }
             await show(error, for: work, by: type(of: planner).name)
-            return
+            return .failed
         }
         failures[work] = nil
         refused[work] = nil
-        queue.forgetFailures(of: work)
-        await clearRefusal(for: work, by: type(of: planner).name)
+        let isCleared: Bool = await clearRefusal(for: work, by: type(of: planner).name)
         if let seconds = plan.requeueAfterSeconds {
             queue.add(work, at: clockwork.monotonic().adding(seconds: seconds))
         }
         // It is planned again when its writes are seen, whatever else happens: until there is
         // nothing to do.
         _ = isBlocked(work)
+        return isCleared ? .done : .failed
     }
 
     /// Takes the steps of a stage at the same time.
@@ -336,6 +316,5 @@ extension ControllerLoop {
                 "reconcile failed",
                 metadata: ["key": "\(work.key)", "reason": "\(failure.message)"])
         }
-        queue.addAfterFailure(work, now: clockwork.monotonic())
     }
 }

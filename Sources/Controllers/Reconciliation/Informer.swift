@@ -14,11 +14,6 @@ package struct Informer: Sendable {
         case event(ObjectEvent)
     }
 
-    /// After a failure it waits so long, twice as long each time …
-    private static let firstPauseMilliseconds: Int64 = 50
-    /// … but not longer than this.
-    private static let longestPauseMilliseconds: Int64 = 5_000
-
     private let client: ObjectClient
     private let kind: GroupVersionKind
     private let fieldSelector: String
@@ -44,47 +39,14 @@ package struct Informer: Sendable {
 
     /// Tells until the task is cancelled, or the kind no longer served.
     package func run(_ tell: @Sendable (News) async -> Void) async {
-        var version: Int64?
-        var pause = Self.firstPauseMilliseconds
-        while !Task.isCancelled, await isServed() {
-            let before = version
-            do throws(APIFailure) {
-                let start: Int64
-                if let version {
-                    start = version
-                } else {
-                    let list = try await client.list(kind, fieldSelector: fieldSelector)
-                    await tell(.list(list.objects.map(trimmed), resourceVersion: list.resourceVersion))
-                    version = list.resourceVersion
-                    start = list.resourceVersion
-                }
-                try await follow(from: start, &version, tell)
-            } catch {
-                let causes: [APIFailure.Cause] = error.details?.causes ?? []
-                let isAhead: Bool = causes.contains { $0.reason == "ResourceVersionTooLarge" }
-                if error.code == 410 || isAhead {
-                    version = nil
-                } else if !Task.isCancelled {
-                    log.warning(
-                        "watch failed",
-                        metadata: ["kind": "\(kind)", "reason": "\(error.message)"])
-                }
-            }
-            guard !Task.isCancelled else { return }
-            // A watch that told something has worked: what ends it is no reason to wait longer.
-            if let before, let version, version > before { pause = Self.firstPauseMilliseconds }
-            await clockwork.pause(milliseconds: pause)
-            pause = min(2 * pause, Self.longestPauseMilliseconds)
-        }
-    }
-
-    private func follow(
-        from start: Int64, _ version: inout Int64?, _ tell: @Sendable (News) async -> Void
-    ) async throws(APIFailure) {
-        let watch = try await client.watch(kind, after: start, fieldSelector: fieldSelector)
-        defer { watch.close() }
-        while let event = try await watch.next() {
-            version = max(version ?? 0, event.resourceVersion)
+        await Reflector(kind, clockwork: clockwork, log: log).run(while: isServed) {
+            () async throws(APIFailure) in
+            let list = try await client.list(kind, fieldSelector: fieldSelector)
+            await tell(.list(list.objects.map(trimmed), resourceVersion: list.resourceVersion))
+            return list.resourceVersion
+        } watch: { (version) async throws(APIFailure) in
+            try await client.watch(kind, after: version, fieldSelector: fieldSelector)
+        } tell: { event in
             switch event {
             case .added(let object): await tell(.event(.added(trimmed(object))))
             case .modified(let object): await tell(.event(.modified(trimmed(object))))

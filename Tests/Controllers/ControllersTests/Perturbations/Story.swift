@@ -125,9 +125,7 @@ extension ControllerLoop {
     /// these versions.
     func isAtRest(with expected: [String]?, _ versions: [String]? = nil) -> Bool {
         let later = clockwork.monotonic().adding(seconds: 2)
-        guard unlisted.isEmpty, performed == 0, blocked.isEmpty, queue.count == 0,
-            queue.nextDeadline.map({ later < $0 }) ?? true
-        else { return false }
+        guard unlisted.isEmpty, blocked.isEmpty, queue.isAtRest(until: later) else { return false }
         let known = observed.kinds.flatMap { observed[$0].all }
         if let expected, known.map(summary).sorted() != expected.sorted() { return false }
         guard let versions else { return true }

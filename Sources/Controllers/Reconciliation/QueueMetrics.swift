@@ -1,5 +1,5 @@
 /// One controller's metrics, under the names that controller-runtime's dashboards query.
-struct QueueMetrics: Sendable {
+package struct QueueMetrics: Sendable {
     struct Histogram: Sendable {
         private static let bounds: [Double] = [0.000_1, 0.001, 0.01, 0.1, 1, 10, 100, 1_000]
 
@@ -32,7 +32,7 @@ struct QueueMetrics: Sendable {
     var durations: Histogram = Histogram()
 
     /// Prometheus' text format.
-    static func text(of queues: [(name: String, metrics: QueueMetrics)]) -> String {
+    package static func text(of queues: [(name: String, metrics: QueueMetrics)]) -> String {
         var text: String = ""
         func family(_ name: String, _ type: String, _ samples: (String, QueueMetrics) -> [String]) {
             text += "# TYPE \(name) \(type)\n"

@@ -1,50 +1,71 @@
-internal import Environment
-internal import Operators
+package import Environment
 internal import Planning
-internal import Reconciliation
 internal import Synchronization
 
-/// The work queue of one controller, with its workers and metrics.
-final class ControllerQueue: Sendable {
+/// How the work on a key has ended.
+package enum WorkOutcome: Sendable {
+    case done
+    case requeue(after: Duration)
+    /// It is tried again after a back-off.
+    case failed
+    /// Nothing was tried, so its earlier failures still count.
+    case postponed
+}
+
+/// A work queue with its workers and metrics. Planners and operators both run on it.
+package final class ControllerQueue<Key: Hashable & Comparable & Sendable>: Sendable {
     private struct State {
-        var queue: WorkQueue<ObjectKey> = WorkQueue()
+        var queue: WorkQueue<Key> = WorkQueue()
         var alarms: Alarms = Alarms()
-        var queuedAt: [ObjectKey: MonotonicInstant] = [:]
-        var startedAt: [ObjectKey: MonotonicInstant] = [:]
+        var queuedAt: [Key: MonotonicInstant] = [:]
+        var startedAt: [Key: MonotonicInstant] = [:]
         var metrics: QueueMetrics = QueueMetrics()
         var isDraining: Bool = false
         var wake: AsyncStream<Void>.Continuation?
     }
 
-    private static let delayMax: Duration = .seconds(10 * 365 * 86_400)
+    private static var delayMax: Duration { .seconds(10 * 365 * 86_400) }
 
-    let name: String
     private let workers: Int
     private let clockwork: Clockwork
     private let state: Mutex<State> = Mutex(State())
 
-    init(name: String, workers: Int, clockwork: Clockwork) {
-        self.name = name
+    package init(workers: Int, clockwork: Clockwork) {
         self.workers = workers
         self.clockwork = clockwork
     }
 
-    func add(_ key: ObjectKey) {
+    /// No worker takes one of them before all are in.
+    package func add(_ keys: [Key]) {
+        guard !keys.isEmpty else { return }
         let now: MonotonicInstant = clockwork.monotonic()
         change { state in
-            state.queue.add(key)
-            guard state.queuedAt[key] == nil else { return }
-            state.queuedAt[key] = now
-            state.metrics.adds += 1
+            for key in keys where state.queuedAt[key] == nil {
+                state.queue.add(key)
+                state.queuedAt[key] = now
+                state.metrics.adds += 1
+            }
         }
     }
 
-    /// Starts no further reconcile.
-    func drain() { change { $0.isDraining = true } }
+    package func add(_ key: Key, at instant: MonotonicInstant) {
+        change { $0.queue.add(key, at: instant) }
+    }
 
-    var isIdle: Bool { state.withLock { $0.startedAt.isEmpty } }
+    /// Starts no further work.
+    package func drain() { change { $0.isDraining = true } }
 
-    var metrics: QueueMetrics {
+    package var isIdle: Bool { state.withLock { $0.startedAt.isEmpty } }
+
+    /// Whether no key is worked on, waits, or becomes due until then.
+    func isAtRest(until instant: MonotonicInstant) -> Bool {
+        state.withLock { state in
+            state.startedAt.isEmpty && state.queue.count == 0
+                && state.queue.nextDeadline.map { instant < $0 } ?? true
+        }
+    }
+
+    package var metrics: QueueMetrics {
         let now: MonotonicInstant = clockwork.monotonic()
         return state.withLock { state in
             var metrics: QueueMetrics = state.metrics
@@ -55,14 +76,14 @@ final class ControllerQueue: Sendable {
     }
 
     /// Until the task is cancelled.
-    func run(_ reconcile: @escaping @Sendable (ObjectKey) async -> Engine.Outcome) async {
+    package func run(_ work: @escaping @Sendable (Key) async -> WorkOutcome) async {
         let wakes: AsyncStream<Void> = AsyncStream(bufferingPolicy: .bufferingNewest(1)) { wake in
             change { $0.wake = wake }
         }
         await withDiscardingTaskGroup { group in
             for await _ in wakes {
                 while !Task.isCancelled, let key = take() {
-                    group.addTask { self.finish(key, await reconcile(key)) }
+                    group.addTask { self.finish(key, await work(key)) }
                 }
                 guard let alarm = nextAlarm() else { continue }
                 group.addTask {
@@ -81,7 +102,7 @@ final class ControllerQueue: Sendable {
         wake?.yield()
     }
 
-    private func take() -> ObjectKey? {
+    private func take() -> Key? {
         let now: MonotonicInstant = clockwork.monotonic()
         return state.withLock { state in
             guard hasRoom(state), let key = state.queue.take(now: now) else { return nil }
@@ -106,7 +127,7 @@ final class ControllerQueue: Sendable {
         !state.isDraining && state.startedAt.count < workers
     }
 
-    private func finish(_ key: ObjectKey, _ outcome: Engine.Outcome) {
+    private func finish(_ key: Key, _ outcome: WorkOutcome) {
         let now: MonotonicInstant = clockwork.monotonic()
         change { state in
             let start: MonotonicInstant = state.startedAt.removeValue(forKey: key) ?? now
@@ -124,6 +145,7 @@ final class ControllerQueue: Sendable {
             case .failed:
                 state.metrics.errors += 1
                 state.queue.addAfterFailure(key, now: now)
+            case .postponed: break
             }
             state.queue.finish(key)
         }
