@@ -23,7 +23,7 @@ struct AgentCommand: ParsableCommand {
         do {
             options = try AgentSettings(arguments)
         } catch {
-            StandardStream.error.offer("keelson agent: \(error)\n")
+            StandardStream.error.offer("error: \(error)\n")
             Glibc.exit(2)
         }
         let log: Logger = LineLog.logger(level: options.logLevel)

@@ -45,7 +45,7 @@ struct DownCommand: ParsableCommand {
                 print("\(unit) is running: systemctl stop \(unit) stops it")
             }
         } catch {
-            StandardStream.error.offer("keelson down: \(error)\n")
+            StandardStream.error.offer("error: \(error)\n")
             throw ExitCode(1)
         }
     }

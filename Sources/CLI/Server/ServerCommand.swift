@@ -43,7 +43,7 @@ struct ServerCommand: ParsableCommand {
             print(ServerHelp.text)
             Glibc.exit(0)
         } catch {
-            StandardStream.error.offer("keelson server: \(error)\n")
+            StandardStream.error.offer("error: \(error)\n")
             Glibc.exit(2)
         }
     }

@@ -25,7 +25,9 @@ package enum ServerCommands {
         ContainerShim.runIfAsked(arguments)
         GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
-        guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else { return }
+        guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else {
+            return
+        }
         do {
             try runToEnd(
                 component.prepare { given in

@@ -37,7 +37,7 @@ struct StoreCommand: ParsableCommand {
             return try StoreFlags.parse(
                 arguments, environment: ProcessInfo.processInfo.environment)
         } catch {
-            StandardStream.error.offer("keelson store: \(error)\n")
+            StandardStream.error.offer("error: \(error)\n")
             Glibc.exit(2)
         }
     }

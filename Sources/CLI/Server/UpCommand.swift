@@ -34,7 +34,7 @@ struct UpCommand: ParsableCommand {
         do {
             try start()
         } catch let error where !(error is ExitCode) {
-            StandardStream.error.offer("keelson up: \(error)\n")
+            StandardStream.error.offer("error: \(error)\n")
             throw ExitCode(1)
         }
     }
@@ -82,7 +82,7 @@ struct UpCommand: ParsableCommand {
         }
         switch outcome {
         case .failed(let exitCode, let log):
-            StandardStream.error.offer("keelson did not start: \(Self.reason(in: log))\n")
+            StandardStream.error.offer("error: keelson did not start: \(Self.reason(in: log))\n")
             throw ExitCode(exitCode)
         case .ready(let url):
             for warning in usesContainerd ? FirewallInspection.problems().map(\.message) : [] {
@@ -148,7 +148,8 @@ struct UpCommand: ParsableCommand {
             let mark = line.firstRange(of: " reason=\""), line.hasSuffix("\"")
         else {
             return lines.isEmpty
-                ? "the server was killed" : lines.suffix(20).joined(separator: "\n")
+                ? "the server was killed"
+                : String(lines.suffix(20).joined(separator: "\n").trimmingPrefix("error: "))
         }
         return String(line[mark.upperBound...].dropLast()).replacing("\\\"", with: "\"")
     }

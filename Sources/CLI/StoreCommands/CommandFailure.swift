@@ -42,10 +42,10 @@ package func runToEnd(_ body: @escaping @Sendable () async throws -> Void) throw
     do {
         try loop.makeFutureWithTask(body).wait()
     } catch let failure as CommandFailure {
-        if !failure.message.isEmpty { complain("Error: \(failure.message)") }
+        if !failure.message.isEmpty { complain(error: failure.message) }
         throw ExitCode(failure.exitCode)
     } catch let status as GRPCStatus {
-        complain("Error: \(CommandFailure(status).message)")
+        complain(error: CommandFailure(status).message)
         throw ExitCode(1)
     }
 }
@@ -53,4 +53,23 @@ package func runToEnd(_ body: @escaping @Sendable () async throws -> Void) throw
 /// Says a line on standard error.
 func complain(_ line: String) {
     StandardStream.error.offer(line + "\n")
+}
+
+/// Says on standard error what has failed.
+func complain(error message: String) {
+    let words: [String] = Array(CommandLine.arguments.dropFirst())
+    complain((EtcdctlVerbs.isOne(words) ? "Error: " : "error: ") + message)
+}
+
+/// The commands that etcdctl has too, whose errors begin as its errors do. All others of the program
+/// begin with `error: `.
+package enum EtcdctlVerbs {
+    package static func isOne(_ arguments: [String]) -> Bool {
+        let groups: Set<String> = ["member", "endpoint", "alarm", "defrag", "check", "snapshot"]
+        guard let start = arguments.firstIndex(where: groups.contains),
+            start == 0 || arguments[0].hasPrefix("-")
+        else { return false }
+        let verb: String = arguments.dropFirst(start + 1).first ?? ""
+        return arguments[start] != "snapshot" || ["save", "restore", "status"].contains(verb)
+    }
 }

@@ -35,8 +35,17 @@ struct Keelson: ParsableCommand {
             ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))
         guard arguments.first != "help" else { return main(arguments) }
         let path = checkedPath(arguments)
-        guard ClusterCommands.isOne(arguments) else { return main(arguments) }
-        main(clusterCommand: arguments, path: path)
+        if ClusterCommands.isOne(arguments) { return main(clusterCommand: arguments, path: path) }
+        if EtcdctlVerbs.isOne(arguments) { return main(arguments) }
+        do {
+            var command: any ParsableCommand = try parseAsRoot(arguments)
+            try command.run()
+        } catch {
+            let text: String = fullMessage(for: error)
+            guard text.hasPrefix("Error: ") else { exit(withError: error) }
+            StandardStream.error.offer("e" + text.dropFirst() + "\n")
+            exit(withError: exitCode(for: error))
+        }
     }
 
     /// The words that name the command. Ends the program if a word stands where a command should

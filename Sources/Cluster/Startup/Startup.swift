@@ -70,7 +70,8 @@ package enum Startup: Equatable, Sendable {
         } else if join != nil, !directory.hasMembership {
             self = .refuse(.otherCluster)
         } else {
-            self = .resume(directory.restore == nil ? .absent : restore == nil ? .forget : .ignoreFlag)
+            self = .resume(
+                directory.restore == nil ? .absent : restore == nil ? .forget : .ignoreFlag)
         }
     }
 }

@@ -22,7 +22,7 @@ import Testing
     func `a wrong flag ends the process with a line`(flag: String, problem: String) throws {
         let answer = try ChildProcess.run([Programs.keelson, "server", flag])
         #expect(answer.exitCode == 2)
-        #expect(answer.errors == "keelson server: \(problem)\n")
+        #expect(answer.errors == "error: \(problem)\n")
     }
 
     @Test func `the store listens where etcd's variables say so`() throws {

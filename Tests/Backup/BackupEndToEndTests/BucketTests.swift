@@ -32,7 +32,7 @@ import Testing
         let json = try site.sh("keelson snapshot log $B $K cm/prices -o json")
         #expect(json.contains(#""action":"create","key":"/registry/core/configmaps/shop/prices""#))
         let gone = try site.sh("keelson snapshot log $B $K --from-revision 1 2>&1 || echo exit $?")
-        #expect(gone.contains("Error: revisions 1 to ") && gone.hasSuffix("exit 3\n"), "\(gone)")
+        #expect(gone.contains("error: revisions 1 to ") && gone.hasSuffix("exit 3\n"), "\(gone)")
 
         let diff = try site.sh("keelson snapshot diff $B $K --to-time \(time) -n shop || true")
         #expect(

@@ -138,7 +138,9 @@ import Testing
             let answer = try keelson(words.split(separator: " ").map(String.init))
             #expect(answer.code != 0, "\(words)")
             #expect(answer.error.contains(error), "\(words): \(answer.error)")
-            #expect(answer.error.components(separatedBy: "Error: ").count == 2, "\(answer.error)")
+            // The verbs that etcdctl has begin their errors as it does.
+            let start = ["save", "restore", "status"].contains(where: words.hasPrefix) ? "Error: " : "error: "
+            #expect(answer.error.components(separatedBy: start).count == 2, "\(answer.error)")
         }
         #expect(folder.content == before)
     }

@@ -1,7 +1,7 @@
+import ClusterHost
 import Foundation
 import ModelKinds
 import PodModel
-import ClusterHost
 import TestSupport
 import Testing
 

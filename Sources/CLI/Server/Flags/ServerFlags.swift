@@ -44,7 +44,9 @@ extension ServerSettings {
             }
         }
         var restoreKeyFile: String?
-        let restore: RestoreRequest? = try values["restore-from"].map { try RestoreRequest(location: $0, flags: values) }
+        let restore: RestoreRequest? = try values["restore-from"].map {
+            try RestoreRequest(location: $0, flags: values)
+        }
         if restore == nil, let flag = RestoreRequest.momentFlags.first(where: values.keys.contains)
         {
             throw FlagError("--\(flag) needs --restore-from")

@@ -71,7 +71,7 @@ package enum EtcdSources {
             do {
                 result[place] = try convert(arguments[place], check, number: place - 1)
             } catch {
-                complain("Error: \(CommandFailure(any: error).message)")
+                complain(error: CommandFailure(any: error).message)
                 hasFailed = true
             }
         }

@@ -106,7 +106,7 @@ struct SnapshotApplyCommand: ParsableCommand {
                 }
                 counts.add(step, isDone)
                 if !isDone {
-                    complain("Error: \(step.name) changed during the restore and was left as it is")
+                    complain(error: "\(step.name) changed during the restore and was left as it is")
                 }
             }
             if !raced.isEmpty {
@@ -116,7 +116,7 @@ struct SnapshotApplyCommand: ParsableCommand {
                     let isDone: Bool = try await again.perform(step)
                     counts.add(step, isDone)
                     if !isDone {
-                        complain("Error: \(step.name) changed during the restore and was left as it is")
+                        complain(error: "\(step.name) changed during the restore and was left as it is")
                     }
                 }
             }
@@ -127,7 +127,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             print(counts.line(dryRun))
             for warning in counts.warnings { complain("Warning: \(warning)") }
             let failures = try await volumes.wait { print($0) }
-            for failure in failures { complain("Error: \(failure)") }
+            for failure in failures { complain(error: "\(failure)") }
             if counts.missed > 0 || !failures.isEmpty || (!dryRun && !counts.warnings.isEmpty) {
                 throw CommandFailure(message: "")
             }

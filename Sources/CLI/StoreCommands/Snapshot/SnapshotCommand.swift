@@ -68,7 +68,7 @@ extension CommandFailure {
 /// Ends the process for a disk that cannot be trusted.
 func endOnFault(_ exitCode: Int32 = 1) -> @Sendable (BackendError) -> Never {
     return { error in
-        complain("Error: \(error)")
+        complain(error: "\(error)")
         exit(exitCode)
     }
 }

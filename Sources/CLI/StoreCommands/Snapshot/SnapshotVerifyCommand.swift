@@ -130,7 +130,7 @@ private struct Check {
     }
 
     private mutating func fail(_ message: String) {
-        complain("Error: \(message)")
+        complain(error: message)
         hasFailed = true
     }
 }

@@ -39,4 +39,3 @@ extension AgentSettings {
         try? LocalAddress.toward("\(server)")
     }
 }
-

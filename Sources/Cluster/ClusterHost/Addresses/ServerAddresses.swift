@@ -19,8 +19,12 @@ struct ServerAddresses: Sendable {
         }
     }
 
-    private var advertised: IPv4Address? { settings.api.advertiseAddress.flatMap { IPv4Address($0) } }
-    private var bound: IPv4Address? { IPv4Address(settings.api.host).flatMap { $0.bits == 0 ? nil : $0 } }
+    private var advertised: IPv4Address? {
+        settings.api.advertiseAddress.flatMap { IPv4Address($0) }
+    }
+    private var bound: IPv4Address? {
+        IPv4Address(settings.api.host).flatMap { $0.bits == 0 ? nil : $0 }
+    }
     private var peerHost: IPv4Address? {
         settings.hasPeerFlags ? settings.api.peerHost.flatMap { IPv4Address($0) } : joinedHost
     }
@@ -33,7 +37,8 @@ struct ServerAddresses: Sendable {
     func nodeAddress(_ log: Logger) -> NodeAddress {
         let given: IPv4Address? = settings.machine.network.nodeAddress
         // Only the pod network, and an API on all addresses, have a use for it.
-        let isNeeded: Bool = settings.api.network.mode != .loopback || settings.api.host == "0.0.0.0"
+        let isNeeded: Bool =
+            settings.api.network.mode != .loopback || settings.api.host == "0.0.0.0"
         return NodeAddress(
             fixed: { fixedAddresses },
             choose: { previous in
@@ -61,7 +66,9 @@ struct ServerAddresses: Sendable {
                 NodeAddress.Fixed(
                     address: address, source: source, mayBeTranslated: mayBeTranslated))
         }
-        add(peer, settings.hasPeerFlags ? .peerFlags : .joinedServer, mayBeTranslated: settings.hasPeerFlags)
+        add(
+            peer, settings.hasPeerFlags ? .peerFlags : .joinedServer,
+            mayBeTranslated: settings.hasPeerFlags)
         add(given, .nodeIP)
         if advertised != peer { add(advertised, .advertiseAddress, mayBeTranslated: !isOfNode) }
         if settings.hasAPIAddress { add(bound, .apiListen) }
@@ -73,7 +80,8 @@ struct ServerAddresses: Sendable {
     /// - Throws: what to do, if there is no address to move to.
     func relocated(_ file: MembershipFile, _ log: Logger) throws -> MembershipFile {
         var file: MembershipFile = file
-        guard let peers = settings.peerIdentity, let url = file.peerURL, let old = IPv4Address(url.host),
+        guard let peers = settings.peerIdentity, let url = file.peerURL,
+            let old = IPv4Address(url.host),
             StaleAddress.isMissing(old)
         else { return file }
         guard let new = advertised, !StaleAddress.isMissing(new) else {

@@ -7,7 +7,8 @@ enum Machine {
     static var id: String { line(of: "/etc/machine-id") }
 
     static var osImage: String {
-        let text: String? = HostFiles.text("/etc/os-release") ?? HostFiles.text("/usr/lib/os-release")
+        let text: String? =
+            HostFiles.text("/etc/os-release") ?? HostFiles.text("/usr/lib/os-release")
         return OSRelease.prettyName(in: text ?? "")
     }
 
@@ -21,9 +22,9 @@ enum Machine {
     /// In Go's words.
     static var architecture: String {
         #if arch(arm64)
-            "arm64"
+        "arm64"
         #else
-            "amd64"
+        "amd64"
         #endif
     }
 }

@@ -53,4 +53,3 @@ package struct NodeFile: Equatable, Sendable {
         return HostFiles.link(ContainerdHost.endpointLink(directory + "/node")) == nil
     }
 }
-

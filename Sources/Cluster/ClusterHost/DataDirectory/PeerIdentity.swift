@@ -78,4 +78,3 @@ struct PeerIdentity: Sendable {
         if CertificateAuthority.needsRenewal(present, now: now) { try issue(for: host) }
     }
 }
-

@@ -24,7 +24,9 @@ package struct ServerLock: Sendable {
     }
 
     /// The server that runs on a directory, with its URL once it is ready.
-    package static func holder(of directory: DataDirectory) throws -> (process: pid_t, url: String?)? {
+    package static func holder(of directory: DataDirectory) throws -> (
+        process: pid_t, url: String?
+    )? {
         let file: Int32 = unsafe open(directory.lock, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else {
             if errno == ENOENT { return nil }

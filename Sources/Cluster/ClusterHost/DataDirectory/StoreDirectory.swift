@@ -18,7 +18,9 @@ struct StoreDirectory: Sendable {
             hasStore: PrivateFiles.exists(path + "/identity"),
             hasMembership: try MembershipFile(in: root) != nil,
             isOfAgent: PrivateFiles.exists(root + "/agent.json"),
-            restore: try marker().map { ($0["request"].stringValue ?? "", $0["isFinished"] == true) })
+            restore: try marker().map {
+                ($0["request"].stringValue ?? "", $0["isFinished"] == true)
+            })
     }
 
     /// Once the store has been opened.

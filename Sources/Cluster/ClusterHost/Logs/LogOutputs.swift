@@ -71,7 +71,7 @@ extension LineLog {
             log.logLevel = level(settings.logLevel)
             return log
         } catch {
-            StandardStream.error.offer("keelson: \(error)\n")
+            StandardStream.error.offer("error: \(error)\n")
             exit(2)
         }
     }

@@ -30,7 +30,9 @@ struct Enrollment {
         case .resume(.ignoreFlag):
             log.warning(
                 "--restore-from is ignored: this store was restored with the same flags",
-                metadata: ["hint": "remove the flag; to restore again, move \(directory.path) aside"])
+                metadata: [
+                    "hint": "remove the flag; to restore again, move \(directory.path) aside"
+                ])
         case .restore, .finishRestore:
             if startup == .restore, let source = settings.restore {
                 try await HostCommand.offload { try replacement.replace(from: source, keys: keys) }
@@ -70,8 +72,9 @@ struct Enrollment {
                 (store.listenPeerURLs, store.advertisePeerURLs) = ([url], [url])
             }
             do {
-                try peers.prepare(&store, host: IPv4Address(file?.peerURL?.host ?? "") ?? .localhost)
-            } catch where file == nil && !isEmpty {
+                try peers.prepare(
+                    &store, host: IPv4Address(file?.peerURL?.host ?? "") ?? .localhost)
+            } catch  where file == nil && !isEmpty {
                 log.warning("no server can join this one", metadata: ["reason": "\(error)"])
             }
         }

@@ -40,7 +40,9 @@ struct NodeNaming {
             PrivateFiles.exists(directory + "/node")
         else { return machine.nodeName }
         let names: [String] = try await earlierNames(store, hooks)
-        guard let name = names.first, !names.contains(machine.nodeName) else { return machine.nodeName }
+        guard let name = names.first, !names.contains(machine.nodeName) else {
+            return machine.nodeName
+        }
         guard names.count == 1 else {
             throw LifecycleError(
                 "the host name has changed, and \(directory) may be that of the nodes "

@@ -14,7 +14,8 @@ struct ServerJoin: Sendable {
 
     /// Waits until a member that joined as a learner has caught up and has a vote.
     func awaitPromotion() async throws {
-        guard var file = try MembershipFile(in: settings.api.dataDirectory), let pending = file.pending
+        guard var file = try MembershipFile(in: settings.api.dataDirectory),
+            let pending = file.pending
         else { return }
         let servers: FailoverTransport = FailoverTransport(
             servers: (pending["servers"].arrayValue ?? []).compactMap(\.stringValue),
@@ -46,9 +47,12 @@ struct ServerJoin: Sendable {
     /// Gets the cluster's certificates and a place among the members, and writes `cluster.json`.
     func ask(_ join: JoinClient) async throws {
         let source: IPv4Address = try LocalAddress.toward(join.host)
-        let bound: IPv4Address = settings.hasAPIAddress ? IPv4Address(settings.api.host) ?? .localhost : source
+        let bound: IPv4Address =
+            settings.hasAPIAddress ? IPv4Address(settings.api.host) ?? .localhost : source
         guard !bound.isLoopback || source.isLoopback else {
-            throw LifecycleError("other machines cannot reach --api-listen \(settings.api.host):\(settings.api.port)")
+            throw LifecycleError(
+                "other machines cannot reach --api-listen \(settings.api.host):\(settings.api.port)"
+            )
         }
         // A member that fails after it has got its vote can cost the cluster its quorum.
         try LocalAddress.probe(bound, port: settings.api.port)
@@ -60,7 +64,8 @@ struct ServerJoin: Sendable {
             _ = try Authentication(tokenFile: text)
         }
         let host: IPv4Address =
-            settings.api.advertiseAddress.flatMap { IPv4Address($0) } ?? (bound.bits == 0 ? source : bound)
+            settings.api.advertiseAddress.flatMap { IPv4Address($0) }
+            ?? (bound.bits == 0 ? source : bound)
         var file: MembershipFile = MembershipFile(peerURL: nil)
         if !settings.hasPeerFlags {
             file.peerURL = ServerURL(
@@ -72,7 +77,9 @@ struct ServerJoin: Sendable {
         let cluster: CertificateAuthority = try CertificateAuthority(
             CertificateAuthority.Identity(
                 certificate: authority, key: response["authorityKey"].stringValue ?? ""))
-        if let peers = response["peerAuthority"] { try settings.peerIdentity?.adopt(peers, host: host) }
+        if let peers = response["peerAuthority"] {
+            try settings.peerIdentity?.adopt(peers, host: host)
+        }
         let stem: String = settings.api.dataDirectory + "/pki/ca"
         if !PrivateFiles.exists(stem + ".crt") {
             try PrivateFiles.write(cluster.identity.files(stem))
@@ -100,7 +107,9 @@ struct ServerJoin: Sendable {
         if let mode = settings.api.network.mode { list.append(("networkMode", mode.rawValue)) }
         if let range = settings.api.network.pods { list.append(("pods", "\(range)")) }
         if let range = settings.api.network.services { list.append(("services", "\(range)")) }
-        if let bits = settings.api.network.nodePrefixBits { list.append(("nodePrefixBits", "\(bits)")) }
+        if let bits = settings.api.network.nodePrefixBits {
+            list.append(("nodePrefixBits", "\(bits)"))
+        }
         return list
     }
 }

@@ -44,8 +44,10 @@ struct Succession: Sendable {
             // What cannot be read now is read in the next round.
             let servers: [String: JSON] =
                 (try? await client.records("/keelson/servers/")) ?? [:]
-            let others: [String] = servers.values.filter { $0["name"].stringValue != settings.store.name }
-                .compactMap { $0["url"].stringValue }
+            let others: [String] = servers.values.filter {
+                $0["name"].stringValue != settings.store.name
+            }
+            .compactMap { $0["url"].stringValue }
             for url in Set(others + [settings.join?.url].compactMap(\.self))
             where await isSuperseded(by: url) {
                 log.critical(

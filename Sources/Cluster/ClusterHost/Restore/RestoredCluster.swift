@@ -66,14 +66,18 @@ struct RestoredCluster {
 
     /// Without `--api-listen`, serves where kubeconfigs and agents knew a server of this machine.
     private mutating func adoptAddress(among servers: [JSON]) throws {
-        guard !settings.hasAPIAddress, var file = try MembershipFile(in: settings.api.dataDirectory),
+        guard !settings.hasAPIAddress,
+            var file = try MembershipFile(in: settings.api.dataDirectory),
             file.apiHost == nil
         else { return }
         let own: [(host: IPv4Address, isNamed: Bool)] = servers.compactMap { server in
-            guard let url = try? ServerURL(server["url"].stringValue ?? ""), url.port == settings.api.port,
+            guard let url = try? ServerURL(server["url"].stringValue ?? ""),
+                url.port == settings.api.port,
                 let host = IPv4Address(url.host), !StaleAddress.isMissing(host)
             else { return nil }
-            return (host, (server["node"] ?? server["name"]).stringValue == settings.machine.nodeName)
+            return (
+                host, (server["node"] ?? server["name"]).stringValue == settings.machine.nodeName
+            )
         }
         guard let found = own.first(where: \.isNamed) ?? own.first(where: { !$0.host.isLoopback })
         else { return }

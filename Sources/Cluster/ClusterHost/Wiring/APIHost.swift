@@ -123,7 +123,8 @@ struct APIHost: Sendable {
         ServerSettings, wasRestored: Bool
     ) {
         var cluster: RestoredCluster = RestoredCluster(settings: settings, client: store)
-        cluster.settings.rename(node: try await NodeNaming(settings, log).inferred(from: store, hooks))
+        cluster.settings.rename(
+            node: try await NodeNaming(settings, log).inferred(from: store, hooks))
         if await StockKubernetes.ownsStore(store) { throw LifecycleError(StockKubernetes.problem) }
         let wasRestored: Bool = settings.external == nil ? try await cluster.takeOver() : false
         return (cluster.settings, wasRestored)

@@ -101,11 +101,14 @@ final class ControlPlane: Sendable {
             "memberName": .string(machine.memberName), "dataDirectory": .string(dataDirectory),
             "isAgent": .bool(!machine.roles.contains(.api)), "network": server.network.described,
             "apiHost": .string("\(server.host)"), "apiPort": .integer(Int64(server.port)),
-            "caCertificate": .string(server.caCertificate), "nodePort": .integer(Int64(port.number)),
+            "caCertificate": .string(server.caCertificate),
+            "nodePort": .integer(Int64(port.number)),
             "logLevel": .string(log.logLevel.rawValue),
         ]
         definition.facts = { [address, isAlone, port] in
-            func list(_ addresses: [IPv4Address]) -> JSON { .array(addresses.map { .string("\($0)") }) }
+            func list(_ addresses: [IPv4Address]) -> JSON {
+                .array(addresses.map { .string("\($0)") })
+            }
             return [
                 "nodeAddress": list([address.current]), "otherServers": list(server.otherServers()),
                 "isAlone": .bool(isAlone()), "portHosts": list(isNode ? port.hosts() : []),
@@ -140,4 +143,3 @@ final class ControlPlane: Sendable {
             try? await Task.sleep(for: time)
         })
 }
-

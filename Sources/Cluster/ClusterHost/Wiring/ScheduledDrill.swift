@@ -33,7 +33,7 @@ struct ScheduledDrill: Sendable {
         let passed: Substring? = lines.first { $0.hasPrefix("drill passed: ") }
         guard code == 0, let passed else {
             throw LifecycleError(
-                lines.last { $0.hasPrefix("Error: ") }.map { String($0.dropFirst(7)) }
+                lines.last { $0.hasPrefix("error: ") }.map { String($0.dropFirst(7)) }
                     ?? "the drill ended with exit code \(code)")
         }
         let took: [Substring] = lines.filter { $0.hasPrefix("took ") }
