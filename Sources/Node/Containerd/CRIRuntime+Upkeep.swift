@@ -116,7 +116,7 @@ extension CRIRuntime {
         // Also while it runs with an earlier configuration, since the present one is refused.
         if let daemonProblem { return .absent(daemonProblem) }
         if outage == nil, lastAnswer.duration(to: .now) < .seconds(5) { return .fine }
-        return await daemon?.running() == nil ? .absent(nil) : .silent
+        return await daemon?.running() == nil ? .absent(daemon?.lastWords) : .silent
     }
 
     private func startDaemon() async {

@@ -16,9 +16,7 @@ package actor ContainerdDaemon {
     private var program: HostProgram?
     /// Why it could not be configured lately; a corrected drop-in file takes effect by itself.
     private var refusal: (failure: RuntimeFailure, at: ContinuousClock.Instant)?
-    private var child: (process: Int32, startedAt: ContinuousClock.Instant)?
-    /// Starts in a row after which it ended soon.
-    private var failedStarts: Int = 0
+    private var child: Int32?
     private var suspectShims: Set<Int32> = []
 
     /// SAFETY: the actor keeps its executor.
@@ -56,16 +54,6 @@ package actor ContainerdDaemon {
     func ensureRunning() throws(RuntimeFailure) -> Int32? {
         try ensureConfigured()
         guard let program, running() == nil else { return nil }
-        if let child {
-            waitpid(child.process, nil, WNOHANG)
-            let age: Duration = child.startedAt.duration(to: .now)
-            if failedStarts >= 3, age < .seconds(10) {
-                let tail: Substring? = HostFiles.text(paths.log, bytesMax: 2 * Self.logBytesMax)?
-                    .suffix(1_000).split(separator: "\n").last
-                throw .unavailable("containerd keeps exiting; \(paths.log) ends: \(tail ?? "")")
-            }
-            failedStarts = age < .seconds(15) ? failedStarts + 1 : 0
-        }
         if HostFiles.status(paths.log)?.st_size ?? 0 > Self.logBytesMax {
             try host { () throws(HostFailure) in
                 try HostFiles.rename(paths.log, to: paths.log + ".1")
@@ -74,20 +62,29 @@ package actor ContainerdDaemon {
         removeTornNetworkRecords()
         let process: Int32 = try program.startDaemon(
             ["--config", paths.configuration], log: paths.log)
-        child = (process, .now)
+        child = process
         return process
+    }
+
+    /// Why the containerd that this process started has ended, as far as its log tells.
+    var lastWords: String? {
+        guard child != nil else { return nil }
+        let tail: Substring? = HostFiles.text(paths.log, bytesMax: 2 * Self.logBytesMax)?
+            .suffix(1_000).split(separator: "\n").last
+        return "containerd has exited; \(paths.log) ends: \(tail ?? "")"
     }
 
     /// Starts containerd if need be, and waits up to a minute until it serves `runtime`.
     package func awaitReady(_ runtime: any ContainerRuntime) async throws(RuntimeFailure) {
         let deadline: ContinuousClock.Instant = .now + .seconds(60)
+        _ = try ensureRunning()
         while true {
-            _ = try ensureRunning()
             do throws(RuntimeFailure) {
                 _ = try await runtime.sandboxes()
                 return
             } catch {
                 if .now > deadline { throw error }
+                if running() == nil { throw lastWords.map(RuntimeFailure.unavailable) ?? error }
             }
             guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { throw .cancelled }
         }
@@ -187,7 +184,7 @@ package actor ContainerdDaemon {
                 .hasSuffix("/containerd\0--config\0\(paths.configuration)\0") ?? false
         }
         // A child that has just been started has no arguments yet.
-        if let child, waitpid(child.process, nil, WNOHANG) == 0 { return child.process }
+        if let child, waitpid(child, nil, WNOHANG) == 0 { return child }
         return HostFiles.names(in: "/proc").compactMap { Int32($0) }.first(where: isOurs)
     }
 
