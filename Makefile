@@ -9,10 +9,9 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	$(apply_quickstart)
 	$(print_next_steps)
 
-# Beside the tests with clocks and processes, which wait a lot, those that need nothing but the
-# processor take the time of it that is left.
-test: ## Runs everything that a commit must pass; ends with `N passed, N failed`
-	@KEELSON='$(PROGRAM)' .ci/tally --first tools lint $(if $(KEELSON),,keelson) test-build \
+# What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
+test: deps ## Runs everything that a commit must pass; ends with `N passed, N failed`
+	@KEELSON='$(PROGRAM)' .ci/tally --first tools lint test-build --with $(if $(KEELSON),,keelson) \
 	    --then test-reference test-live test-e2e --beside test-cores simulate determinism canary
 
 package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package
