@@ -8,7 +8,8 @@ enum ServerHelp {
         General:
           --data-dir DIR               Data directory; holds the kubeconfig (default NAME.keelson)
           --name NAME                  Name of the store member (default: its node's, or "default")
-          --roles LIST                 Parts to run (default store,api,controllers,node)
+          --roles LIST                 Parts to run (default store,api,controllers,node); store
+                                       alone is for removing an object that stops the API
           --log-level LEVEL            debug, info, warn or error (default info)
 
         Joining ("keelson token create" prints the command):
