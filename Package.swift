@@ -278,8 +278,8 @@ let cluster: [Module] = [
         Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer
         EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging ModelControllers
         ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore NetworkAgent
-        NodeAgent Planning PodModel Primitives Quarantine Reconciliation ResourceModel Runtimes
-        ServiceModel Startup Storage StoreModel Supervision Transport VolumeBackups Wire
+        NodeAgent NodeCache Planning PodModel Primitives Quarantine Reconciliation ResourceModel
+        Runtimes ServiceModel Startup Storage StoreModel Supervision Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost ModelKinds PodModel Startup"),
@@ -386,6 +386,16 @@ let node: [Module] = [
         ResourceModel Runtimes Wire
         """,
         release: "-Osize"),
+    module(
+        .node, "NodeCache", .library,
+        """
+        APIClient Authorization Encryption HostSystem Logging Primitives Reconciliation
+        ResourceModel Runtimes
+        """,
+        release: "-Osize"),
+    module(
+        .node, "NodeCacheTests", .liveTests,
+        "APIClient ControllerHost Logging NodeCache Reconciliation ResourceModel"),
     module(
         .node, "NodeAgent", .library,
         """

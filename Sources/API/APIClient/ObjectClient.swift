@@ -82,28 +82,35 @@ public struct ObjectClient: Sendable {
     public func list(
         _ kind: GroupVersionKind, fieldSelector: String = ""
     ) async throws(APIFailure) -> (objects: [JSON], resourceVersion: Int64) {
+        let selector: String = fieldSelector.isEmpty ? "" : "&fieldSelector=\(Self.escaped(fieldSelector))"
+        return try await list(target: try Address(kind).path(resources) + "?limit=500" + selector, of: kind)
+    }
+
+    /// Follows the pages of a list whose target has a query.
+    /// - Parameter kind: nil takes it from the list.
+    package func list(
+        target first: String, of kind: GroupVersionKind? = nil
+    ) async throws(APIFailure) -> (objects: [JSON], resourceVersion: Int64) {
         var objects: [JSON] = []
         var token = ""
         while true {
-            var query = ["limit=500"]
-            if !fieldSelector.isEmpty {
-                query.append("fieldSelector=\(Self.escaped(fieldSelector))")
-            }
-            if !token.isEmpty { query.append("continue=\(Self.escaped(token))") }
-            let target = try Address(kind).path(resources) + "?" + query.joined(separator: "&")
+            let target = first + (token.isEmpty ? "" : "&continue=\(Self.escaped(token))")
             let page = try await call(APIRequest("GET", target))
             // The items of a list do not say what they are.
             objects += (page["items"].arrayValue ?? []).map { item in
                 var item = item
-                item["apiVersion"] = .string(
-                    kind.group.isEmpty ? kind.version : "\(kind.group)/\(kind.version)")
-                item["kind"] = .string(kind.kind)
+                item["apiVersion"] =
+                    kind.map { .string($0.group.isEmpty ? $0.version : "\($0.group)/\($0.version)") }
+                    ?? page["apiVersion"] ?? item["apiVersion"]
+                item["kind"] =
+                    (kind?.kind ?? page["kind"].stringValue.map { String($0.dropLast("List".count)) })
+                    .map(JSON.string) ?? item["kind"]
                 return item
             }
             token = page["metadata"]["continue"].stringValue ?? ""
             guard token.isEmpty else { continue }
             guard let version = Int64(page["metadata"]["resourceVersion"].stringValue ?? "") else {
-                throw .serviceUnavailable("a list of \(kind) has no resourceVersion")
+                throw .serviceUnavailable("a list of \(kind?.description ?? first) has no resourceVersion")
             }
             return (objects, version)
         }
@@ -119,11 +126,20 @@ public struct ObjectClient: Sendable {
         ]
         if !fieldSelector.isEmpty { query.append("fieldSelector=\(Self.escaped(fieldSelector))") }
         let target = try Address(kind).path(resources) + "?" + query.joined(separator: "&")
+        return ObjectWatch(try await openWatch(target))
+    }
+
+    package func openWatch(_ target: String) async throws(APIFailure) -> any APIAnswer {
         let answer = try await transport.send(APIRequest("GET", target))
         guard answer.status == 200 else {
             throw Self.failure(answer.status, try await Self.json(answer))
         }
-        return ObjectWatch(answer)
+        return answer
+    }
+
+    /// An object in a version that may be outdated, which lets a node's cache answer.
+    package func getCached(_ address: Address) async throws(APIFailure) -> JSON {
+        try await call(APIRequest("GET", try address.path(resources) + "?resourceVersion=0"))
     }
 
     /// An object.

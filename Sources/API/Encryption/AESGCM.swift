@@ -1,15 +1,15 @@
 internal import CCrypto
-internal import Primitives
+package import Primitives
 
 /// AES-GCM with a random nonce: `nonce (12 bytes) | ciphertext | tag (16 bytes)`.
 ///
 /// SAFETY: each buffer is sized for what libcrypto reads or writes, and lent for one call.
-enum AESGCM {
+package enum AESGCM {
     static let keySizes: Set<Int> = [16, 24, 32]
     private static let nonceBytes: Int = 12
     private static let tagBytes: Int = 16
 
-    static func seal(_ plain: Bytes, key: Bytes, context: Bytes) -> Bytes {
+    package static func seal(_ plain: Bytes, key: Bytes, context: Bytes) -> Bytes {
         let nonce: Bytes = (0..<nonceBytes).map { _ in UInt8.random(in: 0...255) }
         var tag: Bytes = Bytes(repeating: 0, count: tagBytes)
         guard let body = run(plain, key, nonce, context, tag: &tag, encrypts: true) else {
@@ -19,7 +19,7 @@ enum AESGCM {
     }
 
     /// Nil if the key, the context or any byte is wrong.
-    static func open(_ sealed: ArraySlice<UInt8>, key: Bytes, context: Bytes) -> Bytes? {
+    package static func open(_ sealed: ArraySlice<UInt8>, key: Bytes, context: Bytes) -> Bytes? {
         guard sealed.count >= nonceBytes + tagBytes else { return nil }
         var tag: Bytes = Bytes(sealed.suffix(tagBytes))
         return run(

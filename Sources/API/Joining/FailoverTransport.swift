@@ -88,6 +88,7 @@ package final class FailoverTransport: APITransport {
                     HTTPHeader("Accept", "application/json"), HTTPHeader("User-Agent", "keelson"),
                 ],
                 connectTimeout: .seconds(3), timeout: isWatch ? nil : .seconds(60))
+            sent.proxy = ""
             // A watch gets a bookmark every few seconds.
             sent.stallTimeout = .seconds(isWatch ? 60 : 12)
             // The server responds only once its bucket has, which may be over a slow link.
@@ -103,7 +104,7 @@ package final class FailoverTransport: APITransport {
             // A write is repeated only if it cannot have arrived.
             var mayRepeat: Bool = request.method == "GET"
             do throws(HTTPFailure) {
-                let answer: HTTPAnswer = try await pool.send(sent)
+                let answer: HTTPAnswer = try await isWatch ? pool.stream(sent) : pool.send(sent)
                 if [503, 504].contains(answer.status) {
                     leave(server, "HTTP \(answer.status)")
                     if mayRepeat, attemptsLeft > 0 { continue }

@@ -28,6 +28,11 @@ package struct JoinClient: Sendable {
         self.token = try JoinToken(token)
     }
 
+    /// Whether the token is for the cluster of this CA.
+    package func pins(_ authority: String) -> Bool {
+        JoinToken.hash(authority) == token.authorityHash
+    }
+
     /// Verifies the cluster by the token's CA hash, then asks to join it. A server that is down or
     /// has no quorum is tried for a minute.
     /// - Returns: the cluster CA in PEM, and the server's response.
@@ -72,6 +77,8 @@ package struct JoinClient: Sendable {
     {
         var request: HTTPRequest = request
         request.timeout = .seconds(30)
+        // A node's proxy is for registries. Nodes need a direct way to each other in any case.
+        request.proxy = ""
         let status: Int
         let body: Bytes
         do throws(HTTPFailure) {

@@ -69,13 +69,14 @@ static inline int keelson_curl_get_socket(CURL *curl) {
     return (int)socket;
 }
 
-/* How the transfer has ended, if it has. */
-static inline int keelson_curl_take_result(CURLM *multi, CURLcode *result) {
+/* Which transfer has ended and how, if one has. */
+static inline int keelson_curl_take_ended(CURLM *multi, CURLcode *result, unsigned long *easy) {
     int left = 0;
     CURLMsg *message;
     while ((message = curl_multi_info_read(multi, &left)) != NULL) {
         if (message->msg == CURLMSG_DONE) {
             *result = message->data.result;
+            if (easy != NULL) *easy = (unsigned long)message->easy_handle;
             return 1;
         }
     }

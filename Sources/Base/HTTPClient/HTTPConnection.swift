@@ -108,7 +108,7 @@ package final class HTTPConnection: @unchecked Sendable {
             guard unsafe curl_multi_perform(multi, &runningCount) == CURLM_OK else {
                 throw .lost("libcurl failed")
             }
-            if unsafe keelson_curl_take_result(multi, &code) == 1 { return code }
+            if unsafe keelson_curl_take_ended(multi, &code, nil) == 1 { return code }
             guard !isStopped() else { throw .stopped }
             unsafe curl_multi_poll(multi, nil, 0, 1_000, nil)
         }
@@ -241,6 +241,13 @@ package final class HTTPConnection: @unchecked Sendable {
             set(CURLOPT_CAINFO_BLOB, authorities)
             // Else those of the system would be believed as well.
             unsafe keelson_curl_set_text(easy, CURLOPT_CAPATH, nil)
+        } else {
+            // As OpenSSL and Go do; libcurl itself reads neither.
+            let places = [("SSL_CERT_FILE", CURLOPT_CAINFO), ("SSL_CERT_DIR", CURLOPT_CAPATH)]
+            for (name, option) in places {
+                let path: String = unsafe getenv(name).map { unsafe String(cString: $0) } ?? ""
+                if !path.isEmpty { set(option, path) }
+            }
         }
         if let certificate = identity.certificate {
             set(CURLOPT_SSLCERTTYPE, "PEM")
@@ -293,10 +300,18 @@ package final class HTTPConnection: @unchecked Sendable {
         let said = unsafe String(cString: reason)
         let why = unsafe said.isEmpty ? String(cString: curl_easy_strerror(code)) : said
         let place = HTTPFailure.place(of: request.address)
+        let tunnelStatus: Int = unsafe keelson_curl_get_long(easy, CURLINFO_HTTP_CONNECTCODE)
+        let hasProxy: Bool = request.proxy?.isEmpty == false && gate?.refusal == nil
+        if code == CURLE_COULDNT_RESOLVE_PROXY || tunnelStatus >= 300
+            || (code == CURLE_COULDNT_CONNECT && hasProxy)
+        {
+            return .unreachable(
+                place, "the proxy failed: \(why); a host that needs no proxy belongs in NO_PROXY")
+        }
         switch code {
         case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL:
             return .invalid("\(RedactedURL(request.address)) is not a valid server URL: \(why)")
-        case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost(place)
+        case CURLE_COULDNT_RESOLVE_HOST: return .unknownHost(place)
         case CURLE_COULDNT_CONNECT:
             if let refusal = gate?.refusal { return .forbidden(refusal) }
             let number = unsafe keelson_curl_get_long(easy, CURLINFO_OS_ERRNO)

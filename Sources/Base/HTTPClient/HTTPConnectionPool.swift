@@ -10,6 +10,7 @@ package final class HTTPConnectionPool: Sendable {
 
     private let identity: HTTPIdentity
     private let idle = Mutex<[HTTPConnection]>([])
+    private let multiplexer: HTTPMultiplexer = HTTPMultiplexer()
 
     /// Nothing is sent yet.
     package init(_ identity: HTTPIdentity = HTTPIdentity()) {
@@ -25,6 +26,16 @@ package final class HTTPConnectionPool: Sendable {
             transfer.run(request, on: connection)
             self.idle.withLock { if $0.count < Self.idleMax { $0.append(connection) } }
         }
+        return try await Self.begin(transfer)
+    }
+
+    /// The same for a long response that is read as fast as it comes, such as a watch. All of them
+    /// share one thread, and over HTTP/2 one connection to a server.
+    package func stream(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
+        try await Self.begin(multiplexer.add(request, on: HTTPConnection(identity)))
+    }
+
+    private static func begin(_ transfer: Transfer) async throws(HTTPFailure) -> HTTPAnswer {
         let answer = HTTPAnswer(transfer)
         guard case .head(let head)? = try await answer.nextPart() else {
             throw .lost("the response has no headers")
@@ -88,7 +99,7 @@ package final class HTTPAnswer: Sendable {
 }
 
 /// What goes from the thread of an exchange to the task that reads its answer.
-private final class Transfer: Sendable {
+final class Transfer: Sendable {
     enum Part: Sendable {
         case head(HTTPHead)
         case piece(Bytes)
@@ -98,6 +109,7 @@ private final class Transfer: Sendable {
 
     /// Parts that wait for the reader; the thread waits while there are so many.
     private static let partsMax = 8
+    private static let offeredPartsMax: Int = 2_048
 
     private struct State {
         var parts: [Part] = []
@@ -127,6 +139,24 @@ private final class Transfer: Sendable {
         } catch {
             failure = error
         }
+        end(failure)
+    }
+
+    var isStopped: Bool { state.withLock { $0.isStopped } }
+
+    /// Takes a part without waiting for the reader. Answers whether more is wanted.
+    func offer(_ part: Part) -> Bool {
+        state.withLock { state in
+            if let reader = state.reader.take() {
+                reader.resume(returning: .success(part))
+            } else {
+                state.parts.append(part)
+            }
+            return !state.isStopped && state.parts.count < Self.offeredPartsMax
+        }
+    }
+
+    func end(_ failure: HTTPFailure?) {
         state.withLock { state in
             state.ending = .some(failure)
             if let reader = state.reader.take() {

@@ -116,6 +116,8 @@ enum ServerHelp {
           --listen IPV4:PORT           Where logs, exec and metrics are served (default: the
                                        address that leads to the server, port 10250); a free
                                        port stands in for one that is taken
+          --node-cache disk|memory     With disk, the default, the node starts its pods after a
+                                       reboot without a server; memory stores no Secret
           --log-level LEVEL            debug, info, warn or error (default info)
 
         The Node flags of "keelson server --help" apply as well, and --node-ip and --resolv-conf.

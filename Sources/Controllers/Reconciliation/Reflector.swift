@@ -8,12 +8,17 @@ package struct Reflector: Sendable {
     private static let firstPauseMilliseconds: Int64 = 50
     private static let longestPauseMilliseconds: Int64 = 5_000
 
-    private let kind: GroupVersionKind
+    private let kind: String
     private let clockwork: Clockwork
     private let log: Logger
 
     package init(_ kind: GroupVersionKind, clockwork: Clockwork, log: Logger) {
-        (self.kind, self.clockwork, self.log) = (kind, clockwork, log)
+        self.init(named: "\(kind)", clockwork: clockwork, log: log)
+    }
+
+    /// - Parameter name: of what is watched, for the log.
+    package init(named name: String, clockwork: Clockwork, log: Logger) {
+        (kind, self.clockwork, self.log) = (name, clockwork, log)
     }
 
     /// Runs until the task is cancelled.

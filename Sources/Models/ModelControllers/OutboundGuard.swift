@@ -24,7 +24,8 @@ package struct OutboundGuard: Sendable {
         ]
         let (object, reach): (JSON, PodReach?)
         do throws(APIFailure) {
-            object = try await client.get(ObjectClient.Address(.coreNamespace, name: namespace))
+            object = try await client.getCached(
+                ObjectClient.Address(.coreNamespace, name: namespace))
             reach = try await reachOf(pod)
         } catch {
             throw .unavailable(error.message)

@@ -133,7 +133,7 @@ package actor ModelVolumeDriver: VolumeDriver {
         do { reach = try await network.reach(of: pod) } catch { return nil }
         var access: ModelAccess = ModelAccess()
         do throws(APIFailure) {
-            namespace = try await client.get(
+            namespace = try await client.getCached(
                 ObjectClient.Address(.coreNamespace, name: volume.namespace))
             if let claim = volume.claimName {
                 access.claimDirectory = try await inputs.directory(ofClaim: claim)
@@ -144,7 +144,7 @@ package actor ModelVolumeDriver: VolumeDriver {
         if !volume.secretName.isEmpty {
             let kind: GroupVersionKind = GroupVersionKind(group: "", version: "v1", kind: "Secret")
             do throws(APIFailure) {
-                let secret: JSON = try await client.get(
+                let secret: JSON = try await client.getCached(
                     ObjectClient.Address(kind, namespace: volume.namespace, name: volume.secretName))
                 await access.read(secret, client)
             } catch {

@@ -24,6 +24,8 @@ extension CRIRuntime {
         let cgroup: String = try await offPool { () throws(RuntimeFailure) in
             try engine.cgroups.create(pod: spec.uid, spec.resources)
         }
+        let isSteering: Bool = try await steerAddress(to: spec)
+        defer { if isSteering { isSteeringAddress = false } }
         do throws(RuntimeFailure) {
             return try await client.call(CRI.RunPodSandboxRequest.self, timeout: .seconds(240)) {
                 $0.config = engine.requests.config(of: spec, cgroup: cgroup)
@@ -37,6 +39,25 @@ extension CRIRuntime {
             }
             throw error
         }
+    }
+
+    /// Has the next sandbox get the address of `spec` if that is free. CRI cannot ask for one, but
+    /// host-local hands out the first free address after the one that it has noted.
+    /// - Returns: whether this call holds `isSteeringAddress`.
+    private func steerAddress(to spec: SandboxSpec) async throws(RuntimeFailure) -> Bool {
+        let octets: [Substring] = spec.address.split(separator: ".")
+        guard let paths = daemon?.paths, !spec.isolation.hasHostNetwork, octets.count == 4,
+            let last = UInt8(octets[3]), last > 0
+        else { return false }
+        while isSteeringAddress {
+            guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { throw .cancelled }
+        }
+        isSteeringAddress = true
+        let previous: String = (octets.prefix(3) + ["\(last - 1)"]).joined(separator: ".")
+        // If this fails the pod gets another address, as it would from a kubelet.
+        try? HostFiles.replace(
+            paths.node + "/ipam/keelson/last_reserved_ip.0", with: Array(previous.utf8))
+        return true
     }
 
     package func stopSandbox(_ id: String) async throws(RuntimeFailure) {

@@ -51,6 +51,7 @@ package actor CRIRuntime: ContainerRuntime {
     nonisolated let daemonProbes: Wakeups = Wakeups()
     /// Why our own containerd cannot be started.
     var daemonProblem: String?
+    var isSteeringAddress: Bool = false
     /// What all pods together may use, and what the cgroups above them were last given.
     var allocatable: CgroupLimits?
     var appliedShares: (allocatable: CgroupLimits, burstableCPUThousandths: Int64)?

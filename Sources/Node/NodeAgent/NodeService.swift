@@ -208,7 +208,7 @@ package actor NodeService {
 
     private func learn(_ news: Informer.News) async {
         switch news {
-        case .list(let pods, _):
+        case .list(let pods, let version):
             let uids = Set(pods.map { Resource($0).uid })
             // What they use must not be given up for the first of them.
             for pod in pods { await driver?.retain(for: pod) }
@@ -219,7 +219,8 @@ package actor NodeService {
                 if await isGone(worker.address, uid) { await worker.take(.podVanished) }
             }
             for uid in quarantined.keys where !uids.contains(uid) { releaseFromQuarantine(uid) }
-            sweep.yield()
+            // A list from the node's disk leaves pods out.
+            if version > 0 { sweep.yield() }
         case .event(.added(let pod)), .event(.modified(let pod)): await take(pod)
         case .event(.deleted(let pod)):
             releaseFromQuarantine(Resource(pod).uid)

@@ -49,6 +49,7 @@ struct StatusCommand: ClusterCommand {
             version = answer["gitVersion"].stringValue
             overview = try self.overview(session)
             problems += try ClaimVolume.problems(session.client)
+            problems += try AdmissionTrial.problems(session, namespace: session.namespace)
             backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
         } catch {
             // What the store has said may be the reason.

@@ -12,7 +12,7 @@ extension AgentSettings {
         let join: JoinClient? = try JoinFlags.client(taking: &arguments)
         let machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
-            ["data-dir", "listen", "log-level"], from: arguments)
+            ["data-dir", "listen", "log-level", "node-cache"], from: arguments)
         if let unknown = rest.first {
             throw FlagError(
                 "unknown flag \(unknown.prefix { $0 != "=" }); see keelson agent --help")
@@ -24,6 +24,12 @@ extension AgentSettings {
             throw FlagError(
                 "invalid --log-level \"\(logLevel)\": expected debug, info, warn or error")
         }
+        try machine.checkRuntime(in: dataDirectory)
+        let cache: String = values["node-cache"] ?? "disk"
+        guard ["disk", "memory"].contains(cache) else {
+            throw WrongValue(flag: "node-cache", text: cache, expected: "disk or memory")
+        }
+        keepsCacheOnDisk = cache == "disk"
         let request: NetworkRequest = try machine.network.request(
             usesPodNetwork: machine.runtime.usesContainerd, hasNode: true,
             dataDirectory: dataDirectory)

@@ -39,6 +39,7 @@ package enum Component: String, Sendable {
             group.addTask {
                 await context.parent.link.serve { request in
                     let argument: JSON = LinkCall.argument(of: request)
+                    var problems: [String] = Supervisor.problems + Quarantine.problems
                     switch LinkCall(request) {
                     case .stop:
                         context.endsPods.store(argument == true, ordering: .relaxed)
@@ -46,10 +47,10 @@ package enum Component: String, Sendable {
                     case .shutDown: await work.shutDown()
                     default:
                         context.facts.withLock { $0 = argument }
-                        await work.respond()
+                        problems += await work.respond()
                     }
                     return LinkCall.result(
-                        .array((Supervisor.problems + Quarantine.problems).map(JSON.string)))
+                        .array(problems.map(JSON.string)))
                 }
             }
             await group.next()
@@ -61,7 +62,8 @@ package enum Component: String, Sendable {
 protocol ComponentWork: Sendable {
     func run(until stop: AsyncStream<Void>) async
     /// Returns once its central actor has had a turn.
-    func respond() async
+    /// - Returns: its problems.
+    func respond() async -> [String]
     /// The machine is shutting down.
     func shutDown() async
 }

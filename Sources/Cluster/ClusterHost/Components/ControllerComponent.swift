@@ -55,7 +55,10 @@ final class ControllerComponent: ComponentWork {
         await controllers.run(until: stop)
     }
 
-    func respond() async { await loop.withLock { $0 }?.respond() }
+    func respond() async -> [String] {
+        await loop.withLock { $0 }?.respond()
+        return []
+    }
 
     func shutDown() {}
 }

@@ -15,6 +15,7 @@ internal import ModelSources
 internal import ModelStorage
 internal import NetworkAgent
 internal import NodeAgent
+internal import NodeCache
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
@@ -32,7 +33,16 @@ struct NodeComponent: ComponentWork {
     private let program: String = (HostFiles.link("/proc/self/exe") ?? "/proc/self/exe")
         .replacing(#/ \(deleted\)$/#, with: "")
 
-    init(_ context: ComponentContext) { self.context = context }
+    private let cache: NodeCache
+
+    init(_ context: ComponentContext) {
+        self.context = context
+        let disk: CacheDisk? = context.parent.settings["cacheSecret"].stringValue.map {
+            CacheDisk(directory: context.nodeDirectory + "/cache", secret: $0 + Machine.id)
+        }
+        cache = NodeCache(
+            context.api, disk: disk, clockwork: ControlPlane.clockwork, log: context.log)
+    }
 
     private var machine: MachineSettings { context.machine }
     private var directory: String { context.nodeDirectory }
@@ -40,9 +50,7 @@ struct NodeComponent: ComponentWork {
 
     func run(until stop: AsyncStream<Void>) async {
         await removeOrphanedPods()
-        let (api, network): (any APITransport, ServiceAgentSettings) = (
-            context.api, context.network
-        )
+        let (api, network): (any APITransport, ServiceAgentSettings) = (cache, context.network)
         let sinks: PayloadSinks = PayloadSinks(clockwork: clockwork, log: log)
         var policy: ModelRoutePolicy = ModelRoutePolicy(node: machine.nodeName)
         policy.sink = { sinks.sink(of: $0) }
@@ -56,6 +64,7 @@ struct NodeComponent: ComponentWork {
             try await services.reach(of: pod)
         }
         await withDiscardingTaskGroup { group in
+            group.addTask { await cache.run() }
             group.addTask { await servePort() }
             group.addTask { await services.run() }
             group.addTask { await gateway.run(beside: services) }
@@ -74,7 +83,10 @@ struct NodeComponent: ComponentWork {
         await pods.endAll(log)
     }
 
-    func respond() async { await (try? pods.node())?.respond() }
+    func respond() async -> [String] {
+        await (try? pods.node())?.respond()
+        return await cache.diskProblem.map { ["the node's cache cannot be written: \($0)"] } ?? []
+    }
 
     func shutDown() async { await pods.shutDown(within: machine.shutdownGracePeriod) }
 
@@ -140,9 +152,9 @@ struct NodeComponent: ComponentWork {
             folder: directory + "/models", bounds: bounds, web: HTTPConnectionPool(),
             clockwork: clockwork, log: log)
         let node: NodeService = NodeService(
-            settings, context.api, runtime: runtime,
+            settings, cache, runtime: runtime,
             driver: ModelVolumeDriver(
-                models, context.api, network: services, node: machine.nodeName),
+                models, cache, network: services, node: machine.nodeName),
             services: services, clockwork: clockwork, log: log)
         pods.serve(node, runtime, engine?.daemon)
         await kubelet.awaitFirstAttempt()

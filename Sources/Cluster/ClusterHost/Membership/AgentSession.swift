@@ -1,5 +1,6 @@
 internal import APIServer
 internal import Certificates
+internal import Console
 internal import FoundationEssentials
 internal import Joining
 internal import Logging
@@ -10,6 +11,7 @@ internal import ServiceModel
 /// (docs/internals/formats/registry.md) so that it starts while servers are down.
 actor AgentSession {
     private static let checkInInterval: Duration = .seconds(10)
+    private static let joinAdvice: String = "run the command that keelson token create prints"
 
     nonisolated let transport: FailoverTransport
     private let options: AgentSettings
@@ -23,44 +25,68 @@ actor AgentSession {
     private(set) var certificateExpiries: JSON = .emptyObject
     private(set) var isRemoved: Bool = false
 
-    /// Joins the cluster, unless the data directory says that it has.
+    /// Joins the cluster, unless the data directory has a certificate for it. One whose certificate is
+    /// of no use, and that cannot join, still runs the pods that it has.
     static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
-        let path: String = options.dataDirectory + "/agent.json"
-        let name: String = options.machine.nodeName
-        var state: JSON =
+        let state: JSON =
             try state(in: options.dataDirectory)
             ?? ["version": 1, "secret": .string(JoinToken.randomHex(64))]
-        let expiry: Int64 = CertificateAuthority.expiry(of: state["certificate"].stringValue ?? "")
-        if expiry > now {
-            guard state["node"].stringValue == name else {
-                throw LifecycleError(
-                    "\(options.dataDirectory) belongs to another node: start with --node-name "
-                        + (state["node"].stringValue ?? ""))
+        guard let certificate = state["certificate"].stringValue else {
+            guard let join = options.join else {
+                throw LifecycleError("this machine is not in a cluster: \(joinAdvice)")
             }
-            let session: AgentSession = AgentSession(state, options, log)
-            if let url = options.join?.url, url != state["joinURL"].stringValue {
-                await session.redirect(to: url)
-            }
-            return session
+            return AgentSession(try await enroll(state, join, options, log), options, log)
         }
-        guard let join = options.join else {
+        let isExpired: Bool = CertificateAuthority.expiry(of: certificate) <= now
+        if let join = options.join, isExpired || !join.pins(state["authority"].stringValue ?? "") {
+            do {
+                return AgentSession(try await enroll(state, join, options, log), options, log)
+            } catch let error as JoinError {
+                log.warning("cannot join again", metadata: ["reason": "\(error)"])
+            }
+        }
+        guard state["node"].stringValue == options.machine.nodeName else {
             throw LifecycleError(
-                "this machine is not in a cluster: run the command that keelson token create prints"
-            )
+                "\(options.dataDirectory) belongs to another node: start with --node-name "
+                    + (state["node"].stringValue ?? ""))
         }
+        if isExpired {
+            log.warning(
+                "the node's certificate has expired",
+                metadata: ["hint": "check this machine's clock; if it is right, \(joinAdvice)"])
+        }
+        let session: AgentSession = AgentSession(state, options, log)
+        if let url = options.join?.url, url != state["joinURL"].stringValue {
+            await session.redirect(to: url)
+        }
+        return session
+    }
+
+    private static func enroll(
+        _ old: JSON, _ join: JoinClient, _ options: AgentSettings, _ log: Logger
+    ) async throws -> JSON {
+        let (path, name): (String, String) = (
+            options.dataDirectory + "/agent.json", options.machine.nodeName
+        )
         // The secret is saved first, so that a join that is cut short can be repeated.
-        try PrivateFiles.write([(path, state.encodedText + "\n")])
+        try PrivateFiles.write([(path, old.encodedText + "\n")])
         let (authority, response): (String, JSON) = try await join.join(
             as: .agent, [("name", name), ("networkMode", options.networkMode.rawValue)],
-            nodeSecret: state["secret"].stringValue
+            nodeSecret: old["secret"].stringValue
         ) { log.warning("cannot join yet; retrying", metadata: ["reason": "\($0)"]) }
+        var state: JSON = old
         state["node"] = .string(name)
         state["joinURL"] = .string(join.url)
         state["authority"] = .string(authority)
         for member in response.objectValue?.members ?? [] { state[member.name] = member.value }
         try PrivateFiles.write([(path, state.encodedText + "\n")])
         log.info("joined the cluster", metadata: ["through": "\(join.url)"])
-        return AgentSession(state, options, log)
+        return state
+    }
+
+    /// Known to this agent alone, and another one in another cluster.
+    var secret: String {
+        (state["secret"].stringValue ?? "") + (state["authority"].stringValue ?? "")
     }
 
     /// The content of `agent.json`; nil if there is none.
@@ -179,10 +205,12 @@ actor AgentSession {
                         metadata: [
                             "reason": "\(reason)",
                             "hint":
-                                "if its address has changed, restart with --join and the new URL",
+                                "if its address or its CA has changed, \(Self.joinAdvice)",
                         ])
                 }
                 problem = reason
+                // It runs its pods without a server, so a service manager must not give up on it.
+                SystemdNotifier.ready()
             }
             guard state["network"] == network else {
                 throw LifecycleError("the cluster network has changed: start the agent again")

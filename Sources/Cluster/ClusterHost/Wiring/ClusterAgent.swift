@@ -1,6 +1,7 @@
 internal import APIServer
 internal import Certificates
 internal import Console
+internal import HostSystem
 package import Logging
 internal import ResourceModel
 internal import Runtimes
@@ -28,7 +29,10 @@ package enum ClusterAgent {
         }
         let port: ControlPlane.NodePort = ControlPlane.NodePort(
             number: options.port, hosts: { options.hosts(address, toward: server.host) },
-            certificateExpiries: { await session.certificateExpiries })
+            certificateExpiries: { await session.certificateExpiries },
+            cacheSecret: options.keepsCacheOnDisk ? await session.secret : nil)
+        let cache: String = options.dataDirectory + "/node/cache"
+        if !options.keepsCacheOnDisk { try HostFiles.removeTree(cache) }
         let plane: ControlPlane = ControlPlane(
             machine, dataDirectory: options.dataDirectory, address: address, port: port, log: log)
         let (stopping, stop) = AsyncStream<Void>.makeStream()
@@ -61,5 +65,6 @@ package enum ClusterAgent {
             }
             for try await endsOthers in group where endsOthers { group.cancelAll() }
         }
+        if await session.isRemoved { try HostFiles.removeTree(cache) }
     }
 }

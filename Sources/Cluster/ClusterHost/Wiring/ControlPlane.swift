@@ -22,6 +22,8 @@ final class ControlPlane: Sendable {
         var hosts: @Sendable () -> [IPv4Address]
         /// By `client` and `server`, in seconds since 1970.
         var certificateExpiries: @Sendable () async -> JSON = { .null }
+        /// Encrypts the node's cache on the disk; nil keeps it in memory.
+        var cacheSecret: String?
     }
 
     let machine: MachineSettings
@@ -105,6 +107,7 @@ final class ControlPlane: Sendable {
             "nodePort": .integer(Int64(port.number)),
             "logLevel": .string(log.logLevel.rawValue),
         ]
+        definition.settings["cacheSecret"] = port.cacheSecret.map(JSON.string)
         definition.facts = { [address, isAlone, port] in
             func list(_ addresses: [IPv4Address]) -> JSON {
                 .array(addresses.map { .string("\($0)") })

@@ -31,7 +31,7 @@ struct IngressCertificates {
         let secret: Resource
         do throws(APIFailure) {
             secret = Resource(
-                try await client.get(
+                try await client.getCached(
                     ObjectClient.Address(kind, namespace: key.namespace, name: key.name)))
         } catch {
             guard [400, 403, 404].contains(error.code) else { return nil }

@@ -9,7 +9,8 @@ extension ContainerFactory {
     /// - Throws: `ConfigurationFailure` if the pod's namespace forbids host processes.
     func checkHostProcessIsAllowed() async throws {
         let name: String = Resource(pod).namespace
-        let namespace: JSON = try await client.get(ObjectClient.Address(.coreNamespace, name: name))
+        let namespace: JSON = try await client.getCached(
+            ObjectClient.Address(.coreNamespace, name: name))
         guard let level = HostAccess.forbiddingLevel(of: namespace) else { return }
         let cause: String =
             hasEngine

@@ -29,7 +29,7 @@ extension ContainerFactory {
                 var request = MountRequest(inline: volume, of: pod)
             else { continue }
             if driver == nil {
-                let namespace: JSON = try await client.get(
+                let namespace: JSON = try await client.getCached(
                     ObjectClient.Address(.coreNamespace, name: Resource(pod).namespace))
                 request.isConfined = HostAccess.forbiddingLevel(of: namespace) != nil
             }

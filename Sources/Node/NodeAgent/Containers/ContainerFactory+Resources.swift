@@ -25,7 +25,7 @@ extension ContainerFactory {
 
     private func runtimeClass(at address: ObjectClient.Address) async throws(APIFailure) -> JSON? {
         do throws(APIFailure) {
-            return try await client.get(address)
+            return try await client.getCached(address)
         } catch {
             guard error.reason == .notFound else { throw error }
             return nil

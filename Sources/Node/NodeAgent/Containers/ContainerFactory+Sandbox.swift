@@ -27,6 +27,10 @@ extension ContainerFactory {
         try await decideAutomount()
         var spec: SandboxSpec = try sandboxSpec(attempt: attempt)
         spec.runtimeHandler = try await runtimeHandler()
+        // After a reboot. Without a server, nobody would learn of a new address.
+        if hasEngine {
+            spec.address = podAddress.isEmpty ? pod["status"]["podIP"].stringValue ?? "" : ""
+        }
         do throws(RuntimeFailure) {
             let id: String = try await runtime.makeSandbox(spec)
             let all: [SandboxRecord] = hasEngine ? try await runtime.sandboxes(ofPod: uid) : []

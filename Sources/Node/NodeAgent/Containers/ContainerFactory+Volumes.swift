@@ -149,7 +149,7 @@ extension ContainerFactory {
 
     func object(_ kind: String, _ name: String) async throws(APIFailure) -> JSON? {
         do throws(APIFailure) {
-            return try await client.get(
+            return try await client.getCached(
                 ObjectClient.Address(
                     GroupVersionKind(group: "", version: "v1", kind: kind),
                     namespace: Resource(pod).namespace, name: name))

@@ -22,6 +22,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Environment/Backend.swift",
     "Sources/Base/HTTPClient/AddressFilter.swift",
     "Sources/Base/HTTPClient/HTTPConnection.swift",
+    "Sources/Base/HTTPClient/HTTPMultiplexer.swift",
     "Sources/Base/HTTPClient/UpgradedConnection.swift",
     "Sources/Base/HostSystem/DirectoryEntry.swift",
     "Sources/Base/HostSystem/GatewayProcess.swift",

@@ -1,0 +1,28 @@
+internal import ClusterAccess
+internal import ResourceModel
+
+/// Finds out whether admission works, by creating a pod as a dry run. A webhook that cannot be called
+/// refuses every pod, and nothing else shows that until somebody needs one.
+enum AdmissionTrial {
+    static func problems(_ session: Session, namespace: String) throws -> [String] {
+        let pod: JSON = [
+            "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "keelson-status-"],
+            "spec": ["containers": [["name": "trial", "image": "localhost/trial"]]],
+        ]
+        var request: ClusterClient.Request = ClusterClient.Request(
+            "POST", "/api/v1/namespaces/\(namespace)/pods")
+        request.query = [("dryRun", "All")]
+        request.body = pod.encoded
+        do {
+            _ = try session.client.json(request)
+            return []
+        } catch let failure as APIFailure {
+            // A policy, a quota or RBAC that refuses this pod is at work.
+            guard failure.message.contains("failed calling webhook") else { return [] }
+            return [
+                "no pod can be created in namespace \(namespace): \(failure.message). Start that "
+                    + "webhook, or delete its configuration"
+            ]
+        }
+    }
+}

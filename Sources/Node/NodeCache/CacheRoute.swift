@@ -1,0 +1,88 @@
+internal import APIClient
+internal import Primitives
+
+/// The objects that one list and watch cover.
+struct Selection: Hashable, Sendable {
+    /// Of a collection.
+    var path: String
+    /// As it stands in a query.
+    var fieldSelector: String = ""
+
+    static let nameSelector: String = "metadata.name%3D"
+
+    /// The one object that it selects, as a path.
+    var objectPath: String? {
+        fieldSelector.hasPrefix(Self.nameSelector)
+            ? path + "/" + fieldSelector.dropFirst(Self.nameSelector.count) : nil
+    }
+
+    var isNodePods: Bool { path == "/api/v1/pods" && fieldSelector.hasPrefix("spec.nodeName%3D") }
+
+    func target(_ query: String) -> String {
+        "\(path)?\(query)" + (fieldSelector.isEmpty ? "" : "&fieldSelector=\(fieldSelector)")
+    }
+}
+
+/// What the cache has to do with a request.
+enum CacheRoute: Equatable, Sendable {
+    /// Of all namespaces, or of one among them.
+    case list(Selection, namespace: String?)
+    case watch(Selection, after: Int64)
+    /// A read that accepts any resource version.
+    case object(Selection)
+    /// A pod's request for a ServiceAccount token.
+    case token
+    case event
+    case other
+
+    private static let namespaceSelector: String = "metadata.namespace%3D"
+
+    init(_ request: APIRequest) {
+        let halves: [Substring] = request.target.split(separator: "?", maxSplits: 1)
+        let path: String = String(halves.first ?? "")
+        let parts: [Substring] = path.split(separator: "/")
+        var query: [Substring: String] = [:]
+        for pair in halves.dropFirst().first?.split(separator: "&") ?? [] {
+            query[pair.prefix { $0 != "=" }] = String(pair.drop { $0 != "=" }.dropFirst())
+        }
+        // The parts behind the group and the version.
+        let rest: [Substring] =
+            parts.first == "api"
+            ? Array(parts.dropFirst(2)) : parts.first == "apis" ? Array(parts.dropFirst(3)) : []
+        let known: Set<Substring> = [
+            "limit", "fieldSelector", "watch", "allowWatchBookmarks", "resourceVersion",
+        ]
+        let selection: Selection = Selection(
+            path: path, fieldSelector: query["fieldSelector"] ?? "")
+        if request.method != "GET" {
+            let isToken: Bool =
+                rest.count == 5 && rest[2] == "serviceaccounts" && rest[4] == "token"
+            self = isToken ? .token : rest.count > 2 && rest[2] == "events" ? .event : .other
+        } else if rest.count == 1, known.isSuperset(of: query.keys) {
+            if query["watch"] == "true" {
+                self = .watch(selection, after: Int64(query["resourceVersion"] ?? "") ?? 0)
+            } else if selection.fieldSelector.hasPrefix(Self.namespaceSelector) {
+                let namespace: Substring = selection.fieldSelector.dropFirst(
+                    Self.namespaceSelector.count)
+                self = .list(Selection(path: path), namespace: String(namespace))
+            } else {
+                self = .list(selection, namespace: nil)
+            }
+        } else if query == ["resourceVersion": "0"], [2, 4].contains(rest.count) {
+            self = Selection(objectPath: path).map(CacheRoute.object) ?? .other
+        } else {
+            self = .other
+        }
+    }
+}
+
+extension Selection {
+    /// Nil if the path names no object.
+    init?(objectPath: String) {
+        let name: String = BytePath(objectPath).components.last ?? ""
+        guard !objectPath.hasSuffix("/"), !name.isEmpty else { return nil }
+        self.init(
+            path: String(objectPath.dropLast(name.count + 1)),
+            fieldSelector: Self.nameSelector + name)
+    }
+}

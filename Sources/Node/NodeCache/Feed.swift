@@ -1,0 +1,102 @@
+internal import APIClient
+internal import Primitives
+internal import ResourceModel
+
+/// The objects of one selection as the node last saw them, and the local watches on them.
+struct Feed {
+    /// How many changes a local watch may start or lag behind.
+    static let backlogMax: Int = 4_096
+    private static let recentMax: Int = 64
+
+    /// Encoded, by namespace and name; nil while nothing is known.
+    private(set) var objects: [String: Bytes]?
+    /// Zero for what was read from the disk.
+    private(set) var version: Int64 = 0
+    /// Whether a watch on a server is open.
+    var isCurrent: Bool = false
+    /// Why the last list or watch failed.
+    var failure: APIFailure?
+    /// Ends the list and watch that feed it; nil while there are none.
+    var stop: AsyncStream<Void>.Continuation?
+    var lastUse: Int64 = 0
+    var isUnsaved: Bool = false
+    var lastSave: Int64 = 0
+    var waiters: [AsyncStream<Void>.Continuation] = []
+    private var watchers: [Int: AsyncStream<Bytes>.Continuation] = [:]
+    private var recent: [(version: Int64, line: Bytes)] = []
+    /// A watch can start at this version or a later one.
+    private var floor: Int64 = 0
+
+    static func key(of object: JSON) -> String {
+        let metadata: JSON? = object["metadata"]
+        return "\(metadata["namespace"].stringValue ?? "")/\(metadata["name"].stringValue ?? "")"
+    }
+
+    /// Local watches have to list again.
+    mutating func replace(with list: [JSON], version: Int64) {
+        let new: [String: Bytes] = Dictionary(list.map { (Self.key(of: $0), $0.encoded) }) { $1 }
+        isUnsaved = isUnsaved || new != objects
+        (objects, self.version, floor, recent) = (new, version, version, [])
+        for watcher in exchange(&watchers, with: [:]).values { Self.expire(watcher) }
+    }
+
+    mutating func apply(_ event: ObjectEvent, version: Int64) {
+        let (type, object): (String, JSON)
+        switch event {
+        case .added(let new): (type, object) = ("ADDED", new)
+        case .modified(let new): (type, object) = ("MODIFIED", new)
+        case .deleted(let old): (type, object) = ("DELETED", old)
+        case .bookmark: return
+        }
+        let encoded: Bytes = object.encoded
+        objects?[Self.key(of: object)] = type == "DELETED" ? nil : encoded
+        (self.version, isUnsaved) = (max(self.version, version), true)
+        let line: Bytes = Bytes("{\"type\":\"\(type)\",\"object\":".utf8) + encoded + "}\n".utf8
+        recent.append((version, line))
+        if recent.count > Self.recentMax { floor = recent.removeFirst().version }
+        for (id, watcher) in watchers {
+            // One that has fallen behind resumes, or lists again.
+            guard case .enqueued = watcher.yield(line) else {
+                watcher.finish()
+                watchers[id] = nil
+                continue
+            }
+        }
+    }
+
+    mutating func add(_ watcher: AsyncStream<Bytes>.Continuation, id: Int, after start: Int64) {
+        guard objects != nil, (floor...max(floor, version)).contains(start) else {
+            return Self.expire(watcher)
+        }
+        for change in recent where change.version > start { watcher.yield(change.line) }
+        watchers[id] = watcher
+    }
+
+    var hasReaders: Bool { !watchers.isEmpty || !waiters.isEmpty }
+
+    /// Forgets the watches that were closed.
+    mutating func prune() {
+        watchers = watchers.filter {
+            if case .enqueued = $0.value.yield([]) { true } else { false }
+        }
+    }
+
+    /// A list, as the API sends it.
+    func list(where isWanted: (_ key: String, _ object: Bytes) -> Bool) -> Bytes {
+        var body: Bytes = Bytes(
+            "{\"metadata\":{\"resourceVersion\":\"\(version)\"},\"items\":[".utf8)
+        let wanted: [Bytes] = (objects ?? [:]).filter(isWanted).sorted { $0.key < $1.key }.map(
+            \.value)
+        body += wanted.joined(separator: [UInt8(ascii: ",")])
+        return body + "]}".utf8
+    }
+
+    private static func expire(_ watcher: AsyncStream<Bytes>.Continuation) {
+        let status: JSON = [
+            "kind": "Status", "status": "Failure", "code": 410, "reason": "Expired",
+            "message": "the node's cache has listed again",
+        ]
+        watcher.yield((["type": "ERROR", "object": status] as JSON).encoded + "\n".utf8)
+        watcher.finish()
+    }
+}

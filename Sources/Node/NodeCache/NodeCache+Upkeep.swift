@@ -1,0 +1,170 @@
+internal import APIClient
+internal import HostSystem
+internal import Logging
+internal import Primitives
+internal import Reconciliation
+internal import ResourceModel
+internal import Runtimes
+
+/// Feeds the cache from the servers, writes it to the disk, and forgets what nobody needs.
+extension NodeCache {
+    /// A collection is written at most once in the time that this rate takes for it.
+    private static let savedBytesPerSecond: Int = 200_000
+    private static let unwatchedSeconds: Int64 = 20
+
+    /// Runs until the task is cancelled.
+    package func run() async {
+        let began: Int64 = now
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.keepUp(since: began) }
+            for await (selection, stopping) in starts {
+                group.addTask {
+                    await withDiscardingTaskGroup { feeding in
+                        feeding.addTask { await self.feed(selection) }
+                        for await _ in stopping {}
+                        feeding.cancelAll()
+                    }
+                }
+            }
+        }
+    }
+
+    private nonisolated func feed(_ selection: Selection) async {
+        await Reflector(
+            named: selection.objectPath ?? selection.path, clockwork: clockwork, log: log
+        ).run(
+            list: { () async throws(APIFailure) in
+                try await reporting(selection) { () async throws(APIFailure) in
+                    let (objects, version): ([JSON], Int64) = try await list(selection)
+                    await change(selection) { $0.replace(with: objects, version: version) }
+                    return version
+                }
+            },
+            watch: { (version) async throws(APIFailure) in
+                try await reporting(selection) { () async throws(APIFailure) in
+                    let answer: any APIAnswer = try await client.openWatch(
+                        selection.target(
+                            "watch=true&allowWatchBookmarks=true&resourceVersion=\(version)"))
+                    await change(selection) { $0.isCurrent = true }
+                    return ObjectWatch(
+                        FollowedAnswer(answer: answer) {
+                            await self.change(selection) { $0.isCurrent = false }
+                        })
+                }
+            },
+            tell: { event in
+                await change(selection) { $0.apply(event, version: event.resourceVersion) }
+            })
+    }
+
+    /// Tells those who wait for a selection how a step of its feeding has ended.
+    private nonisolated func reporting<Value>(
+        _ selection: Selection, _ step: () async throws(APIFailure) -> Value
+    ) async throws(APIFailure) -> Value {
+        let outcome: Result<Value, APIFailure>
+        do throws(APIFailure) { outcome = .success(try await step()) } catch {
+            outcome = .failure(error)
+        }
+        let failure: APIFailure? = if case .failure(let error) = outcome { error } else { nil }
+        await change(selection) { feed in
+            feed.failure = failure?.needsRelist == true ? nil : failure
+            if failure != nil { feed.isCurrent = false }
+            for waiter in exchange(&feed.waiters, with: []) { waiter.finish() }
+        }
+        return try outcome.get()
+    }
+
+    private func change(_ selection: Selection, _ body: @Sendable (inout Feed) -> Void) {
+        // A feeding that was ended must not touch its successor's state.
+        if !Task.isCancelled, feeds[selection] != nil { body(&feeds[selection, default: Feed()]) }
+    }
+
+    private nonisolated func list(_ selection: Selection) async throws(APIFailure) -> (
+        [JSON], Int64
+    ) {
+        try await client.list(target: selection.target("limit=500"))
+    }
+
+    private func keepUp(since began: Int64) async {
+        var lastSweep: Int64 = began
+        while !Task.isCancelled {
+            await clockwork.pause(milliseconds: 2_000)
+            do {
+                try await save(isLast: Task.isCancelled)
+                guard now - lastSweep >= Self.unwatchedSeconds, !Task.isCancelled else { continue }
+                lastSweep = now
+                // By then all that is needed has been asked for again.
+                try await sweep(removesFiles: now - began > Self.idleSeconds)
+            } catch {
+                if exchange(&diskProblem, with: "\(error)") == nil {
+                    log.warning(
+                        "failed to write the node's cache", metadata: ["reason": "\(error)"])
+                }
+            }
+        }
+    }
+
+    private func save(isLast: Bool) async throws {
+        guard let disk else { return }
+        var files: [String: Bytes] = [:]
+        for (selection, feed) in feeds where feed.isUnsaved {
+            let size: Int = feed.objects?.values.reduce(0) { $0 + $1.count } ?? 0
+            guard isLast || now - feed.lastSave >= size / Self.savedBytesPerSecond else { continue }
+            files[selection.target("")] = feed.list { _, _ in true }
+            feeds[selection]?.isUnsaved = false
+            feeds[selection]?.lastSave = now
+        }
+        for (name, token) in tokens where token.isUnsaved {
+            files[name] = token.response
+            tokens[name]?.isUnsaved = false
+        }
+        guard !files.isEmpty else { return }
+        let failure: HostFailure? = try await offPool { [files] in
+            var failure: HostFailure?
+            for (name, bytes) in files {
+                do throws(HostFailure) { try disk.write(bytes, as: name) } catch { failure = error }
+            }
+            return failure
+        }
+        if let failure {
+            for selection in feeds.keys where files[selection.target("")] != nil {
+                feeds[selection]?.isUnsaved = true
+            }
+            throw failure
+        }
+        diskProblem = nil
+    }
+
+    private func sweep(removesFiles: Bool) async throws {
+        let own: Feed? = feeds.first { $0.key.isNodePods }?.value
+        // The cache has encoded them.
+        let pods: [JSON] = (own?.objects ?? [:]).values.compactMap { try? JSON(parsing: $0) }
+        let needed: Set<String> = Set(pods.flatMap(PodNeeds.paths))
+        let isConfirmed: Bool = own?.isCurrent == true
+        for (selection, var feed) in feeds {
+            feed.prune()
+            if feed.hasReaders { feed.lastUse = now }
+            let limit: Int64 =
+                selection.objectPath == nil ? Self.unwatchedSeconds : Self.idleSeconds
+            let isIdle: Bool = now - feed.lastUse >= limit
+            if isIdle {
+                feed.stop.take()?.finish()
+                (feed.isCurrent, feed.failure) = (false, nil)
+            }
+            let isKept: Bool =
+                selection.objectPath.map { !isConfirmed || needed.contains($0) } ?? false
+            feeds[selection] = isIdle && !isKept ? nil : feed
+        }
+        guard isConfirmed else { return }
+        let uids: Set<String> = Set(pods.compactMap { $0["metadata"]["uid"].stringValue })
+        tokens = tokens.filter { uids.contains($0.value.pod) }
+        guard removesFiles, let disk else { return }
+        // What a running container was made from is not asked for until it restarts.
+        let names: [String] =
+            (Array(feeds.keys) + needed.compactMap(Selection.init(objectPath:))).map {
+                $0.target("")
+            }
+            + tokens.keys
+        try await offPoolUntilCancelled { try disk.removeAll(but: names) }
+    }
+}

@@ -1,0 +1,169 @@
+import APIClient
+import ControllerHost
+import Foundation
+import Logging
+import Reconciliation
+import ResourceModel
+import Testing
+
+@testable import NodeCache
+
+/// Serves lists and objects by path, and keeps watches open.
+private actor Server: APITransport {
+    var bodies: [String: JSON] = [:]
+    var isAway = false
+    var requests: [String] = []
+    var watches: [AsyncStream<[UInt8]>.Continuation] = []
+
+    func set(_ path: String, _ body: JSON) { bodies[path] = body }
+
+    func set(_ path: String, items: [JSON]) {
+        bodies[path] = [
+            "kind": "ThingList", "metadata": ["resourceVersion": "5"], "items": .array(items),
+        ]
+    }
+
+    func leave() {
+        isAway = true
+        for watch in watches { watch.finish() }
+    }
+
+    func tell(_ type: JSON, _ object: JSON) {
+        for watch in watches {
+            watch.yield((["type": type, "object": object] as JSON).encoded + [10])
+        }
+    }
+
+    func send(_ request: APIRequest) throws(APIFailure) -> any APIAnswer {
+        guard !isAway else { throw .serviceUnavailable("away") }
+        requests.append(request.target)
+        guard request.target.contains("watch=true") else {
+            let body = bodies[String(request.target.prefix { $0 != "?" })]
+            return LocalAnswer(body?.encoded ?? [], status: body == nil ? 404 : 200)
+        }
+        let (lines, line) = AsyncStream<[UInt8]>.makeStream()
+        watches.append(line)
+        return LocalAnswer(lines, line)
+    }
+}
+
+@Suite struct NodeCacheTests {
+    private let server = Server()
+    private let directory = NSTemporaryDirectory() + "keelson-cache-\(UUID())"
+    private let secret = ObjectClient.Address(
+        GroupVersionKind(group: "", version: "v1", kind: "Secret"), namespace: "a", name: "s")
+
+    private func object(_ name: String, _ version: Int = 1, spec: JSON = [:]) -> JSON {
+        let metadata: JSON = [
+            "namespace": "a", "name": .string(name), "resourceVersion": .string("\(version)"),
+        ]
+        return ["metadata": metadata, "spec": spec]
+    }
+
+    private func running(key: String = "k", _ body: (ObjectClient) async throws -> Void)
+        async throws
+    {
+        let cache = NodeCache(
+            server, disk: CacheDisk(directory: directory, secret: key), clockwork: .ofMachine,
+            log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        async let _ = cache.run()
+        try await body(ObjectClient(cache, manager: "test"))
+    }
+
+    private func eventually(_ isSo: () async throws -> Bool) async throws {
+        for _ in 0..<12_000 {
+            if try await isSo() { return }
+            try await Task.sleep(for: .milliseconds(10))
+        }
+        Issue.record("not in time")
+    }
+
+    @Test func `any number of readers cost one list and one watch`() async throws {
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        await server.set("/api/v1/services", items: [object("web")])
+        try await running { client in
+            let version = try await client.list(.service).resourceVersion
+            let early = try await client.watch(.service, after: version)
+            try await eventually { await server.watches.count == 1 }
+            await server.tell("ADDED", object("db", 6))
+            #expect(try await early.next() == .added(object("db", 6)))
+            let late = try await client.watch(.service, after: version)
+            #expect(try await late.next() == .added(object("db", 6)))
+            for (namespace, count) in [("a", 2), ("b", 0)] {
+                let list = try await client.list(
+                    .service, fieldSelector: "metadata.namespace=\(namespace)")
+                #expect(list.objects.count == count)
+            }
+            let outdated = await #expect(throws: APIFailure.self) {
+                try await client.watch(.service, after: 4).next()
+            }
+            #expect(outdated?.code == 410)
+            #expect(await server.requests.count == 2)
+        }
+    }
+
+    @Test func `an object that is read again is watched, and then costs no request`() async throws {
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        await server.set("/api/v1/namespaces/a/secrets/s", object("s"))
+        await server.set("/api/v1/namespaces/a/secrets", items: [object("s")])
+        try await running { client in
+            for _ in 0..<2 { _ = try await client.getCached(secret) }
+            try await eventually { await server.watches.count == 1 }
+            await server.tell("MODIFIED", object("s", 7))
+            try await eventually { try await client.getCached(secret) == object("s", 7) }
+            let before = await server.requests
+            await server.tell("DELETED", object("s", 8))
+            try await eventually { (try? await client.getCached(secret)) == nil }
+            #expect(await server.requests == before)
+        }
+    }
+
+    @Test
+    func `after a restart without a server it has what it had, but no pod that may run elsewhere`()
+        async throws
+    {
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        func claim(_ name: JSON) -> JSON {
+            ["volumes": [["persistentVolumeClaim": ["claimName": name]]]]
+        }
+        var (member, database) = (object("member"), object("database", spec: claim("local")))
+        member["metadata"]["ownerReferences"] = [["kind": "StatefulSet"]]
+        database["metadata"]["ownerReferences"] = [["kind": "StatefulSet"]]
+        await server.set(
+            "/api/v1/pods",
+            items: [
+                object("web"), member, database, object("shared", spec: claim("remote")),
+                object("job", spec: ["restartPolicy": "Never"]),
+                object("nfs", spec: ["volumes": [["nfs": [:]]]]),
+            ])
+        await server.set(
+            "/api/v1/persistentvolumes",
+            items: [
+                object("v", spec: ["local": [:], "claimRef": ["namespace": "a", "name": "local"]])
+            ])
+        await server.set("/api/v1/namespaces/a/secrets/s", object("s", spec: "password"))
+        try await running { client in
+            #expect(
+                try await client.list(.pod, fieldSelector: "spec.nodeName=n").objects.count == 6)
+            _ = try await client.list(.persistentVolume)
+            _ = try await client.getCached(secret)
+        }
+        let files = try FileManager.default.contentsOfDirectory(atPath: directory)
+        #expect(files.count == 3)
+        for file in files {
+            #expect(
+                try !Data(contentsOf: URL(filePath: "\(directory)/\(file)")).contains(
+                    Data("password".utf8)))
+        }
+        await server.leave()
+        try await running { client in
+            let (pods, version) = try await client.list(.pod, fieldSelector: "spec.nodeName=n")
+            #expect(pods.map { $0["metadata"]["name"] } == ["database", "web"] && version == 0)
+            #expect(try await client.getCached(secret)["spec"] == "password")
+            await #expect(throws: APIFailure.self) { try await client.get(secret) }
+        }
+        try await running(key: "another cluster's") { client in
+            await #expect(throws: APIFailure.self) { try await client.getCached(secret) }
+        }
+    }
+}
