@@ -50,14 +50,14 @@ package enum PodFieldSupport {
         rows(.warned, .honoured, "imagePullSecrets setHostnameAsFQDN"),
         rows(.honoured, .honoured, "hostname"),
         rows(.honoured, .honoured, "ephemeralContainers"),
-        rows(.warned, .warned, "hostnameOverride resources"),
+        rows(.warned, .warned, "hostnameOverride"),
         rows(
             .honoured, .honoured,
             """
             affinity.podAffinity affinity.podAntiAffinity priority priorityClassName
             topologySpreadConstraints
             """),
-        rows(.honoured, .honoured, "overhead preemptionPolicy schedulingGates"),
+        rows(.honoured, .honoured, "overhead preemptionPolicy resources schedulingGates"),
         rows(.refused, .refused, "resourceClaims"),
         rows(.refused, .honoured, "runtimeClassName"),
         rows(.refused, .refused, "hostUsers", unless: true),
