@@ -1,4 +1,5 @@
 // swift-tools-version: 6.2
+import Foundation
 import PackageDescription
 
 /// A directory of Sources and of Tests (docs/internals/ARCHITECTURE.md).
@@ -63,6 +64,12 @@ enum Kind {
 let fuzzed: [String] =
     Context.environment["KEELSON_FUZZ"] == nil
     ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
+
+/// Linked statically, since one more shared library would slow the start of every command. Releases
+/// that need Abseil, as Debian 13's does, are linked dynamically and bring that themselves.
+let re2: String =
+    (try? String(contentsOfFile: "/usr/include/re2/re2.h", encoding: .utf8))?
+        .contains("#include \"absl/") == false ? ":libre2.a" : "re2"
 
 let base: [Module] = [
     module(.base, "CLMDB", .system, pkgConfig: "lmdb"),
@@ -276,10 +283,11 @@ let cluster: [Module] = [
         """
         APIClient APIServer BackupArchive BackupPolicies BackupService Certificates ChildProcesses
         Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer
-        EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging ModelControllers
-        ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore NetworkAgent
-        NodeAgent NodeCache Planning PodModel Primitives Quarantine Reconciliation ResourceModel
-        Runtimes ServiceModel Startup Storage StoreModel Supervision Transport VolumeBackups Wire
+        EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
+        ModelControllers ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
+        NetworkAgent NodeAgent NodeCache Planning PodModel Primitives Quarantine Reconciliation
+        ResourceModel Runtimes ServiceModel Startup Storage StoreModel Supervision Transport
+        VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost ModelKinds PodModel Startup"),
@@ -609,7 +617,7 @@ let cli: [Module] = [
         release: "-Onone"),
     module(
         .cli, "keelson", .executable,
-        "ArgumentParser Commands Console EtcdServer Server StoreCommands",
+        "ArgumentParser Commands Console EtcdServer HostSystem Server StoreCommands",
         release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "Objects ResourceModel", release: "-Onone"),
@@ -776,7 +784,8 @@ func module(
         case .c, .testC:
             .target(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
-                cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []))
+                cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []),
+                linkerSettings: name == "CRE2" ? [.linkedLibrary(re2)] : [])
         case .tests, .liveTests, .endToEndTests:
             .testTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,

@@ -7,6 +7,9 @@ package struct ProxyEnvironment: Sendable {
     package static let ofProcess: ProxyEnvironment =
         ProxyEnvironment(ProcessInfo.processInfo.environment)
 
+    /// Go would send 0.0.0.0 to the proxy, which would take it for itself.
+    private static let thisMachine: [Substring] = ["127.0.0.0/8", "::1", "0.0.0.0"]
+
     private let https: String
     private let http: String
     private let exceptions: [Substring]
@@ -25,7 +28,7 @@ package struct ProxyEnvironment: Sendable {
         let origin: Origin = Origin(url)
         let proxy: String = origin.scheme == "https" ? https : http
         guard !proxy.isEmpty, origin.host != "localhost",
-            !(exceptions + ["127.0.0.0/8", "::1"]).contains(where: { Self.matches($0, origin) })
+            !(exceptions + Self.thisMachine).contains(where: { Self.matches($0, origin) })
         else { return "" }
         guard proxy.contains("://") else { return "http://" + proxy }
         return proxy.replacing("socks5://", with: "socks5h://")

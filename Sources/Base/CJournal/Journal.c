@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -20,7 +19,7 @@
 
 struct keelson_journal {
     atomic_int crashed_thread;
-    /* Relative to the program's entry point, which is at another address in each process. */
+    /* Relative to the program's ELF header, which is at another address in each process. */
     intptr_t frames[FRAMES];
     /* Apart from the subjects, so that a look at all slots touches one page. */
     struct {
@@ -31,6 +30,8 @@ struct keelson_journal {
 };
 
 static struct keelson_journal *own;
+/* The linker's. In a position-independent program, symbols' values are relative to it. */
+extern const Elf64_Ehdr __ehdr_start __attribute__((visibility("hidden")));
 
 static struct keelson_journal *map(int descriptor) {
     void *memory = mmap(
@@ -44,7 +45,7 @@ static void record_crash(int number) {
         void *frames[FRAMES];
         int count = backtrace(frames, FRAMES);
         for (int index = 0; index < count; index += 1) {
-            own->frames[index] = (intptr_t)frames[index] - (intptr_t)getauxval(AT_ENTRY);
+            own->frames[index] = (intptr_t)frames[index] - (intptr_t)&__ehdr_start;
         }
     }
     raise(number);
@@ -149,7 +150,7 @@ void keelson_journal_place(const struct keelson_journal *journal, char *text) {
     close(descriptor);
     if (file == MAP_FAILED) return;
     for (int index = 0; index < FRAMES && journal->frames[index] != 0; index += 1) {
-        const char *name = symbol_at(file, ((Elf64_Ehdr *)file)->e_entry + journal->frames[index]);
+        const char *name = symbol_at(file, journal->frames[index]);
         /* The standard library's names have a letter where others have their module's length. */
         if (name == NULL || strncmp(name, "$s", 2) != 0 || name[2] < '1' || name[2] > '9') continue;
         char *readable = swift_demangle(name, strlen(name), NULL, NULL, 0);

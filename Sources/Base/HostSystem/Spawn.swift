@@ -23,9 +23,16 @@ package struct Spawn {
         (self.path, self.arguments, self.standard) = (path, arguments, standard)
     }
 
+    /// The machine's program, or the archive's where that stands in for it.
+    package static func find(_ name: String) -> String? {
+        let package: NodePackage? = NodePackage.all.first { $0.programs.contains(name) }
+        return package.flatMap(Distribution.programs(of:)).map { "\($0)/\(name)" }
+            ?? findOnMachine(name)
+    }
+
     /// Looks up a name without a slash in `PATH`, then in the system's directories: an ordinary
     /// user's `PATH` lacks the sbin ones, and a service may have none.
-    package static func find(_ name: String) -> String? {
+    static func findOnMachine(_ name: String) -> String? {
         guard !name.utf8.contains(UInt8(ascii: "/")) else { return name }
         let own: String = unsafe getenv("PATH").map { unsafe String(cString: $0) } ?? ""
         return (own + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin")

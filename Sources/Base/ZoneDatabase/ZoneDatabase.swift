@@ -4,7 +4,8 @@ package import TimeZones
 
 /// The machine's tzdata.
 package enum ZoneDatabase {
-    private static let directory: String = "/usr/share/zoneinfo/"
+    private static let directory: String =
+        (ProcessInfo.processInfo.environment["TZDIR"] ?? "/usr/share/zoneinfo") + "/"
     private static let loaded: Mutex<[String: TimeZoneRules]> = Mutex([
         "UTC": .utc, "Etc/UTC": .utc,
     ])

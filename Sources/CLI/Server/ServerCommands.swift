@@ -3,6 +3,7 @@ internal import ClusterHost
 internal import Console
 internal import Gateway
 internal import Glibc
+internal import HostSystem
 internal import ModelGateway
 internal import NameServer
 internal import Runtimes
@@ -27,6 +28,12 @@ package enum ServerCommands {
         DNSMain.runIfAsked(arguments)
         guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else {
             return
+        }
+        if component == .node {
+            Distribution.linkLibraries()
+            // containerd inherits it, and a stricter one would keep a container's user out of its
+            // own image. Keelson gives its private files their modes itself.
+            umask(0o022)
         }
         do {
             try runToEnd(

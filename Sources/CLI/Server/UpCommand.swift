@@ -107,7 +107,8 @@ struct UpCommand: ParsableCommand {
     }
 
     private static func obstacle(_ directory: DataDirectory) -> String? {
-        ContainerdHost.obstacle() ?? PodNetworkHost(nodeDirectory: directory.node).obstacle()
+        ContainerdHost.obstacle(nodeDirectory: directory.node)
+            ?? PodNetworkHost(nodeDirectory: directory.node).obstacle()
     }
 
     private func launch(_ flags: [String], _ directory: DataDirectory) throws -> Start {

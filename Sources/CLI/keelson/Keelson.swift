@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Commands
 internal import Console
 internal import EtcdServer
+internal import HostSystem
 internal import Server
 internal import StoreCommands
 
@@ -28,6 +29,7 @@ struct Keelson: ParsableCommand {
 
     /// Parses the arguments and runs what they ask for.
     static func main() {
+        Distribution.prepareEnvironment()
         ServerCommands.runHelperIfAsked(CommandLine.arguments)
         TrialServer.runIfAsked(CommandLine.arguments)
         SystemdNotifier.claimSocket()

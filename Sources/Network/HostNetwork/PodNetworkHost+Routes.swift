@@ -27,6 +27,11 @@ extension PodNetworkHost {
             !links.contains { $0.contains(peer.value) }
         }
         var warnings: [String] = []
+        if !node.address.isLoopback, peers.values.contains(node.address) {
+            warnings.append(
+                "another node has this node's address \(node.address): give each its own with --node-ip"
+            )
+        }
         for (subnet, address) in peers where distant[subnet] == nil && present[subnet] != address {
             do {
                 try HostCommand.run([

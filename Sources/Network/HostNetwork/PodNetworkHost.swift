@@ -24,7 +24,7 @@ package struct PodNetworkHost: Sendable {
         for (program, name) in packages where Spawn.find(program) == nil {
             return "the pod network needs \(program): install the package \(name)"
         }
-        return nil
+        return NodePackage.nftables.obstacle
     }
 
     /// Why this node cannot have the pod network; nil if it can.

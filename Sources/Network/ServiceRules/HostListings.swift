@@ -24,12 +24,23 @@ package enum HostListings {
         return gateways
     }
 
+    /// VirtualBox's and QEMU's NAT give it to every machine, with the default route.
+    package static let virtualMachineAddress: IPv4Address = IPv4Address(10, 0, 2, 15)
+    /// How the bridges of Docker and its like begin. They too have one address on every machine.
+    private static let localBridges: [String] = ["docker", "br-", "virbr", "cni", "podman", "lx"]
+
     /// From `ip -4 -o address show scope global`: the first address of `device`, or else of any.
+    /// One that other machines have too is the last choice.
     package static func address(in listing: String, preferring device: String?) -> IPv4Address? {
         let all: [[String]] = lines(listing).filter {
             $0.count > 3 && ![NodeNetwork.bridge, NodeNetwork.tunnel].contains($0[1])
         }
-        return (all.first { $0[1] == device } ?? all.first).flatMap {
+        let own: [[String]] = all.filter { words in
+            !words[3].hasPrefix("\(virtualMachineAddress)/")
+                && (words[1] == device || !localBridges.contains(where: words[1].hasPrefix))
+        }
+        let choices: [[String]] = own.isEmpty ? all : own
+        return (choices.first { $0[1] == device } ?? choices.first).flatMap {
             IPv4Address($0[3].prefix { $0 != "/" })
         }
     }

@@ -33,10 +33,11 @@ package struct NodeNetwork: Equatable, Sendable {
     }
 
     /// The CNI configuration list. It leaves out `ipMasq`: one nftables rule does that for all pods.
+    /// Its version is the last that plugins before 1.0 know; it needs nothing of a later one.
     package func conflist(ipamDirectory: String, mtu: Int) -> String {
         """
         {
-          "cniVersion": "1.0.0",
+          "cniVersion": "0.4.0",
           "name": "keelson",
           "plugins": [
             {

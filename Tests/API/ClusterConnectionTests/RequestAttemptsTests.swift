@@ -74,7 +74,7 @@ import Testing
         ("10.0.0.0/9", "10.127.0.1", true), ("10.0.0.0/9", "10.128.0.1", false),
         ("fd00::/8", "[fd12::1]:6443", true), ("fd00::1", "[fd00:0::1]", true),
         ("0.1", "10.0.0.1", false), ("", "localhost:1", true), ("", "127.3.0.1", true),
-        ("", "[::1]:1", true),
+        ("", "[::1]:1", true), ("", "0.0.0.0:6443", true),
     ])
     func `NO_PROXY has Go's rules`(list: String, host: String, isDirect: Bool) {
         let proxies = ProxyEnvironment(["HTTPS_PROXY": "p:1", "no_proxy": list])

@@ -17,8 +17,8 @@ import Testing
 
     @Test func `names need not be UTF-8`() throws {
         try expectRemoved { root in
-            try #require(mkdirat(root.number, [-1, 0] as [CChar], 0o700) == 0)
-            try #require(symlinkat("none", root.number, [-1, 0x2F, -23, 0] as [CChar]) == 0)
+            try #require(mkdirat(root.number, [~0, 0] as [CChar], 0o700) == 0)
+            try #require(symlinkat("none", root.number, [~0, 0x2F, ~22, 0] as [CChar]) == 0)
         }
     }
 

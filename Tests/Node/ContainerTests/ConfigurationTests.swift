@@ -4,6 +4,18 @@ import Testing
 
 /// The keys are those of docs/cri/config.md and RELEASES.md of each containerd release.
 @Suite struct ConfigurationTests {
+    @Test(arguments: [
+        ("https://m", false), ("https://v2/a", false), ("https://m/v2/", false),
+        ("https://m/repository/hub", false), ("https://m/v2/cache", true),
+        ("https://m/a/v2/cache/", true),
+    ])
+    func `a mirror's path below v2 is used as it is`(url: String, isKept: Bool) {
+        var registries = RegistrySettings()
+        registries.mirrors["docker.io"] = [url]
+        let lines = registries.hostFiles["docker.io"]?.split(separator: "\n") ?? []
+        #expect(lines.count { $0 == "override_path = true" } == (isKept ? 2 : 0))
+    }
+
     /// The settings as `table.key=value`, for what `containerd --version` prints.
     private func settings(
         _ version: String, defaultRuntime: String = "runc", dropIns: [String] = [],

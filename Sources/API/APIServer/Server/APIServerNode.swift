@@ -150,7 +150,9 @@ package struct APIServerNode: Sendable {
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
         let port = try await listener.bind(host: host, port: settings.port).get()
-        try await cluster.certificates.writeKubeconfig(serverURL: "https://\(settings.host):\(port)")
+        // Clients would send a request for 0.0.0.0 to their proxy.
+        let dialled: String = settings.host == "0.0.0.0" ? "127.0.0.1" : settings.host
+        try await cluster.certificates.writeKubeconfig(serverURL: "https://\(dialled):\(port)")
         let connection = try await loop.submit {
             LocalConnection(
                 loop: loop, router: NIOLoopBound(parts.router.value, eventLoop: loop))

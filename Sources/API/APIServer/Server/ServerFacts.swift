@@ -30,7 +30,13 @@ package struct ServerFacts: Sendable {
             "major": "1", "minor": "34",
             "gitVersion": .string("\(Self.kubernetesVersion)+keelson-\(keelsonVersion)"),
             "gitCommit": "", "gitTreeState": "clean", "buildDate": "1970-01-01T00:00:00Z",
-            "goVersion": "none", "compiler": "swift", "platform": "linux/amd64",
+            "goVersion": "none", "compiler": "swift", "platform": Self.platform,
         ]
     }
+
+    #if arch(arm64)
+    private static let platform: JSON = "linux/arm64"
+    #else
+    private static let platform: JSON = "linux/amd64"
+    #endif
 }

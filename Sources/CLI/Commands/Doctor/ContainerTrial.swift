@@ -2,6 +2,7 @@ internal import ClusterAccess
 internal import Containerd
 internal import FoundationEssentials
 internal import HostNetwork
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes
@@ -145,6 +146,10 @@ struct ContainerTrial {
         // Without the list the container fails, and says which file it lacks.
         let listing: String =
             (try? HostCommand.run(["env", "LD_TRACE_LOADED_OBJECTS=1", LocalNode.program])) ?? ""
+        // The archive's binary finds all three by its own path.
+        if let directory = Distribution.directory, listing.contains("/lib/keelson/libc.so") {
+            return [(LocalNode.program, "/keelson"), (directory, "/lib/keelson")]
+        }
         return [(LocalNode.program, "/keelson")]
             + listing.split(separator: "\n").compactMap { line in
                 // `NAME => PATH (ADDRESS)`, or `PATH (ADDRESS)` for the loader.

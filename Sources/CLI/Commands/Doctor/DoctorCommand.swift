@@ -122,6 +122,7 @@ package struct DoctorCommand: ParsableCommand {
         if synchronized?.contains("=no") == true {
             report.note("the clock is not synchronized. \(ClockSkew.remedy)")
         }
+        for note in MachineNotes.all() { report.note(note) }
         if let own, !LocalNode.runsImages(own) {
             report.note(
                 "this node uses the process runtime, which needs no modules or firewall rules")
@@ -135,6 +136,13 @@ package struct DoctorCommand: ParsableCommand {
             return []
         }
         report.add("programs", [Self.obstacle()].compactMap { $0 })
+        // A node that runs has passed this check, with the directory and drop-in files of its flags.
+        if own == nil {
+            let obstacle: String? = ImageFileSystem.obstacle(
+                nodeDirectory: (dataDir ?? "/var/lib/keelson/server") + "/node",
+                settings: ContainerdSettings())
+            report.add("data directory", [obstacle].compactMap { $0 })
+        }
         let missing: [KernelModule] = KernelInspection.missing(of: KernelModule.allCases)
         if missing.contains(.vxlan) { report.note(KernelInspection.problem(.vxlan).message) }
         var kernel: [MachineProblem] =
@@ -149,7 +157,8 @@ package struct DoctorCommand: ParsableCommand {
     }
 
     private static func obstacle() -> String? {
-        ContainerdHost.obstacle() ?? PodNetworkHost.missingProgram()
+        ContainerdHost.obstacle() ?? NodePackage.containerd.obstacle
+            ?? PodNetworkHost.missingProgram()
     }
 
     /// Those of `keelson status` that are not about workloads or backups.

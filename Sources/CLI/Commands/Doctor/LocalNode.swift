@@ -1,5 +1,6 @@
 internal import HostNetwork
 internal import HostSystem
+internal import MachineChecks
 internal import ResourceModel
 internal import Runtimes
 internal import ServiceRules
@@ -17,7 +18,7 @@ enum LocalNode {
                 addresses?.contains(" inet \($0["address"].stringValue ?? "")/") ?? true
             }
         }
-        let name: String = kernelValue("hostname").lowercased()
+        let name: String = NodeName.ofHost(kernelValue("hostname"))
         // A node whose address is stale is still this machine's.
         return reachable.first { $0.objectName == name } ?? reachable.first
             ?? candidates.first { $0.objectName == name }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Containerd
 internal import FoundationEssentials
 internal import HostNetwork
 internal import HostSystem
@@ -16,6 +17,9 @@ enum TemporaryCluster {
     static func tryContainer(collectingInto archive: SupportBundle?) -> [String] {
         let directory: String =
             (Standard.variable("TMPDIR") ?? "/var/tmp") + "/keelson-doctor-" + UUID().uuidString
+        guard ImageFileSystem.obstacle(nodeDirectory: directory, settings: .init()) == nil else {
+            return ["not tried: set TMPDIR to a directory on ext4, XFS, Btrfs or tmpfs"]
+        }
         let data: [String] = ["--data-dir", directory + "/data"]
         let wereOff: [String] = sysctls.filter { HostFiles.text($0)?.hasPrefix("1") != true }
         var problems: [String]

@@ -85,10 +85,11 @@ struct ClusterOverview {
             "node/\(node.objectName): not ready" + Self.because(condition("Ready", of: node))
         }
         // What a lost node reported last may be out of date.
-        let machines = nodes.filter { Readiness.hasCondition($0, "Ready", "Unknown") == false }
-            .flatMap { node in
+        let inContact = nodes.filter { Readiness.hasCondition($0, "Ready", "Unknown") == false }
+        let machines: [String] =
+            inContact.flatMap { node in
                 MachineProblem.all(of: node).map { "node/\(node.objectName): \($0.message)" }
-            }
+            } + SharedAddresses.problems(among: inContact)
         let tooFew = (workloads + models).filter { workload in
             guard let copies = ObjectState.copies(workload) else { return false }
             if Readiness.stall(workload) != nil { return true }

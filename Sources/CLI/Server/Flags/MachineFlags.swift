@@ -1,5 +1,7 @@
 internal import ClusterHost
+internal import Containerd
 internal import FoundationEssentials
+internal import MachineChecks
 internal import PodModel
 internal import ResourceModel
 internal import StoreCommands
@@ -18,7 +20,11 @@ extension MachineSettings {
                 "system-reserved", "shutdown-grace-period", "node-name", "pods-on-exit", "max-pods",
                 "model-cache", "eviction-hard", "process-memory-limit",
             ], from: others)
-        self.init(nodeName: values["node-name"] ?? ProcessInfo.processInfo.hostName.lowercased())
+        if let name = values["node-name"], !NodeName.isValid(name) {
+            throw WrongValue(flag: "node-name", text: name, expected: NodeName.expected)
+        }
+        self.init(
+            nodeName: values["node-name"] ?? NodeName.ofHost(ProcessInfo.processInfo.hostName))
         endsPods = try Self.endsPods(values["pods-on-exit"])
         podsMax = try Self.podsMax(values["max-pods"])
         modelBytesMax = try Self.size(values["model-cache"], of: "model-cache")
@@ -37,6 +43,15 @@ extension MachineSettings {
                 expected: "thresholds such as memory.available<100Mi,nodefs.available<10%")
         }
         eviction = given
+    }
+
+    /// - Throws: if the node's own containerd could not run pods from this data directory.
+    func checkRuntime(in dataDirectory: String) throws(RuntimeFlags.Obstacle) {
+        guard roles.contains(.node), runtime.usesContainerd, runtime.endpoint == nil,
+            let obstacle = ContainerdHost.obstacle(
+                nodeDirectory: DataDirectory(dataDirectory).node, settings: runtime.containerd)
+        else { return }
+        throw RuntimeFlags.Obstacle(description: obstacle)
     }
 
     /// Reads `--pods-on-exit`.

@@ -95,6 +95,7 @@ extension ServerSettings {
         if !store.givenFlags.contains(where: { $0.hasSuffix("skip-client-san-verification") }) {
             store.peerTLS.skipsAddressCheck = true
         }
+        try machine.checkRuntime(in: api.dataDirectory)
         api.network = try machine.network.request(
             usesPodNetwork: machine.runtime.usesContainerd, hasNode: machine.roles.contains(.node),
             dataDirectory: api.dataDirectory)

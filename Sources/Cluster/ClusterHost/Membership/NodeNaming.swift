@@ -2,6 +2,7 @@ internal import APIServer
 internal import Certificates
 internal import FoundationEssentials
 internal import Logging
+internal import MachineChecks
 internal import ResourceModel
 internal import StoreModel
 
@@ -17,9 +18,10 @@ struct NodeNaming {
 
     /// The name that the data directory has, unless a flag gives one.
     func recalled() throws -> String {
-        guard let kept = try NodeFile(in: directory)?.name, kept != machine.nodeName else {
-            return machine.nodeName
-        }
+        // Earlier versions kept a host name with which no Node could register.
+        guard let kept = try NodeFile(in: directory)?.name, kept != machine.nodeName,
+            NodeName.isValid(kept)
+        else { return machine.nodeName }
         guard machine.hasNodeName else { return keep(kept) }
         log.warning(
             "--node-name makes this a new node; pods and volumes stay with the previous one",

@@ -47,18 +47,22 @@ package struct RegistrySettings: Sendable, Equatable {
     /// Each registry's `hosts.toml`. The last mirror is also the `server`, so that nothing falls
     /// back to the registry itself.
     package var hostFiles: [String: String] {
-        func authority(_ url: String) -> [String] {
-            let host: Substring = url.split(separator: "/").dropFirst().first ?? ""
-            return authorities[String(host)].map { ["ca = \(tomlString($0))"] } ?? []
+        func options(_ url: String) -> [String] {
+            let parts: [Substring] = url.split(separator: "/")
+            let authority: String? = authorities[String(parts.dropFirst().first ?? "")]
+            // containerd would add another /v2 to a path such as /v2/PROJECT.
+            let isAPIRoot: Bool = parts.dropFirst(2).dropLast().contains("v2")
+            return (authority.map { ["ca = \(tomlString($0))"] } ?? [])
+                + (isAPIRoot ? ["override_path = true"] : [])
         }
         var files: [String: String] = [:]
         for registry in Set(mirrors.keys).union(authorities.keys) {
             let urls: [String] = mirrors[registry] ?? ["https://\(registry)"]
             guard let last = urls.last else { continue }
-            var lines: [String] = ["server = \(tomlString(last))"] + authority(last)
+            var lines: [String] = ["server = \(tomlString(last))"] + options(last)
             for url in urls {
                 lines += ["[host.\(tomlString(url))]", "capabilities = [\"pull\", \"resolve\"]"]
-                lines += authority(url)
+                lines += options(url)
             }
             files[registry] = lines.map { $0 + "\n" }.joined()
         }

@@ -103,8 +103,10 @@ package actor ContainerdDaemon {
         machine.usesSystemd = Systemd.isManageable
         machine.runtimes = ContainerdHost.runtimes
         let dropIns: [(path: String, text: String)] = try readDropIns()
-        let text: String = try ContainerdConfiguration.text(
-            paths, machine, defaultRuntime: settings.defaultRuntime, dropIns: dropIns)
+        let text: String =
+            try ContainerdConfiguration.text(
+                paths, machine, defaultRuntime: settings.defaultRuntime, dropIns: dropIns)
+            + "# Proxies and CA certificates: \(Self.surroundingsDigest)\n"
         let hasChanged: Bool = HostFiles.text(paths.configuration) != text
         if hasChanged, !dropIns.isEmpty { try check(text, with: program) }
         // Containers go on while it restarts.
@@ -126,6 +128,16 @@ package actor ContainerdDaemon {
             }
         }
         return program
+    }
+
+    /// containerd reads these once, so a change must restart it as one of its settings does.
+    private static var surroundingsDigest: Substring {
+        let variables: [String] = HostProgram.environment.filter { !$0.hasPrefix("PATH=") }
+        let changed: Int =
+            Distribution.certificateFile.flatMap(HostFiles.status)?.st_mtim.tv_sec ?? 0
+        var digest: Digest = Digest()
+        digest.update(Bytes("\(variables) \(changed)".utf8))
+        return digest.text.prefix(12)
     }
 
     private func readDropIns() throws(RuntimeFailure) -> [(path: String, text: String)] {

@@ -12,6 +12,7 @@ package enum ContainerdHost {
 
     static var pluginDirectory: String? {
         pluginDirectories.first { missingPlugins(in: $0).isEmpty }
+            ?? Distribution.programs(named: "containernetworking-plugins")
     }
 
     /// The runtimes that are installed beside runc, by handler. NVIDIA's GPU operator installs the
@@ -53,6 +54,14 @@ package enum ContainerdHost {
             return "containerd needs writable cgroups at /sys/fs/cgroup"
         }
         return nil
+    }
+
+    /// The same with the checks that are too slow for each process of a node.
+    package static func obstacle(
+        nodeDirectory: String, settings: ContainerdSettings = ContainerdSettings()
+    ) -> String? {
+        obstacle() ?? NodePackage.containerd.obstacle
+            ?? ImageFileSystem.obstacle(nodeDirectory: nodeDirectory, settings: settings)
     }
 
     /// SAFETY: the path is a literal.

@@ -62,7 +62,7 @@ package enum OrphanedPods {
             // The plugin finds its rules by network and container, but only if given some mapping.
             var request: [UInt8]? = Array(
                 """
-                {"cniVersion": "1.0.0", "name": "keelson", "type": "portmap", "runtimeConfig":
+                {"cniVersion": "0.4.0", "name": "keelson", "type": "portmap", "runtimeConfig":
                  {"portMappings": [{"hostPort": 1, "containerPort": 1, "protocol": "tcp"}]}}
                 """.utf8)
             _ = try HostProgram("env")?.run([

@@ -41,7 +41,7 @@ package struct HostProgram: Sendable {
     }
 
     /// What programs inherit: the search path, and what leads to registries.
-    private static var environment: [String] {
+    package static var environment: [String] {
         func value(_ name: String) -> String? {
             unsafe getenv(name).map { unsafe String(cString: $0) }
         }
@@ -51,7 +51,11 @@ package struct HostProgram: Sendable {
         let own: [Substring] = (value("PATH") ?? "").split(separator: ":").filter {
             $0.first == "/"
         }
-        let path: String = (own + [ContainerSpec.defaultPath.dropFirst(5)]).joined(separator: ":")
+        let bundled: [Substring] = NodePackage.all.compactMap {
+            Distribution.programs(of: $0)?[...]
+        }
+        let path: String = (bundled + own + [ContainerSpec.defaultPath.dropFirst(5)])
+            .joined(separator: ":")
         return ["PATH=\(path)"] + names.compactMap { name in value(name).map { "\(name)=\($0)" } }
     }
 

@@ -5,7 +5,7 @@ export ETCD_ELECTION_TIMEOUT=3000
 
 step "one command each"
 start s1 server --api-listen 0.0.0.0:6443 --runtime containerd
-sed -i 's/0.0.0.0:6443/10.9.0.1:6443/' "$KUBECONFIG"
+sed -i 's/127.0.0.1:6443/10.9.0.1:6443/' "$KUBECONFIG"
 cp "$KUBECONFIG" "$T/admin"; export KUBECONFIG=$T/admin
 must not says ':2380 ' on s1 ss -ltn
 server=$(invitation server) agent=$(invitation agent)

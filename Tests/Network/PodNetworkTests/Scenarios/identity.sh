@@ -12,7 +12,7 @@ renamed() {
 address() { field "node/$1" '.status.addresses[0].address'; }
 nodes() { [ "$(k get nodes -o name | cut -d/ -f2 | xargs)" = "$*" ]; }
 # point HOST: the clients go to this server.
-point() { sed "s/0.0.0.0:6443/$1:6443/" "$T/s1/kubeconfig" > "$T/admin"; export KUBECONFIG=$T/admin; }
+point() { sed "s/127.0.0.1:6443/$1:6443/" "$T/s1/kubeconfig" > "$T/admin"; export KUBECONFIG=$T/admin; }
 reaches() { eventually says "^$2 " k exec on-$1 -- $CURL --max-time 5 "http://$(field pod/on-$2 .status.podIP):8080"; }
 server='s1 server --api-listen 0.0.0.0:6443 --default-runtime containerd'
 

@@ -25,6 +25,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/HTTPClient/HTTPMultiplexer.swift",
     "Sources/Base/HTTPClient/UpgradedConnection.swift",
     "Sources/Base/HostSystem/DirectoryEntry.swift",
+    "Sources/Base/HostSystem/Distribution.swift",
     "Sources/Base/HostSystem/GatewayProcess.swift",
     "Sources/Base/HostSystem/HostCalls.swift",
     "Sources/Base/HostSystem/HostFiles.swift",

@@ -1,0 +1,54 @@
+internal import FoundationEssentials
+internal import HostNetwork
+internal import HostSystem
+internal import MachineChecks
+internal import ServiceModel
+internal import ServiceRules
+
+/// What is unusual about this machine, and how a node adapts to it.
+enum MachineNotes {
+    static func all() -> [String] {
+        [hostName, address, proxy, certificates, programs].compactMap { $0 }
+    }
+
+    private static var hostName: String? {
+        let host: String = ProcessInfo.processInfo.hostName
+        guard !NodeName.isValid(host.lowercased()) else { return nil }
+        return "the host name \(host) is no valid Node name: a new node is named "
+            + "\(NodeName.ofHost(host)), unless --node-name gives another"
+    }
+
+    private static var address: String? {
+        let translated: IPv4Address = HostListings.virtualMachineAddress
+        let listing: String? = try? HostCommand.run(["ip", "-4", "-o", "address", "show"])
+        guard listing?.contains(" inet \(translated)/") == true,
+            let chosen = PodNetworkHost.nodeAddress()
+        else { return nil }
+        let start: String = "every virtual machine behind this NAT has the address \(translated): "
+        return chosen == translated
+            ? start + "a cluster of several needs a network that they share"
+            : start + "the node uses \(chosen), unless --node-ip gives another"
+    }
+
+    private static var proxy: String? {
+        ["HTTPS_PROXY", "https_proxy"].first { Standard.variable($0)?.isEmpty == false }.map {
+            "\($0) is set here, but the systemd units read it from /etc/default/keelson-server "
+                + "or keelson-agent. List registries and servers of your own network in NO_PROXY"
+        }
+    }
+
+    private static var certificates: String? {
+        guard Distribution.certificateFile == nil, Standard.variable("SSL_CERT_FILE") == nil
+        else { return nil }
+        return "this machine has no CA certificates, which pulls and downloads over HTTPS need: "
+            + "install the package ca-certificates, or set SSL_CERT_FILE"
+    }
+
+    private static var programs: String? {
+        let names: [String] = NodePackage.all.filter { Distribution.programs(of: $0) != nil }
+            .map(\.name)
+        guard !names.isEmpty else { return nil }
+        return "the archive's programs stand in for those that are missing or too old: "
+            + names.joined(separator: ", ")
+    }
+}
