@@ -1,11 +1,12 @@
 # System packages, and the programs that tests and benchmarks run beside ours.
 
-# Debian packages that are needed to build and run. PACKAGE=PROGRAM is not needed where the program
+# Debian packages that are needed to build and run. PACKAGE=FILE is not needed where the file
 # is there, whatever brought it: Docker's containerd.io has containerd and runc.
-PACKAGES := libcurl4-openssl-dev liblmdb-dev libnghttp2-dev libre2-dev libssl-dev libyaml-dev $\
+PACKAGES := libcurl4-openssl-dev=curl/curl.h liblmdb-dev=lmdb.h libnghttp2-dev=nghttp2/nghttp2.h $\
+	libre2-dev=re2/re2.h libssl-dev=openssl/ssl.h libyaml-dev=yaml.h g++=g++ git=git $\
 	busybox-static=busybox conntrack=conntrack iproute2=ip nftables=nft iptables=iptables $\
-	containerd=containerd runc=runc containernetworking-plugins=/opt/cni/bin/bridge $\
-	libzstd-dev python3 zlib1g-dev
+	containerd=containerd runc=runc containernetworking-plugins=host-local $\
+	libzstd-dev=zstd.h python3=/usr/bin/python3 zlib1g-dev=zlib.h
 # What tests run beside our own programs.
 TEST_PACKAGES := busybox-static docker-registry skopeo umoci \
 	bind9-dnsutils bsdutils curl etcd-client etcd-server git iproute2 openssl procps \
@@ -21,13 +22,14 @@ KUBERNETES := kubernetes-server=1.34
 PIP := /usr/bin/python3 -m pip install --quiet --disable-pip-version-check $\
 	--root-user-action=ignore
 # For the package and its tests.
-TEST_PACKAGES += dpkg-dev systemd xz-utils
+DIST_PACKAGES := binutils ca-certificates catatonit dpkg-dev gcc libsystemd0 patchelf umoci
+TEST_PACKAGES += $(DIST_PACKAGES) systemd xz-utils
 # A test moves the server's clock with a preloaded library.
 TEST_PACKAGES += gcc
 # Models: archives are unpacked with libarchive, and the gateway is tested with a stock gRPC.
-PACKAGES += libarchive13
+PACKAGES += libarchive13=libarchive.so.13
 # Time zones of CronJobs and CEL.
-PACKAGES += tzdata
+PACKAGES += tzdata=/usr/share/zoneinfo/UTC
 TEST_PACKAGES += python3-grpcio
 # CRI and device plugin messages are decoded with their own .proto files; power cuts need ext4.
 TEST_PACKAGES += debian-archive-keyring e2fsprogs protobuf-compiler python3-protobuf
@@ -48,10 +50,10 @@ TEST_PACKAGES += strace
 MACHINE := /usr/bin/python3 -B Tests/Node/ContainerTests/Machine
 
 deps: ## Installs the system packages that are missing (apt, with sudo unless root)
-	@$(call install,$(PACKAGES))
+	@$(call install,$(if $(KEELSON),,--swift '$(SWIFT)') $(PACKAGES))
 
 test-deps: ## Installs what the tests need besides
-	@$(call install,$(PACKAGES) $(TEST_PACKAGES))
+	@$(call install,--swift '$(SWIFT)' $(PACKAGES) $(TEST_PACKAGES))
 
 # Shell that installs those Debian packages of a list that are missing.
 install = .ci/install-packages $(1)
