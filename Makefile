@@ -2,7 +2,7 @@
 
 # In this order: the later files use the variables of the earlier ones.
 include .make/build.mk .make/tools.mk .make/run.mk .make/test.mk .make/simulate.mk
-include .make/lint.mk .make/benchmark.mk
+include .make/lint.mk .make/benchmark.mk .make/dist.mk
 
 run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON= FLAGS=)
 	@'$(PROGRAM)' up --data-dir '$(DATA)/server' $(FLAGS)

@@ -36,6 +36,14 @@ struct PodNetworkTests {
     @Test(arguments: ["resources", "power-cuts", "shutdown", "shims"])
     func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `what is awkward about a machine works, or is refused with the remedy`() throws {
+        try Scenario.run("ordinary-machines")
+    }
+
+    @Test func `the archive is a node in a busybox root, and its image runs a store`() throws {
+        try Scenario.run("archive")
+    }
+
     @Test func `a running pod is entered, debugged and resized`() throws {
         try Scenario.run("running-pods")
     }

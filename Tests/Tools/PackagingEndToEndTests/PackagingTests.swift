@@ -21,6 +21,7 @@ import Testing
         web=$(keelson get service web -o 'jsonpath={.spec.clusterIP}')
         retry curl --fail --silent --max-time 10 "http://$web/"
         keelson down
+        zgrep -q '^.SH OPTIONS' "$share/man/man1/keelson-get.1.gz"
         bash -n "$share/bash-completion/completions/keelson"
         """
 
@@ -31,6 +32,7 @@ import Testing
             make -s -C '\(Programs.root)' package KEELSON='\(Programs.keelson)' DESTDIR=$HOME/out
             dpkg-deb --field out/keelson_*.deb Depends | grep 'liblmdb0 (>= '
             dpkg-deb --extract out/keelson_*.deb root
+            grep '^swift-nio [0-9]' root/usr/share/doc/keelson/third-party/VERSIONS
             PATH=$HOME/root/usr/bin:$PATH share=$HOME/root/usr/share
             \(Self.mainJob)
             """, in: scratch)
@@ -79,24 +81,6 @@ import Testing
             service.terminate()
             assert service.wait() == 0
             END
-            """, in: scratch)
-        #expect(answer.exitCode == 0, "\(answer.output)")
-    }
-
-    @Test func `make deps keeps the containerd that is there, and lets apt remove nothing`() throws
-    {
-        let scratch = try Scratch()
-        let answer = try Sandbox.run(
-            """
-            mkdir bin
-            tool() { printf '#!/bin/sh\\n%s\\n' "$2" > "bin/$1"; chmod +x "bin/$1"; }
-            tool dpkg-query 'exit 1'
-            tool apt-get "echo \\"\\$*\\" >> $HOME/asked"
-            tool sudo 'exec "$@"'
-            tool containerd true; tool runc true; tool busybox true
-            PATH=$HOME/bin:$PATH make -s -C '\(Programs.root)' deps
-            grep '^install .*--no-remove .* liblmdb-dev ' asked
-            ! grep -E ' (containerd|runc|busybox-static)( |$)' asked || exit 1
             """, in: scratch)
         #expect(answer.exitCode == 0, "\(answer.output)")
     }

@@ -27,7 +27,8 @@ struct FullOperatorTests {
         }
         let (origin, package) = (scratch.path + "/keelson", scratch.path + "/outside")
         _ = try run("git", "clone", "--quiet", Programs.root, origin)
-        let commit = try run("git", "-C", origin, "rev-parse", "HEAD")
+        // The package manager is stricter with a version than with a revision.
+        _ = try run("git", "-C", origin, "tag", "v99.0.0")
         let files = FileManager.default
         try files.createDirectory(
             atPath: package + "/Sources/outside", withIntermediateDirectories: true)
@@ -41,7 +42,7 @@ struct FullOperatorTests {
         let library: Target.Dependency = .product(name: "KeelsonOperator", package: "keelson")
         let package = Package(
             name: "outside",
-            dependencies: [.package(url: "file://\(origin)", revision: "\(commit)")],
+            dependencies: [.package(url: "file://\(origin)", from: "99.0.0")],
             targets: [.executableTarget(name: "outside", dependencies: [library])])
         """.write(toFile: package + "/Package.swift", atomically: true, encoding: .utf8)
         _ = try run("swift", "build", "--package-path", package, "--product", "outside")

@@ -10,7 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-CODENAMES: dict[str, str] = {"12": "bookworm", "13": "trixie"}
+CODENAMES: dict[str, str] = {"11": "bullseye", "12": "bookworm", "13": "trixie"}
 KEYRING: Path = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 
 

@@ -23,6 +23,12 @@ PACKAGES: list[str] = [
     # and what the docs and the tests use.
     *("python3", "curl", "busybox-static", "kubernetes-client", "ufw", "nfs-kernel-server"),
 ]
+# The Debian package does not run on it. It has a stock server's packages, and none for containers.
+BARE_RELEASE: str = "11"
+BARE_PACKAGES: list[str] = [
+    *("systemd-sysv", "udev", "dbus", "apparmor", "kmod", "sudo", "procps", "ca-certificates"),
+    *("iproute2", "nftables", "python3", "curl", "busybox-static"),
+]
 BOOT_MODULES: list[str] = ["virtio_pci", "virtio_blk", "virtio_net", "virtio_console", "ext4"]
 
 
@@ -50,8 +56,12 @@ def once(cache: Path, name: str, recipe: bytes, make: Callable[[Path], None]) ->
     return directory
 
 
+def packages_of(release: str) -> list[str]:
+    return BARE_PACKAGES if release == BARE_RELEASE else PACKAGES
+
+
 def cached(release: str, cache: Path) -> Image:
-    packages: bytes = " ".join(PACKAGES).encode()
+    packages: bytes = " ".join(packages_of(release)).encode()
     stock: Path = once(cache, f"debian-{release}", packages, partial(bootstrap, release))
     files: list[Path] = [Path(__file__), *sorted(filter(Path.is_file, GUEST.iterdir()))]
     recipe: bytes = b"".join(file.read_bytes() for file in files)
@@ -70,7 +80,7 @@ def bootstrap(release: str, output: Path) -> None:
     )
     run(
         *("unshare", "--mount", "mmdebstrap", "--quiet", "--variant=apt"),
-        "--include=" + ",".join(PACKAGES),
+        "--include=" + ",".join(packages_of(release)),
         "--dpkgopt=force-unsafe-io",
         f"--customize-hook={download_kernel}",
         '--customize-hook=rm "$1"/etc/dpkg/dpkg.cfg.d/99mmdebstrap',
@@ -94,7 +104,7 @@ def assemble(stock: Path, output: Path) -> None:
 def install_modules(kernel: Path, root: Path) -> str:
     """Copies the modules into the root, uncompressed, and returns the kernel's version."""
     source: Path = next(kernel.glob("**/lib/modules/*"))
-    modules: Path = shutil.copytree(source, root / "usr/lib/modules" / source.name, symlinks=True)
+    modules: Path = shutil.copytree(source, root / "lib/modules" / source.name, symlinks=True)
     for packed in list(modules.glob("**/*.ko.xz")):
         packed.with_suffix("").write_bytes(lzma.decompress(packed.read_bytes()))
         packed.unlink()

@@ -34,7 +34,7 @@ class Lab:
         return self.client
 
     def boot(self, number: int, package: str = "current") -> Machine:
-        """Starts a new machine, on which `make package` seems to have run."""
+        """Starts a new machine, on which `make package` or `make dist` seems to have run."""
         if number in self.machines:
             self.machines[number].cut_power()
         machine: Machine = Machine(self.image, number, self.directory)
@@ -48,10 +48,11 @@ class Lab:
         return machine
 
     def copy_package(self, machine: Machine, package: str) -> None:
-        name: str = next((self.peer.files / package).glob("*.deb")).name
+        place, pattern = ("dist", "*.tar.gz") if package == "dist" else ("package", "*.deb")
+        name: str = next((self.peer.files / package).glob(pattern)).name
         machine.run(
             "rm -rf .build && curl -fsS --create-dirs"
-            f" -o .build/package/{name} http://{network.GATEWAY}/{package}/{name}",
+            f" -o .build/{place}/{name} http://{network.GATEWAY}/{package}/{name}",
             user="user",
         )
 

@@ -17,6 +17,7 @@ import debian
 import image
 import manual
 import network
+import steps_archive
 import steps_install
 import steps_node
 import steps_pods
@@ -44,9 +45,10 @@ STEPS: dict[str, Callable[[Lab], None]] = {
     "join": steps_install.join,
     "removal": steps_install.removal,
     "upgrade": steps_install.upgrade,
+    "archive": steps_archive.archive,
 }
 # The others get the machine that the step before them left, or else a new one with a server.
-BRING_THEIR_MACHINE: set[str] = {"install", "upgrade"}
+BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "archive"}
 
 
 def parse() -> argparse.Namespace:
@@ -58,6 +60,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--steps", nargs="+", choices=STEPS, default=STEPS)
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     options: argparse.Namespace = parser.parse_args()
+    if list(options.releases) == [image.BARE_RELEASE]:
+        options.steps = ["archive"]
     if "upgrade" in options.steps and options.previous is None:
         parser.error("the step upgrade needs --previous")
     if os.geteuid() != 0:
@@ -74,7 +78,11 @@ def make_packages(options: argparse.Namespace, work: Path) -> None:
             check=True,
         )
 
-    package(ROOT, options.keelson, "current")
+    if "archive" in options.steps or image.BARE_RELEASE in options.releases:
+        places: list[str] = [f"KEELSON={options.keelson.resolve()}", f"DESTDIR={work}/files/dist"]
+        subprocess.run(["make", "-C", ROOT, "dist", *places], stdout=subprocess.DEVNULL, check=True)
+    if set(options.steps) != {"archive"}:
+        package(ROOT, options.keelson, "current")
     if "upgrade" in options.steps:
         # With that commit's own units and scripts. Without git its version is the lower one.
         tree: Path = work / "previous"
@@ -138,8 +146,9 @@ def main() -> int:
         peer: network.Peer = network.Peer(work / "files", archive)
         for release, disk in images.items():
             lab: Lab = Lab(release, disk, options.keelson.resolve(), peer, work, options.seed)
+            steps: list[str] = ["archive"] if release == image.BARE_RELEASE else options.steps
             try:
-                results += [run_step(lab, step) for step in options.steps]
+                results += [run_step(lab, step) for step in steps]
             finally:
                 lab.close()
     untested: set[str] = set(manual.BLOCKS) - manual.followed

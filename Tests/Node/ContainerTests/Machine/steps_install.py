@@ -89,6 +89,11 @@ def removal(lab: Lab) -> None:
 
 def remove_package(machine: Machine, node: str) -> None:
     follow(machine, "remove")
+    expect_nothing_left(machine)
+    machine.run(f"test ! -e /usr/bin/keelson; test -d /var/lib/keelson/{node}")
+
+
+def expect_nothing_left(machine: Machine) -> None:
     leftovers: str = (
         "ps -eo pid,comm | grep -E 'keelson|containerd|pause|httpd|busybox';"
         " ip -o link | grep -E 'kbr0|kvx0|veth'; ip route show proto 107; ip netns;"
@@ -103,7 +108,6 @@ def remove_package(machine: Machine, node: str) -> None:
         ),
         pause=5,
     )
-    machine.run(f"test ! -e /usr/bin/keelson; test -d /var/lib/keelson/{node}")
 
 
 def upgrade(lab: Lab) -> None:

@@ -10,7 +10,7 @@ import subprocess
 
 def run(script: str, user: str) -> dict[str, object]:
     home: str = "/root" if user == "root" else f"/home/{user}"
-    path: str = "/usr/sbin:/usr/bin" if user == "root" else "/usr/bin"
+    path: str = "/usr/sbin:/usr/bin:/sbin:/bin" if user == "root" else "/usr/bin:/bin"
     # A file, since a daemon that the script starts would keep a pipe open.
     with open(os.memfd_create("output"), "w+", errors="replace") as output:
         code: int = subprocess.call(
