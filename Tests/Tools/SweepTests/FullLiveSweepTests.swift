@@ -11,6 +11,15 @@ import Testing
     /// The server has no node, which would run what the pods say.
     @Test func `a server outlives every swept object`() throws {
         let plane = try ControlPlane(roles: "store,api,controllers")
+        let enabled = try ChildProcess.run(
+            [
+                Programs.keelson, "model", "enable-kserve", "--kubeconfig=/dev/null",
+                "--server=https://127.0.0.1:\(plane.apiPort)",
+                "--certificate-authority=\(plane.certificateAuthority)",
+                "--token=\(ControlPlane.token)",
+            ],
+            within: .seconds(120))
+        try #require(enabled.exitCode == 0, "\(enabled.errors)")
         let sweep = try Sweep(seed: SweepRunner.seed, isWhole: false)
         let path = plane.scratch.path + "/objects"
         try Data().write(to: URL(filePath: path))

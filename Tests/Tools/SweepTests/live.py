@@ -14,6 +14,8 @@ sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../Base/TestSu
 from harness import PATIENCE, Failure, until
 
 PORT, CA, TOKEN, PART, ARGUMENT = sys.argv[1:]
+# Each warning is a header.
+http.client._MAXHEADERS = 10_000
 TLS = ssl.create_default_context(cafile=CA)
 MERGE = {"Content-Type": "application/merge-patch+json"}
 TABLE = {"Accept": "application/json;as=Table;v=v1;g=meta.k8s.io"}
