@@ -37,6 +37,8 @@ package actor NodeService {
     var quarantined: [String: Resource] = [:]
     private var heart: NodeHeart?
     private var isShuttingDown: Bool = false
+    /// Whether each pod of the first list has its worker.
+    package private(set) var hasListedPods: Bool = false
     private var addresses = PodAddresses()
     private let starts: AsyncStream<PodWorker>
     private let start: AsyncStream<PodWorker>.Continuation
@@ -215,6 +217,7 @@ package actor NodeService {
             // Those that run keep their host ports.
             let hasStarted = { (pod: JSON) in pod["status"]["startTime"] != nil }
             for pod in pods.filter(hasStarted) + pods.filter({ !hasStarted($0) }) { await take(pod) }
+            hasListedPods = true
             for (uid, worker) in workers where !uids.contains(uid) {
                 if await isGone(worker.address, uid) { await worker.take(.podVanished) }
             }

@@ -31,7 +31,18 @@ final class LocalPods: PodStreams {
 
     /// Stops the pods with their hooks and grace periods; `endAll` takes what is left.
     func shutDown(within bound: Duration) async {
-        await way.withLock { $0 }?.node.shutDown(within: bound)
+        let start: ContinuousClock.Instant = .now
+        // An agent that has just started does not know its pods yet.
+        while start.duration(to: .now) < bound / 2, await !hasAdoptedPods() {
+            guard (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
+        }
+        await way.withLock { $0 }?.node.shutDown(within: bound - start.duration(to: .now))
+    }
+
+    private func hasAdoptedPods() async -> Bool {
+        guard let way = way.withLock({ $0 }), await way.node.hasListedPods else { return false }
+        // An engine that does not answer yet is asked again.
+        return (try? await way.runtime.sandboxes()) != nil
     }
 
     /// Ends all that runs in pods of this machine, at once; for a server that has stopped. How
