@@ -10,8 +10,8 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	$(print_next_steps)
 
 # What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
-test: deps ## Runs everything that a commit must pass; ends with `N passed, N failed`
-	@KEELSON='$(PROGRAM)' .ci/tally --first tools lint test-build --with $(if $(KEELSON),,keelson) \
+test: test-deps ## Runs everything that a commit must pass; ends with `N passed, N failed`
+	@KEELSON='$(or $(KEELSON),$(CURDIR)/.build-test/release/keelson)' .ci/tally --first test-build --with tools lint \
 	    --then test-reference test-live test-e2e --beside test-cores simulate determinism canary
 
 package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package

@@ -65,6 +65,15 @@ let fuzzed: [String] =
     Context.environment["KEELSON_FUZZ"] == nil
     ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
 
+/// `make test` compiles each module once: optimised as for release, and open to the tests.
+let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
+
+/// What `--static-swift-stdlib` would link. That flag itself hides the test library.
+let staticRuntime: [String] = [
+    "-static-stdlib", "-l_FoundationCShims", "-l_FoundationCollections", "-l_FoundationICU",
+    "-lCoreFoundation", "-lDispatchStubs", "-lswiftSynchronization",
+]
+
 /// Linked statically, since one more shared library would slow the start of every command. Releases
 /// that need Abseil, as Debian 13's does, are linked dynamically and bring that themselves.
 let re2: String =
@@ -87,10 +96,10 @@ let base: [Module] = [
     module(.base, "CProcess", .c),
     module(.base, "CRE2", .c),
     module(.base, "RegularExpressions", .vocabulary, "CRE2"),
-    module(.base, "Primitives", .vocabulary, "CChecksum CCrypto CPrefetch", hot: true),
-    module(.base, "Environment", .vocabulary, "Primitives", hot: true),
-    module(.base, "Wire", .vocabulary, "Primitives", hot: true),
-    module(.base, "JSONModel", .vocabulary, "Primitives", hot: true),
+    module(.base, "Primitives", .vocabulary, "CChecksum CCrypto CPrefetch"),
+    module(.base, "Environment", .vocabulary, "Primitives"),
+    module(.base, "Wire", .vocabulary, "Primitives"),
+    module(.base, "JSONModel", .vocabulary, "Primitives"),
     module(.base, "HostSystem", .library, "CProcess Primitives", release: "-Osize"),
     module(.base, "Certificates", .library, "CCrypto CTLS Primitives"),
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
@@ -126,16 +135,16 @@ let base: [Module] = [
 ]
 
 let store: [Module] = [
-    module(.store, "StoreModel", .vocabulary, "Primitives", hot: true),
-    module(.store, "Raft", .pure, "Primitives", hot: true),
-    module(.store, "AccessControl", .pure, "Primitives StoreModel", hot: true),
+    module(.store, "StoreModel", .vocabulary, "Primitives"),
+    module(.store, "Raft", .pure, "Primitives"),
+    module(.store, "AccessControl", .pure, "Primitives StoreModel"),
     module(.store, "EtcdGateway", .pure, "JSONModel Primitives Wire"),
     module(.store, "CCredentials", .system, pkgConfig: "libcrypto"),
-    module(.store, "MVCC", .pure, "AccessControl Environment Primitives StoreModel", hot: true),
-    module(.store, "Watching", .pure, "Primitives StoreModel", hot: true),
-    module(.store, "Leasing", .pure, "Environment Primitives StoreModel", hot: true),
-    module(.store, "WriteAheadLog", .library, "Environment Primitives Raft", hot: true),
-    module(.store, "Storage", .library, "CLMDB Environment Primitives", hot: true),
+    module(.store, "MVCC", .pure, "AccessControl Environment Primitives StoreModel"),
+    module(.store, "Watching", .pure, "Primitives StoreModel"),
+    module(.store, "Leasing", .pure, "Environment Primitives StoreModel"),
+    module(.store, "WriteAheadLog", .library, "Environment Primitives Raft"),
+    module(.store, "Storage", .library, "CLMDB Environment Primitives"),
     module(.store, "EtcdAPI", .library, "Primitives StoreModel Wire"),
     module(
         .store, "ReplicatedStore", .library,
@@ -143,7 +152,7 @@ let store: [Module] = [
         AccessControl Environment Leasing MVCC Primitives Raft Storage StoreModel Watching
         WriteAheadLog
         """,
-        release: "-enforce-exclusivity=unchecked", hot: true),
+        release: "-enforce-exclusivity=unchecked"),
     module(
         .store, "EtcdClient", .library,
         "EtcdAPI NIOCore NIOPosix Primitives StoreModel Transport Wire"),
@@ -192,8 +201,8 @@ let store: [Module] = [
 ]
 
 let api: [Module] = [
-    module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives", hot: true),
-    module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize", hot: true),
+    module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives"),
+    module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectsTests", .tests, "Kinds Objects ResourceModel", exclude: ["Recorded"]),
     module(.api, "ServiceModel", .vocabulary),
     module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
@@ -223,7 +232,7 @@ let api: [Module] = [
         .api, "OpenIDConnectTests", .tests, "Authorization Manifests OpenIDConnect ResourceModel"),
     module(.api, "Patching", .pure, "ResourceModel"),
     module(.api, "Kinds", .pure, "Objects Primitives ResourceModel", release: "-Osize"),
-    module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire", hot: true),
+    module(.api, "ObjectCoding", .library, "Primitives ResourceModel Wire"),
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
         .api, "ClusterConnection", .library,
@@ -300,8 +309,7 @@ let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
         "Environment Kinds Objects Primitives ResourceModel TimeZones",
-        release: "-Osize",
-        hot: true),
+        release: "-Osize"),
     module(
         .controllers, "Reconciliation", .library,
         "APIClient Environment Logging Planning Quarantine ResourceModel",
@@ -662,7 +670,7 @@ let cli: [Module] = [
 let tools: [Module] = [
     module(
         .tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
-    module(.tools, "Paxos", .pure, "Primitives", hot: true),
+    module(.tools, "Paxos", .pure, "Primitives"),
     module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(
         .tools, "benchmark", .executable,
@@ -672,15 +680,14 @@ let tools: [Module] = [
         """,
         exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Etcd/stock_client.py", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
-    module(.tools, "Verification", .pure, "Primitives StoreModel", hot: true),
-    module(.tools, "SimulatedEnvironment", .library, "Environment Primitives", hot: true),
+    module(.tools, "Verification", .pure, "Primitives StoreModel"),
+    module(.tools, "SimulatedEnvironment", .library, "Environment Primitives"),
     module(
         .tools, "Simulator", .library,
         """
         AccessControl Environment MVCC Paxos Primitives Raft ReplicatedStore SimulatedEnvironment
         StoreModel Verification Watching WriteAheadLog
-        """,
-        hot: true),
+        """),
     // The example controller sees only what is public.
     module(
         .tools, "copier", .executable,
@@ -735,12 +742,10 @@ struct Module {
 /// - Parameters:
 ///   - imports: The modules that it imports, apart from the toolchain's.
 ///   - release: Its optimisation level, if not `-O` (docs/internals/decisions/0015-what-is-optimised.md).
-///   - hot: Whether the simulator or the tests spend their time in it. `make test` optimises such
-///     modules, with all checks of a debug build.
 ///   - needs: The programs that its tests run, which are built when it or its subject is named.
 func module(
     _ subject: Subject, _ name: String, _ kind: Kind, _ imports: String = "",
-    pkgConfig: String? = nil, release: String? = nil, hot: Bool = false, exclude: [String] = [],
+    pkgConfig: String? = nil, release: String? = nil, exclude: [String] = [],
     needs: String = "", packageAccess: Bool = true
 ) -> Module {
     let isTest: Bool = kind.hasTests || kind == .testSupport || kind == .testC
@@ -759,11 +764,13 @@ func module(
     if !isTest {
         settings += [.strictMemorySafety(), .enableUpcomingFeature("InternalImportsByDefault")]
     }
-    if let release { settings.append(.unsafeFlags([release], .when(configuration: .release))) }
-    if name == "TidyTests" || hot && Context.environment["KEELSON_OPTIMISED"] != nil {
-        settings.append(
-            .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
+    let level: String? = name == "TidyTests" ? "-O" : isTest ? "-Onone" : release
+    // The build of `make test` keeps the check of exclusive access.
+    if let level, !isTested || level.hasPrefix("-O") {
+        settings.append(.unsafeFlags([level], .when(configuration: .release)))
     }
+    if isTested { settings += [.define("SIMULATION"), .unsafeFlags(["-enable-testing"])] }
+    if name == "TidyTests" { settings.append(.unsafeFlags(["-O"], .when(configuration: .debug))) }
     let isFuzzed: Bool = fuzzed.contains(name)
     if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
     let commit: CSetting = .define(
@@ -779,7 +786,8 @@ func module(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 packageAccess: packageAccess, swiftSettings: settings,
                 linkerSettings: isFuzzed
-                    ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])] : [])
+                    ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])]
+                    : isTested && name == "keelson" ? [.unsafeFlags(staticRuntime)] : [])
         case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
         case .c, .testC:
             .target(
@@ -816,7 +824,7 @@ func selected(from modules: [Module]) -> [Module] {
                 || (word == "tests" && $0.kind.hasTests)
         }
         guard !named.isEmpty else { fatalError("KEELSON_ONLY: no module or subject \(word)") }
-        // `make test` runs all tests on the release binary.
+        // `make test` names the programs itself.
         return named.map(\.name) + (word == "tests" ? [] : named.flatMap(\.needs))
     }
     var names: Set<String> = []

@@ -19,17 +19,13 @@ SIMULATION := --configuration release --scratch-path .build-simulate \
 	--static-swift-stdlib
 # The everyday loop, in .build, compiles only the files that changed.
 LOOP := -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
-# `make test` builds its tests in a directory of their own, with what is quickest from nothing: each
-# module in one go, its interface with it and not in a second compilation, an index of our own
-# sources alone (in which tests are looked for), no debugging information.
-WHOLE := --scratch-path .build-test -debug-info-format none -Xcc -g0 -Xswiftc -use-ld=lld $\
-	-Xswiftc -wmo -Xswiftc -num-threads -Xswiftc 2 -Xswiftc -no-emit-module-separately-wmo $\
-	-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules
+# `make test` builds programs and tests together, in a directory of their own (see Package.swift).
+TESTED := --configuration release --scratch-path .build-test --disable-xctest $(LOOP)
 # Set by `make test` once the tests are built.
 IS_BUILT ?=
-SIMULATE := $(if $(IS_BUILT),.build-test/debug/simulate,.build-simulate/release/simulate)
+SIMULATE := $(if $(IS_BUILT),.build-test/release/simulate,.build-simulate/release/simulate)
 # Tests run without the package manager, which would let only one run at a time.
-TEST := $(if $(IS_BUILT),.build-test,.build)/debug/keelsonPackageTests.xctest $\
+TEST := $(if $(IS_BUILT),.build-test/release,.build/debug)/keelsonPackageTests.xctest $\
 	--testing-library swift-testing
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
 build_only = $(if $(IS_BUILT),true,KEELSON_ONLY='$(strip $(1))' $(BUILD) $(LOOP) --build-tests)

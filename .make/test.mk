@@ -26,9 +26,9 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 	@KEELSON='$(PROGRAM)' .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
 	    --then $(PARTS)
 
-# The tests drive the release binary, so its command modules are not compiled again.
-test-build: test-deps ## Builds the tests of `make test`
-	KEELSON_OPTIMISED=yes KEELSON_ONLY='tests simulate copier websites' $(BUILD) $(WHOLE) --build-tests
+test-build: test-deps ## Builds the tests of `make test`, and the programs that they run
+	KEELSON_COMMIT=$(COMMIT) KEELSON_TESTED=yes KEELSON_ONLY='tests keelson simulate copier websites' \
+	    $(BUILD) $(TESTED) --build-tests
 
 check: tools ## Builds and tests one subject (AREA=store|api|cluster|controllers|node|network|models|backup|dashboard|cli)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
@@ -70,7 +70,7 @@ MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
 SCENARIOS := Tests/Network/PodNetworkTests/Scenarios
-HISTORY := $(if $(IS_BUILT),.build-test,.build)/debug/history
+HISTORY := $(if $(IS_BUILT),.build-test/release,.build/debug)/history
 faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
 	bash $(SCENARIOS)/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
