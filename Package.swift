@@ -71,7 +71,7 @@ let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
 /// What `--static-swift-stdlib` would link. That flag itself hides the test library.
 let staticRuntime: [String] = [
     "-static-stdlib", "-l_FoundationCShims", "-l_FoundationCollections", "-l_FoundationICU",
-    "-lCoreFoundation", "-lDispatchStubs", "-lswiftSynchronization",
+    "-lCoreFoundation", "-lswiftSynchronization",
 ]
 
 /// Linked statically, since one more shared library would slow the start of every command. Releases
