@@ -376,7 +376,10 @@ let node: [Module] = [
         release: "-Osize"),
     module(
         .node, "Containerd", .library,
-        "CZLIB HostSystem Logging PodModel Primitives ResourceModel Runtimes Supervision Transport Wire",
+        """
+        CZLIB HostNetwork HostSystem Logging PodModel Primitives ResourceModel Runtimes ServiceRules
+        Supervision Transport Wire
+        """,
         release: "-Osize"),
     module(
         .node, "MachineChecks", .pure, "Primitives ResourceModel ServiceModel ServiceRules",
@@ -468,7 +471,7 @@ let network: [Module] = [
         .network, "NetworkAgent", .library,
         """
         APIClient Environment Gateway GatewayModel HostNetwork HostSystem Logging NIOCore NIOPosix
-        NameServer NameService Planning Reconciliation ResourceModel ServiceModel ServiceProxy
+        NameServer NameService Objects Planning Reconciliation ResourceModel ServiceModel ServiceProxy
         ServiceRules Supervision
         """,
         release: "-Osize"),

@@ -12,6 +12,9 @@ package struct PodNetworkHost: Sendable {
     private let bridge: String = NodeNetwork.bridge
     private let proto: String = NodeNetwork.routeProtocol
 
+    static let forwardingSysctl: String = "/proc/sys/net/ipv4/ip_forward"
+    static let bridgeFilterSysctl: String = "/proc/sys/net/bridge/bridge-nf-call-iptables"
+
     package init(nodeDirectory: String) {
         self.nodeDirectory = nodeDirectory
     }
@@ -106,6 +109,9 @@ package struct PodNetworkHost: Sendable {
         if HostListings.value(of: "inet", in: present) != address {
             batch += ["address flush dev \(bridge)", "address add \(address) dev \(bridge)"]
         }
+        batch.append(
+            "route replace \(node.subnet) dev \(bridge) src \(node.gateway) proto kernel scope link"
+        )
         // Neither range may fall through to the default route.
         batch += [
             "route replace \(node.cluster.services) dev \(bridge) src \(node.gateway) proto \(proto)",
@@ -113,10 +119,10 @@ package struct PodNetworkHost: Sendable {
         ]
         try HostCommand.run(
             ["ip", "-4", "-batch", "-"], input: batch.joined(separator: "\n") + "\n")
-        guard Self.enable("/proc/sys/net/ipv4/ip_forward") else {
+        guard Self.enable(Self.forwardingSysctl) else {
             throw HostNetworkError("cannot set the sysctl net.ipv4.ip_forward")
         }
-        let filter: String = "/proc/sys/net/bridge/bridge-nf-call-iptables"
+        let filter: String = Self.bridgeFilterSysctl
         // Without the module the sysctl is missing, which the result tells the caller.
         if Self.read(filter).isEmpty { _ = try? HostCommand.run(["modprobe", "br_netfilter"]) }
         return Self.enable(filter)
@@ -136,7 +142,7 @@ package struct PodNetworkHost: Sendable {
         try Data(text.utf8).write(to: URL(filePath: conflistPath), options: .atomic)
     }
 
-    private var conflistPath: String { nodeDirectory + "/cni/10-keelson.conflist" }
+    var conflistPath: String { nodeDirectory + "/cni/10-keelson.conflist" }
 
     /// The chains and sets that the kernel has; nil if the table is missing.
     package func installedRules() -> Ruleset? {

@@ -16,7 +16,8 @@ actor DNSSupervisor: SupervisedProcess {
     nonisolated let name: String = "the DNS server"
     nonisolated let patience: Duration = .seconds(20)
     nonisolated let probeRequests: Wakeups = Wakeups()
-    private let asker: DNSProbe = DNSProbe()
+    /// The latest ones, since a busy server answers late.
+    private var queries: [Probe] = []
     private let settings: ServiceAgentSettings
     private let directory: String
     private let clockwork: Clockwork
@@ -86,7 +87,10 @@ actor DNSSupervisor: SupervisedProcess {
     func probe() -> ProcessHealth {
         guard let written else { return .fine }
         if let child, GatewayProcess.hasEnded(child) { self.child = nil }
-        if asker.ask(written, port: Self.port) {
+        let isAnswered: Bool = queries.contains(where: \.isAnswered)
+        queries = isAnswered ? [] : queries.suffix(9)
+        queries.append(Probe(.dnsQuery, to: written, port: Self.port))
+        if isAnswered {
             starts = 0
             return .fine
         }

@@ -3,6 +3,7 @@ internal import HostNetwork
 internal import HostSystem
 internal import Logging
 internal import NIOCore
+internal import Objects
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
@@ -50,6 +51,12 @@ actor PodNetworkAgent {
     private var routed: [IPv4Range: IPv4Address]?
     private var relays: [ServiceKey: ServiceRecord] = [:]
     private var isCheckDue: Bool = false
+    /// Of the machine after the last sync that changed it; nil if it is to be set up again.
+    private var fingerprint: [String]?
+    private var failure: (since: MonotonicInstant, reason: String)?
+    private var paths: PathChecks = PathChecks()
+    /// The names of the other nodes that are ready.
+    private var readyPeers: [IPv4Range: String] = [:]
     private var reported: Set<String> = []
 
     init(
@@ -97,6 +104,7 @@ actor PodNetworkAgent {
         var others: [IPv4Range: IPv4Address] = [:]
         var unknown: Set<IPv4Range> = []
         var ports: [IPv4Address: ReservedPorts] = [:]
+        readyPeers = [:]
         for node in nodes {
             guard let range = IPv4Range(cidr: node.json["spec"]["podCIDR"].stringValue ?? "") else {
                 continue
@@ -119,6 +127,7 @@ actor PodNetworkAgent {
                 !address.isLoopback
             {
                 others[range] = address
+                if Conditions(of: node.json).isTrue("Ready") { readyPeers[range] = node.name }
             } else if entry == nil {
                 others[range] = peers[range]
                 unknown.insert(range)
@@ -145,7 +154,9 @@ actor PodNetworkAgent {
             for await _ in wakes {
                 do {
                     try await sync()
+                    failure = nil
                 } catch {
+                    failure = failure ?? (clockwork.monotonic(), "\(error)")
                     report("cannot set up the pod network: \(error)")
                     await clockwork.pause(milliseconds: Self.retryMilliseconds)
                     wake.yield()
@@ -185,6 +196,29 @@ actor PodNetworkAgent {
         }
     }
 
+    /// Tries DNS, a Service and other nodes. A path that fails has the machine set up again.
+    /// - Returns: what keeps failing, each with its remedy.
+    func checkPaths() async -> [String] {
+        if let failure, failure.since.adding(milliseconds: 20_000) < clockwork.monotonic() {
+            return ["the pod network cannot be set up: \(failure.reason). Run: keelson doctor"]
+        }
+        guard let node = prepared else { return [] }
+        // The pods of a Service that has taken the DNS address report their own trouble.
+        let hasOwnDNS: Bool = !services.values.contains {
+            $0.form == .virtual(node.cluster.dnsAddress)
+        }
+        paths.send(
+            (hasOwnDNS ? [.dnsQuery, .serviceConnection] : [])
+                + PathChecks.neighbours(of: node.subnet, among: readyPeers), from: node)
+        for pause: Int64 in [20, 200, 1_000] {
+            await clockwork.pause(milliseconds: pause)
+            if paths.collect() { return [] }
+        }
+        (fingerprint, isCheckDue) = (nil, true)
+        wake.yield()
+        return paths.problems(on: node)
+    }
+
     /// Other software changes rules and routes too: a firewall reload flushes all tables.
     private func watchMachine() async {
         let network: ClusterNetwork = settings.network
@@ -208,19 +242,27 @@ actor PodNetworkAgent {
     private func sync() async throws {
         guard let subnet, knowsServices, knowsPolicies else { return }
         let host: PodNetworkHost = host
-        if isCheckDue, try await rules.findsRulesRemoved() {
-            log.warning("the nftables rules were removed by another program; restoring them")
-            prepared = nil
+        if exchange(&isCheckDue, with: false) || routed != peers {
+            if try await rules.findsRulesRemoved() {
+                log.warning("the nftables rules were removed by another program; restoring them")
+                fingerprint = nil
+            }
+            if let prepared, let known = fingerprint,
+                try await HostCommand.offload({ host.fingerprint(of: prepared) }) != known
+            {
+                log.warning(
+                    "another program changed the pod network's routes or sysctls; restoring them")
+                fingerprint = nil
+            }
         }
-        isCheckDue = false
         let address: IPv4Address = settings.nodeAddress()
         var next: NodeNetwork =
             prepared ?? NodeNetwork(cluster: settings.network, subnet: subnet, address: address)
         (next.subnet, next.address) = (subnet, address)
-        let isNew: Bool = next != prepared
+        let isNew: Bool = next != prepared || fingerprint == nil
         if isNew {
             // The tunnel starts from the node's address, and routes went with the old one.
-            routed = nil
+            (routed, fingerprint) = (nil, nil)
             next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next
@@ -254,6 +296,7 @@ actor PodNetworkAgent {
             }
             for warning in warnings { report(warning) }
             routed = kept == unaddressed ? peers : nil
+            fingerprint = try await HostCommand.offload { host.fingerprint(of: node) }
         }
     }
 

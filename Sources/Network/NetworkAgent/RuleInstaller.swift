@@ -25,6 +25,10 @@ actor RuleInstaller {
     private var leaving: Set<IPv4Address> = []
     /// When endpoints left the rules, for the last minute or two.
     private(set) var retired: [IPv4Address: MonotonicInstant] = [:]
+    /// The kernel's count of transactions when the table was last known to be right.
+    private var generation: UInt32?
+    /// Whether another program has changed some table since.
+    private var isSuspect: Bool = false
     private var nextSweep: MonotonicInstant?
 
     init(host: PodNetworkHost, clockwork: Clockwork) {
@@ -36,11 +40,14 @@ actor RuleInstaller {
             || installed?.rules.endpoints.contains(endpoint) == true
     }
 
-    /// Whether another program has removed the rules. The next `install` then writes all of them.
+    /// Whether another program has removed the rules. After any transaction of another program the
+    /// next `install` writes all of them, which is cheaper than to find out what it has changed.
     func findsRulesRemoved() async throws -> Bool {
-        guard installed != nil, try await !HostCommand.offload({ [host] in host.hasRules() }) else {
-            return false
-        }
+        guard installed != nil else { return false }
+        let now: UInt32? = try await HostCommand.offload(PodNetworkHost.rulesGeneration)
+        guard now == nil || now != generation else { return false }
+        isSuspect = now != nil
+        guard try await !HostCommand.offload({ [host] in host.hasRules() }) else { return false }
         installed = nil
         return true
     }
@@ -54,13 +61,16 @@ actor RuleInstaller {
                 inputs.services, on: inputs.node, isolation: inputs.isolation,
                 reserved: inputs.reserved)
         let old: ServiceRules? = installed?.rules
-        let isKnown: Bool = installed?.inputs.node == inputs.node
+        let isKnown: Bool = installed?.inputs.node == inputs.node && !isSuspect
         let update: EndpointMaps.Update = maps.takeUpdate(on: inputs.node, isEmptied: !isKnown)
         leaving.formUnion(update.removed)
         do {
-            try await HostCommand.offload { [host] in
+            generation = try await HostCommand.offload { [host, generation] in
+                let before: UInt32? = isKnown ? generation : PodNetworkHost.rulesGeneration()
                 let present: Ruleset? = isKnown ? old?.ruleset : host.installedRules()
-                try host.install(rules.ruleset.script(replacing: present) + update.script)
+                let script: String = rules.ruleset.script(replacing: present) + update.script
+                try host.install(script)
+                return script.isEmpty ? before : before.map { $0 &+ 1 }
             }
         } catch {
             // The kernel may not have what was assumed.
@@ -77,7 +87,7 @@ actor RuleInstaller {
         }
         let gone: Set<IPv4Address> = leaving.union(
             old?.endpoints.subtracting(rules.endpoints) ?? [])
-        (installed, leaving) = ((inputs, rules), [])
+        (installed, leaving, isSuspect) = ((inputs, rules), [], false)
         retire(gone.filter { !leads(to: $0) })
     }
 

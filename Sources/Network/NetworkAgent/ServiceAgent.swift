@@ -63,6 +63,9 @@ package actor ServiceAgent {
         get async { await podNetwork?.bridgeAddress }
     }
 
+    /// Tries the pod network's paths, and returns the problems.
+    package func checkPaths() async -> [String] { await podNetwork?.checkPaths() ?? [] }
+
     /// The pod subnets of the other nodes.
     var otherSubnets: [IPv4Range] {
         get async { await podNetwork?.peers.map(\.key) ?? [] }

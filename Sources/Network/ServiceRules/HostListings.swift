@@ -45,6 +45,17 @@ package enum HostListings {
         }
     }
 
+    /// For each link in `ip -o link show`, whether it is up and a port of Keelson's bridge.
+    package static func bridgePorts(in listing: String) -> [String: Bool] {
+        var links: [String: Bool] = [:]
+        for words in lines(listing) where words.count > 2 {
+            links[String(words[1].prefix { $0 != "@" && $0 != ":" })] =
+                words[2].split { "<,>".contains($0) }.contains("UP")
+                && value(of: "master", in: words) == NodeNetwork.bridge
+        }
+        return links
+    }
+
     /// The word after `key` in the first line of a listing.
     package static func value(of key: String, in listing: String) -> String? {
         lines(listing).first.flatMap { value(of: key, in: $0) }

@@ -61,6 +61,8 @@ extension CRIRuntime {
     }
 
     package func stopSandbox(_ id: String) async throws(RuntimeFailure) {
+        stoppingSandboxes.insert(id)
+        defer { stoppingSandboxes.remove(id) }
         try await hosts.stopSandbox(id)
         guard let sandbox = try await listSandboxes(id: id).first else { return }
         try await client.dispose(CRI.StopPodSandboxRequest.self, id) { $0.podSandboxID = id }

@@ -40,6 +40,8 @@ package actor CRIRuntime: ContainerRuntime {
     package nonisolated let changes: AsyncStream<String>
 
     var knownEngine: Engine?
+    var sandboxFaults: Set<SandboxFault> = []
+    var stoppingSandboxes: Set<String> = []
     var sandboxDetails: [String: SandboxDetails] = [:]
     /// By ID.
     var containerDetails: [String: (state: CRI.ContainerState, record: ContainerRecord)] = [:]

@@ -9,6 +9,9 @@ package struct MachineProblem: Sendable, Hashable {
         case kernel = "KernelFeatureMissing"
         case clock = "ClockSkewed"
         case runtime = "ContainerCreationFailing"
+        case network = "PodNetworkFailing"
+        case sandbox = "PodSandboxFailing"
+        case disk = "DiskUnwritable"
     }
 
     package var kind: Kind

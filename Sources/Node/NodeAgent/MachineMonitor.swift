@@ -4,10 +4,12 @@ internal import HostSystem
 internal import Logging
 internal import MachineChecks
 internal import MachineInspection
+internal import NetworkAgent
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
+internal import Synchronization
 
 /// Checks the node's machine for as long as the node runs, and reports what is wrong in the Node's
 /// conditions, as Events and in the log.
@@ -20,6 +22,10 @@ struct MachineMonitor {
     private let clockwork: Clockwork
     private let log: Logger
     private let hasPodNetwork: Bool
+    private let runtime: any ContainerRuntime
+    private let services: ServiceAgent?
+    private let progress: CheckProgress
+    private var round: Int = 0
     private var canary: RuntimeCanary
     /// A module that was there once stays, or is loaded on demand. Only br_netfilter is not.
     private var unproven: [KernelModule] = KernelModule.allCases.filter { $0 != .bridgeNetfilter }
@@ -30,8 +36,10 @@ struct MachineMonitor {
 
     init(
         _ settings: NodeSettings, client: ObjectClient, runtime: any ContainerRuntime,
-        recorder: EventRecorder, clockwork: Clockwork, log: Logger
+        services: ServiceAgent?, progress: CheckProgress, recorder: EventRecorder,
+        clockwork: Clockwork, log: Logger
     ) {
+        (self.runtime, self.services, self.progress) = (runtime, services, progress)
         self.settings = settings
         self.client = client
         self.recorder = recorder
@@ -47,10 +55,18 @@ struct MachineMonitor {
         while true {
             // Also at first: the pod network is being set up.
             await clockwork.pause(milliseconds: Self.intervalMilliseconds)
+            defer { progress.end() }
+            progress.begin("its disks", limit: .seconds(45))
+            var problems: [MachineProblem] = await diskProblems()
+            progress.begin("its network and containerd", limit: .seconds(300))
             await checkClock()
-            var problems: [MachineProblem] = [clockProblem].compactMap { $0 }
+            problems += [clockProblem].compactMap { $0 }
             if hasPodNetwork {
                 problems += await networkProblems()
+                problems += (await services?.checkPaths() ?? []).map {
+                    MachineProblem(.network, $0)
+                }
+                problems += await runtime.repairSandboxes().map { MachineProblem(.sandbox, $0) }
                 await canary.check(beside: await workers())
                 problems += [canary.problem].compactMap { $0 }
             }
@@ -62,6 +78,19 @@ struct MachineMonitor {
             // What the API does not take now is reported by the next round.
             try? await report(problems)
         }
+    }
+
+    private mutating func diskProblems() async -> [MachineProblem] {
+        round += 1
+        let writes: Bool = round % 5 == 0 || logged.contains { $0.kind == .disk }
+        let (directory, others): (String, [String]) = (
+            settings.dataFolder, hasPodNetwork ? ["/run/keelson", "/var/lib/cni"] : []
+        )
+        // It throws only when the task is cancelled.
+        return
+            (try? await offPoolUntilCancelled {
+                DiskCheck.problems(nodeDirectory: directory, others: others, writes: writes)
+            }) ?? []
     }
 
     private mutating func networkProblems() async -> [MachineProblem] {
@@ -124,5 +153,27 @@ struct MachineMonitor {
                     about: Resource(node).reference, uid: Resource(node).uid, type: .warning,
                     reason: problem.kind.rawValue, message: problem.message, component: "kubelet"))
         }
+    }
+}
+
+/// The check that is under way. One that hangs leaves all results out of date.
+final class CheckProgress: Sendable {
+    private let current:
+        Mutex<(subject: String, limit: Duration, start: SuspendingClock.Instant)?> =
+            Mutex(nil)
+
+    func begin(_ subject: String, limit: Duration) {
+        current.withLock { $0 = (subject, limit, .now) }
+    }
+
+    func end() { current.withLock { $0 = nil } }
+
+    var problem: String? {
+        guard let check = current.withLock({ $0 }), .now - check.start > check.limit else {
+            return nil
+        }
+        return
+            "the node's check of \(check.subject) has hung for over \(check.limit.components.seconds) s, "
+            + "so its results are out of date. See dmesg and the node's log"
     }
 }

@@ -71,7 +71,8 @@ extension NodeService {
     }
 
     /// Returns when the node has had a turn, which shows that it does not hang.
-    package func respond() {}
+    /// - Returns: a check of the machine that hangs.
+    package func respond() -> String? { checks.problem }
 }
 
 extension Quarantine.Work {

@@ -30,6 +30,7 @@ package actor NodeService {
     let recorder: EventRecorder
     private let volumes: VolumeAgent
     let mounts: MountManager
+    let checks: CheckProgress = CheckProgress()
 
     /// The pods of this node by uid.
     var workers: [String: PodWorker] = [:]
@@ -164,8 +165,8 @@ package actor NodeService {
 
     private nonisolated func monitorMachine() async {
         var monitor = MachineMonitor(
-            settings, client: client, runtime: runtime, recorder: recorder, clockwork: clockwork,
-            log: log)
+            settings, client: client, runtime: runtime, services: services, progress: checks,
+            recorder: recorder, clockwork: clockwork, log: log)
         await monitor.run { Array(await self.workers.values) }
     }
 

@@ -30,6 +30,9 @@ package protocol ContainerRuntime: Sendable {
     func networkNamespace(of sandbox: String) async throws(RuntimeFailure) -> String?
     /// Nil if the runtime keeps no cgroup or network for it, or is away.
     func placement(of sandbox: String) async -> SandboxPlacement?
+    /// Restores what other programs have taken from running sandboxes.
+    /// - Returns: what it cannot restore, each with its remedy.
+    func repairSandboxes() async -> [String]
     /// All sandboxes.
     func sandboxes() async throws(RuntimeFailure) -> [SandboxRecord]
 
@@ -66,6 +69,8 @@ package protocol ContainerRuntime: Sendable {
 }
 
 extension ContainerRuntime {
+    package func repairSandboxes() async -> [String] { [] }
+
     package func stats(of ids: [String]) async -> [String: ContainerStats] {
         var all: [String: ContainerStats] = [:]
         for id in ids { all[id] = try? await stats(id) }

@@ -21,6 +21,10 @@ struct ClusterScenarioTests {
     @Test(arguments: ["csi", "nfs"])
     func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `a node repairs its network after a firewall's reload`() throws {
+        try Scenario.run("breakage", "1", "flush_ruleset")
+    }
+
     @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
         try Scenario.run("released", "959ea89")
     }

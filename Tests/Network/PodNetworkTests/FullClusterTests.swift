@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import TestThreads
 import Testing
@@ -14,5 +15,9 @@ struct FullClusterTests {
 
     @Test func `policies, models and Ingress work across nodes`() throws {
         try Scenario.run("across")
+    }
+
+    @Test func `whatever breaks on a node is repaired or named`() throws {
+        try Scenario.run("breakage", ProcessInfo.processInfo.environment["KEELSON_SEED"] ?? "1")
     }
 }

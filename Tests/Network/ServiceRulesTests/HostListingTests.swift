@@ -40,4 +40,28 @@ import Testing
     func `malformed ranges are not read`(text: String) {
         #expect(IPv4Range(cidr: text) == nil)
     }
+
+    @Test func `a pod's link must be up and on the bridge`() {
+        let listing = """
+            4: veth1@if2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 master kbr0 state UP
+            5: veth2@if2: <BROADCAST,MULTICAST> mtu 1500 master kbr0 state DOWN
+            6: veth3@if2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 state UP
+            """
+        #expect(HostListings.bridgePorts(in: listing) == ["veth1": true, "veth2": false, "veth3": false])
+    }
+
+    @Test func `a host port needs each of its rules`() {
+        let rules = [
+            "-A PREROUTING -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT",
+            "-A OUTPUT -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT",
+            "-A POSTROUTING -m comment --comment masquerade -j CNI-HOSTPORT-MASQ",
+            "-A CNI-HOSTPORT-DNAT -p tcp -m comment --comment \"id: abc\" --dports 80 -j CNI-DN-1",
+            "-A CNI-DN-1 -p tcp -m tcp --dport 80 -j DNAT --to-destination 10.244.0.2:80",
+        ]
+        #expect(HostListings.hasHostPorts(of: "abc", in: rules.joined(separator: "\n")))
+        for lost in rules {
+            let rest = rules.filter { $0 != lost }.joined(separator: "\n")
+            #expect(!HostListings.hasHostPorts(of: "abc", in: rest))
+        }
+    }
 }

@@ -88,7 +88,8 @@ struct ClusterOverview {
         let inContact = nodes.filter { Readiness.hasCondition($0, "Ready", "Unknown") == false }
         let machines: [String] =
             inContact.flatMap { node in
-                MachineProblem.all(of: node).map { "node/\(node.objectName): \($0.message)" }
+                (MachineProblem.all(of: node).map(\.message) + Self.shortages(of: node))
+                    .map { "node/\(node.objectName): \($0)" }
             } + SharedAddresses.problems(among: inContact)
         let tooFew = (workloads + models).filter { workload in
             guard let copies = ObjectState.copies(workload) else { return false }
@@ -119,6 +120,12 @@ struct ClusterOverview {
         }
         let missed = workloads.filter { $0["kind"] == "CronJob" }.compactMap(failure(ofCronJob:))
         return lost + machines + short + missed + failing + empty
+    }
+
+    private static func shortages(of node: JSON) -> [String] {
+        [("DiskPressure", "disk space"), ("MemoryPressure", "memory")]
+            .filter { Readiness.hasCondition(node, $0.0, "True") }
+            .map { "low on \($0.1), so it evicts pods and takes no new ones. Free \($0.1) there" }
     }
 
     /// The ports of loopback Services that a server without privileges cannot listen on.

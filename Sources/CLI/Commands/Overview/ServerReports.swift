@@ -6,6 +6,8 @@ internal import ResourceModel
 struct ServerReports {
     /// 0 if the API does not respond, or is not Keelson's.
     private(set) var count: Int = 0
+    /// Whether the user may not ask, as a tenant.
+    private(set) var isForbidden: Bool = false
     private(set) var store: StoreOverview = StoreOverview()
     private(set) var problems: [String] = []
     /// By member name.
@@ -15,7 +17,12 @@ struct ServerReports {
     init(_ given: ClusterOptions) {
         var options: ClusterOptions = given
         options.requestTimeout = given.requestTimeout ?? "10s"
-        let servers: [JSON] = Self.get("servers", options)["items"].arrayValue ?? []
+        var servers: [JSON] = []
+        do {
+            servers = try Self.request("servers", options)["items"].arrayValue ?? []
+        } catch {
+            isForbidden = (error as? APIFailure)?.reason == .forbidden
+        }
         count = servers.count
         var skews: [(name: String, skew: ClockSkew)] = []
         for (index, server) in servers.enumerated() {
@@ -59,7 +66,11 @@ struct ServerReports {
     }
 
     private static func get(_ route: String, _ options: ClusterOptions) -> JSON? {
-        guard let client = try? options.session(warns: false).client else { return nil }
-        return try? client.json(ClusterClient.Request("GET", "/keelson/v1/" + route))
+        try? request(route, options)
+    }
+
+    private static func request(_ route: String, _ options: ClusterOptions) throws -> JSON {
+        try options.session(warns: false).client.json(
+            ClusterClient.Request("GET", "/keelson/v1/" + route))
     }
 }

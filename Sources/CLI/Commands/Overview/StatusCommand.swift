@@ -31,7 +31,8 @@ struct StatusCommand: ClusterCommand {
             ?? LocalStore.endpoint(ProcessInfo.processInfo.environment, kubeconfig: cluster.kubeconfig)
         // Members of joined servers have no client port, and a remote user has no socket.
         let asksStore =
-            named != nil || servers.count == 0 || (servers.count == 1 && place.hasPrefix("unix"))
+            named != nil || (servers.count == 0 && !servers.isForbidden)
+            || (servers.count == 1 && place.hasPrefix("unix"))
         let store =
             asksStore
             ? try StoreOverview.ask(place, ProcessInfo.processInfo.environment) : servers.store
@@ -44,10 +45,11 @@ struct StatusCommand: ClusterCommand {
                 url: session.client.endpoint.server, kubeconfig: cluster.kubeconfig)
         }
         for warning in servers.warnings { Standard.complain("Warning: " + warning) }
+        var hidden: [String] = servers.isForbidden ? ["servers"] : []
         do {
             let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
             version = answer["gitVersion"].stringValue
-            overview = try self.overview(session)
+            overview = try self.overview(session, hidden: &hidden)
             problems += try ClaimVolume.problems(session.client)
             problems += try AdmissionTrial.problems(session, namespace: session.namespace)
             backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
@@ -57,7 +59,7 @@ struct StatusCommand: ClusterCommand {
         }
         problems += backups.problems + overview.problems
         // Only the server's own user can open its socket.
-        if named == nil, place.hasPrefix("unix") {
+        if named == nil, !servers.isForbidden, place.hasPrefix("unix") {
             problems += overview.unservedPorts(below: PrivilegedPorts.lowestAllowed).map {
                 "\($0) is not served. \(PrivilegedPorts.remedy)"
             }
@@ -80,6 +82,9 @@ struct StatusCommand: ClusterCommand {
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
             overview.serviceRows)
         Standard.say("")
+        if !hidden.isEmpty {
+            Standard.say("Not checked, for lack of permission: \(hidden.joined(separator: ", ")).")
+        }
         guard !problems.isEmpty else { return Standard.say(Colour.green("All is well.")) }
         Standard.say(Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"))
         Standard.say(Self.shortened(problems.map { PlainText.line($0) }).map { "  " + $0 })
@@ -103,10 +108,23 @@ struct StatusCommand: ClusterCommand {
     /// Of one part of the screen.
     private static let linesMax = 25
 
-    private func overview(_ session: Session) throws -> ClusterOverview {
+    /// - Parameter hidden: gets what the user may not list. A tenant is shown its namespace.
+    private func overview(_ session: Session, hidden: inout [String]) throws -> ClusterOverview {
         func list(_ name: String) throws -> [JSON] {
             let kind = try session.directory.kind(named: name)
-            return try session.list(kind, namespace: "").items
+            for namespace in name == "nodes" ? [""] : ["", session.namespace] {
+                do {
+                    let items: [JSON] = try session.list(kind, namespace: namespace).items
+                    let others: String = "namespaces other than \(namespace)"
+                    if !namespace.isEmpty, !hidden.contains(others) { hidden.append(others) }
+                    return items
+                } catch let failure as APIFailure where failure.reason == .forbidden {
+                    // Without pods nothing could be checked.
+                    if name == "pods", !namespace.isEmpty { throw failure }
+                }
+            }
+            hidden.append(name)
+            return []
         }
         let isOwned = { (object: JSON) in
             object["metadata"]["ownerReferences"].arrayValue?.isEmpty == false
@@ -122,6 +140,7 @@ struct StatusCommand: ClusterCommand {
         overview.workloads += overview.jobs.filter { !isOwned($0) }
         overview.services = try list("services")
         overview.slices = try list("endpointslices")
+        if hidden.contains("endpointslices") { overview.services = [] }
         do {
             overview.models = try list("modeldeployments.models.keelson.dev")
         } catch let failure as APIFailure where failure.reason == .notFound {

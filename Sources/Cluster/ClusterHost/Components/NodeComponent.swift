@@ -84,8 +84,9 @@ struct NodeComponent: ComponentWork {
     }
 
     func respond() async -> [String] {
-        await (try? pods.node())?.respond()
-        return await cache.diskProblem.map { ["the node's cache cannot be written: \($0)"] } ?? []
+        let hanging: String? = await (try? pods.node())?.respond()
+        let cacheProblem: String? = await cache.diskProblem.map { "the node's cache cannot be written: \($0)" }
+        return [hanging, cacheProblem].compactMap { $0 }
     }
 
     func shutDown() async { await pods.shutDown(within: machine.shutdownGracePeriod) }

@@ -170,7 +170,7 @@ package actor ContainerdDaemon {
     /// The CNI plugins sync nothing. After a power cut an empty lease holds its address for ever, and
     /// an empty cached result keeps its sandbox from being stopped.
     private func removeTornNetworkRecords() {
-        let cache: String = "/var/lib/cni/results"
+        let cache: String = SandboxNetwork.cacheDirectory
         let leases: String = paths.node + "/ipam/keelson"
         let files: [String] =
             HostFiles.names(in: cache).filter {

@@ -58,18 +58,10 @@ package enum OrphanedPods {
                 .first(where: { $0["type"] == "network" })["path"].stringValue,
             path.hasPrefix("/var/run/netns/cni-") || path.hasPrefix("/run/netns/cni-")
         else { return }
-        if let plugins = ContainerdHost.pluginDirectory {
-            // The plugin finds its rules by network and container, but only if given some mapping.
-            var request: [UInt8]? = Array(
-                """
-                {"cniVersion": "0.4.0", "name": "keelson", "type": "portmap", "runtimeConfig":
-                 {"portMappings": [{"hostPort": 1, "containerPort": 1, "protocol": "tcp"}]}}
-                """.utf8)
-            _ = try HostProgram("env")?.run([
-                "CNI_COMMAND=DEL", "CNI_CONTAINERID=\(id)", "CNI_IFNAME=eth0",
-                "CNI_PATH=\(plugins)", plugins + "/portmap",
-            ]) { request.take() }
-        }
+        // The plugin finds its rules by network and container, but only if given some mapping. Rules
+        // that stay must not keep the node from starting.
+        try? SandboxNetwork.runPortmap(
+            "DEL", sandbox: id, mappings: [["hostPort": 1, "containerPort": 1, "protocol": "tcp"]])
         try PodFolders.remove(path)
     }
 }

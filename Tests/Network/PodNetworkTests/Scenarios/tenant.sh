@@ -61,6 +61,13 @@ step "its Ingress admits clients from outside"
 eventually says '^shop$' on outside $CURL -H 'Host: shop.test' http://192.0.2.2/page
 eventually says '^prediction$' on outside $CURL -H 'Host: shop.test' http://192.0.2.2/model
 
+step "its status has its own namespace, and nothing else"
+eventually jane status
+must says 'permission: servers, nodes, namespaces other than shop\.$' jane status
+must not says stranger jane status
+must jane create service clusterip idle --tcp=80
+must fails_with 'service/idle in shop: no ready endpoints' jane status
+
 step "a pod of another namespace stays out"
 WEB=$(jane get service web -o 'jsonpath={.spec.clusterIP}')
 eventually says 'exit code 143' k exec deployment/stranger -- busybox timeout 3 wget -qO- "http://$WEB/page"

@@ -1,0 +1,70 @@
+internal import ServiceModel
+internal import ServiceRules
+
+/// Tries the paths that pods depend on, in rounds, and knows which of them keep failing.
+struct PathChecks {
+    enum Path: Hashable {
+        /// Through the rules of the DNS Service, to this node's DNS server.
+        case dnsQuery, serviceConnection
+        case peer(name: String, subnet: IPv4Range)
+    }
+
+    /// One lost packet, or a process that is being replaced, is no problem.
+    static let roundsReported: Int = 3
+    /// So that the probes of a cluster grow with its nodes, not with their square.
+    private static let peersMax: Int = 3
+
+    /// By path, the probes of each round since its last answer; only the latest rounds are kept.
+    private var unanswered: [Path: [[Probe]]] = [:]
+
+    /// The nodes whose subnets follow this one's, so that each node is probed by some others.
+    static func neighbours(of subnet: IPv4Range, among peers: [IPv4Range: String]) -> [Path] {
+        peers.sorted {
+            $0.key.first.bits &- subnet.first.bits < $1.key.first.bits &- subnet.first.bits
+        }
+        .prefix(peersMax).map { .peer(name: $0.value, subnet: $0.key) }
+    }
+
+    mutating func send(_ paths: [Path], from node: NodeNetwork) {
+        collect()
+        unanswered = unanswered.filter { paths.contains($0.key) }
+        for path in paths {
+            let probes: [Probe] =
+                switch path {
+                case .dnsQuery: [Probe(.dnsQuery, to: node.cluster.dnsAddress, port: 53)]
+                case .serviceConnection: [Probe(.connection, to: node.cluster.dnsAddress, port: 53)]
+                // A firewall may drop either without harm to pods.
+                case .peer(_, let subnet):
+                    [Probe.Kind.ping, .dnsQuery].map {
+                        Probe(
+                            $0, to: subnet.address(at: 1), port: NodeNetwork.dnsPort,
+                            from: node.gateway)
+                    }
+                }
+            unanswered[path] = (unanswered[path] ?? []).suffix(Self.roundsReported - 1) + [probes]
+        }
+    }
+
+    /// - Returns: whether all paths have answered.
+    @discardableResult
+    mutating func collect() -> Bool {
+        unanswered = unanswered.filter { !$0.value.joined().contains(where: \.isAnswered) }
+        return unanswered.isEmpty
+    }
+
+    func problems(on node: NodeNetwork) -> [String] {
+        let firewall: String = "Look for a rule that drops them in: nft list ruleset"
+        return unanswered.filter { $0.value.count >= Self.roundsReported }.keys.map { path in
+            switch path {
+            case .dnsQuery:
+                "DNS queries to \(node.cluster.dnsAddress) get no answer. \(firewall)"
+            case .serviceConnection:
+                "TCP connections through the Service address \(node.cluster.dnsAddress) fail. \(firewall)"
+            case .peer(let name, let subnet):
+                "the pods of node \(name) (\(subnet)) are unreachable from here. Between the two "
+                    + "machines, allow UDP port \(NodeNetwork.tunnelPort) and packets of "
+                    + "\(node.cluster.pods)"
+            }
+        }.sorted()
+    }
+}

@@ -1,0 +1,58 @@
+internal import Glibc
+internal import HostSystem
+internal import ServiceModel
+
+/// Sends one request without waiting. Its answer is looked for later, so a slow one counts too.
+///
+/// SAFETY: the C functions are given buffers with their sizes, and keep neither.
+struct Probe {
+    enum Kind {
+        case dnsQuery, connection, ping
+    }
+
+    /// The SOA record of cluster.local, which is never forwarded.
+    private static let query: [UInt8] =
+        [0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0] + Array("\u{7}cluster\u{5}local".utf8) + [
+            0, 0, 6, 0, 1,
+        ]
+    /// With its checksum.
+    private static let echoRequest: [UInt8] = [8, 0, 0xF7, 0xFF, 0, 0, 0, 0]
+
+    private let kind: Kind
+    private let socket: Descriptor
+
+    /// A request that cannot be sent goes unanswered.
+    init(_ kind: Kind, to host: IPv4Address, port: UInt16 = 0, from source: IPv4Address? = nil) {
+        let type: UInt32 =
+            (kind == .ping ? SOCK_RAW : kind == .connection ? SOCK_STREAM : SOCK_DGRAM).rawValue
+        let number: Int32 = Glibc.socket(
+            AF_INET, Int32(type | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue),
+            kind == .ping ? Int32(IPPROTO_ICMP) : 0)
+        (self.kind, socket) = (kind, Descriptor(number))
+        if let source { unsafe Self.call(bind, number, source, port: 0) }
+        unsafe Self.call(connect, number, host, port: port)
+        guard kind != .connection else { return }
+        let request: [UInt8] = kind == .ping ? Self.echoRequest : Self.query
+        _ = unsafe send(number, request, request.count, 0)
+    }
+
+    var isAnswered: Bool {
+        var wanted: pollfd = pollfd(
+            fd: socket.number, events: Int16(kind == .connection ? POLLOUT : POLLIN), revents: 0)
+        return unsafe poll(&wanted, 1, 0) == 1 && wanted.revents == wanted.events
+    }
+
+    private static func call(
+        _ function: (Int32, UnsafePointer<sockaddr>?, socklen_t) -> Int32, _ socket: Int32,
+        _ host: IPv4Address, port: UInt16
+    ) {
+        var address: sockaddr_in = sockaddr_in()
+        address.sin_family = sa_family_t(AF_INET)
+        (address.sin_port, address.sin_addr.s_addr) = (port.bigEndian, host.bits.bigEndian)
+        unsafe withUnsafePointer(to: address) { pointer in
+            unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+                _ = unsafe function(socket, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
+            }
+        }
+    }
+}
