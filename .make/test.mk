@@ -95,6 +95,9 @@ test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a runn
 	bash $(SCENARIOS)/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 # Only a debug build has the faults.
+soak: tools $(if $(KEELSON),,keelson) ## Churns objects on a node, and fails if anything grows; as root (MINUTES=)
+	bash $(SCENARIOS)/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
+
 test-containment: test-deps ## Breaks the work for one object on three servers under load; as root
 	KEELSON_ONLY=keelson $(BUILD) $(LOOP) --product keelson
 	bash $(SCENARIOS)/containment.sh .build/debug/keelson

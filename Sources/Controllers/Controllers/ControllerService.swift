@@ -72,7 +72,7 @@ package struct ControllerService: Sendable {
         DeploymentPlanner(), ReplicaSetPlanner(), StatefulSetPlanner(), DaemonSetPlanner(),
         JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
-        DisruptionPlanner(), RuntimeClassPlanner(),
+        DisruptionPlanner(), RuntimeClassPlanner(), PodCollector(),
         AttachmentPlanner(), EphemeralVolumePlanner(),
         ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
     ]

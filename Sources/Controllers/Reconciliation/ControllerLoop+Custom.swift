@@ -12,7 +12,8 @@ extension ControllerLoop {
             let taken = Set(kinds.map(\.groupKind))
             let added = custom.follow(definitions, besides: taken, in: &observed)
             let resources = observed.custom.values.map { ($0.kind, $0.resource) }
-            client = client.knowing(Dictionary(resources, uniquingKeysWith: { first, _ in first }))
+            client = givenClient.knowing(Dictionary(resources, uniquingKeysWith: { first, _ in first }))
+            readers = [:]
             enqueueDependents(of: added)
             for definition in definitions where definition.hasLostItsObjects {
                 heedEnd(of: definition)

@@ -26,10 +26,12 @@ public actor ControllerLoop {
 
     private let planners: [any Planner]
     /// The indices of the planners that read each kind, for the kinds seen so far.
-    private var readers: [GroupVersionKind: [Int]] = [:]
+    var readers: [GroupVersionKind: [Int]] = [:]
     /// False for planners that never read `managedFields`, which are half of an object's memory.
     private var keepsManagedFields: Bool = true
     let kinds: [GroupVersionKind]
+    /// Knows no custom resources.
+    let givenClient: ObjectClient
     var client: ObjectClient
     let clockwork: Clockwork
     let log: Logger
@@ -73,7 +75,7 @@ public actor ControllerLoop {
         self.planners = planners
         let read = Set(planners.flatMap { type(of: $0).reads } + kinds)
         self.kinds = read.sorted { $0.description < $1.description }
-        self.client = client
+        (givenClient, self.client) = (client, client)
         self.clockwork = clockwork
         self.log = log
         self.mayWrite = mayWrite

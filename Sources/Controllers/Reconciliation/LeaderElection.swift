@@ -129,9 +129,13 @@ public struct LeaderElection: Sendable {
             of: { await body(leadership) },
             {
                 var seen: Sighting?
+                var round: Int = 0
                 while leadership.isHeld {
                     await clockwork.pause(milliseconds: settings.retryMilliseconds)
                     if Task.isCancelled { return }
+                    round += 1
+                    // Each renewal is a write to the disk.
+                    if settings.isAlone(), round % 2 != 0 { continue }
                     _ = await attempt(&seen, leadership)
                 }
             },

@@ -204,6 +204,7 @@ extension StoreNode {
         configuration.initialMembers = record.hasJoined ? [] : record.members
         configuration.tickNanoseconds = Int64(settings.heartbeatMilliseconds) * 1_000_000
         configuration.commitTicks = max(1, 5_000 / settings.heartbeatMilliseconds)
+        configuration.quietCommitTicks = settings.quietCommitMilliseconds / settings.heartbeatMilliseconds
         configuration.raft.electionTicks = electionTicks
         configuration.raft.snapshotPauseTicksMax = 60_000 / settings.heartbeatMilliseconds
         configuration.limits.transactionOperationsMax = settings.transactionOperationsMax

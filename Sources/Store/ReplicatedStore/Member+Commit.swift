@@ -48,7 +48,8 @@ extension Member {
             return
         }
         let isUrgent = isCompacting || commits.isWanted
-        let pauseTicks = isUrgent ? 1 : UInt64(configuration.commitTicks)
+        let quietTicks = store.uncommittedBytes < 128 << 10 ? configuration.quietCommitTicks : 0
+        let pauseTicks = isUrgent ? 1 : UInt64(max(configuration.commitTicks, quietTicks))
         let isDue = tick >= commits.lastTick + pauseTicks
         let isFull =
             store.uncommittedRecordCount >= configuration.commitRecordsMax

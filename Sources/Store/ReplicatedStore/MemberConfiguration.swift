@@ -30,6 +30,9 @@ public struct MemberConfiguration: Sendable {
     /// … or so many ticks after the last. A commit competes with the log for the disk, so it
     /// should be rare; what it has not saved yet is in the log, and is applied again at a start.
     public var commitTicks: Int
+    /// A longer pause, while less than 128 KiB wait. A commit rewrites a dozen pages however little
+    /// it saves, which wears out flash memory under a cluster that only renews its leases.
+    public var quietCommitTicks: Int = 0
     /// Requests that may wait at once; more are refused as overload.
     public var requestsMax: Int
     /// Bytes of commands that may wait for the log at once; more are refused as overload, as by a

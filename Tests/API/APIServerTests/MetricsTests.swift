@@ -1,6 +1,8 @@
 import ResourceModel
 import Testing
 
+@testable import APIServer
+
 /// Queries that were written for the first release keep their results.
 @Suite(.timeLimit(.minutes(15))) struct MetricsTests {
     private struct Sample: Hashable {
@@ -70,6 +72,20 @@ import Testing
             #expect(sum("apiserver_request_duration_seconds_count") == 11)
             #expect(sum("apiserver_request_duration_seconds_sum") == 0)
             #expect(sum("apiserver_longrunning_requests", ["verb": "WATCH"]) == 0)
+        }
+    }
+
+    @Test func `the series of a resource that is no longer served are dropped`() async throws {
+        try await TestServer.run { server in
+            let service = server.parts.service
+            for (group, resource) in [("", "pods"), ("example.org", "things"), ("", "")] {
+                let labels = APIMetrics.Labels(
+                    verb: "GET", method: "GET", group: group, version: "v1", resource: resource)
+                service.metrics.count(labels, 200, nanoseconds: 1)
+            }
+            service.metrics.forgetResources(except: service.registry.contents)
+            let resources = try Self.samples(service.metrics.text(watches: 0)).keys
+            #expect(Set(resources.compactMap { $0.labels["resource"] }) == ["pods", ""])
         }
     }
 }

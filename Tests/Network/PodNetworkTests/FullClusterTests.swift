@@ -20,4 +20,8 @@ struct FullClusterTests {
     @Test func `whatever breaks on a node is repaired or named`() throws {
         try Scenario.run("breakage", ProcessInfo.processInfo.environment["KEELSON_SEED"] ?? "1")
     }
+
+    @Test func `churn leaves no descriptors or series behind`() throws {
+        try Scenario.run("soak", "3")
+    }
 }

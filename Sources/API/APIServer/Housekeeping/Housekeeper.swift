@@ -29,6 +29,7 @@ struct Housekeeper: Sendable {
     private func step() async -> Bool {
         do throws(APIFailure) {
             let areDefinitionsDone = try await tendDefinitions()
+            service.metrics.forgetResources(except: service.registry.contents)
             let areNamespacesDone = try await tendNamespaces()
             return areDefinitionsDone && areNamespacesDone
         } catch {

@@ -60,6 +60,17 @@ final class APIMetrics: Sendable {
         series.withLock { add(to: &$0[labels, default: Series()]) }
     }
 
+    /// Drops the series of custom resources whose definitions are gone.
+    func forgetResources(except served: RegistryContents) {
+        series.withLock { series in
+            series = series.filter { labels, _ in
+                labels.resource.isEmpty
+                    || served.resource(
+                        group: labels.group, version: labels.version, resource: labels.resource) != nil
+            }
+        }
+    }
+
     func text(watches: Int) -> String {
         let all: [(labels: String, series: Series)] = series.withLock { $0 }
             .map { ($0.key.text, $0.value) }.sorted { $0.0 < $1.0 }

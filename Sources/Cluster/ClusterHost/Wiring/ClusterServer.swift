@@ -42,6 +42,7 @@ package enum ClusterServer {
             var enrollment: Enrollment = Enrollment(settings: given.settings, log: log)
             let startup: Startup = try await enrollment.run(keys: keys)
             enrollment.settings.settleAddresses()
+            enrollment.settings.store.quietCommitMilliseconds = 120_000
             return (enrollment.settings, startup)
         }
         let node: StoreNode = StoreNode.ofProcess(settings.store, log)

@@ -76,6 +76,7 @@ final class ControlPlane: Sendable {
         children.withLock { $0 = started }
         await withDiscardingTaskGroup { group in
             for child in started.values { group.addTask { await child.run() } }
+            group.addTask { await LogRotation.run(in: self.dataDirectory, log: self.log) }
             for await _ in stop { break }
             let endsPods: Bool = endsPods.load(ordering: .relaxed)
             await withDiscardingTaskGroup { stops in

@@ -45,8 +45,11 @@ package struct ReplicaSetPlanner: Planner {
         let status = status(of: set, pods, failure, at: now)
         // What failed last time may fail again, and nothing after it is done: so tell it first.
         if failure != nil { plan.updateStatus(of: set, to: status) }
+        let finished: FinishedReplicas = FinishedReplicas(of: set, among: candidates)
         if !set.isTerminating {
-            if pods.count < set.replicas {
+            if pods.count < set.replicas, let seconds = finished.backOffSeconds(at: now) {
+                plan.append(.requeue(afterSeconds: seconds))
+            } else if pods.count < set.replicas {
                 let count = min(set.replicas - pods.count, Self.burst(for: set))
                 create(count, for: set, in: observed[.pod], &plan)
             } else if pods.count > set.replicas {
@@ -55,6 +58,9 @@ package struct ReplicaSetPlanner: Planner {
             }
         }
         if failure == nil { plan.updateStatus(of: set, to: status) }
+        for pod in finished.surplus.prefix(Self.burstMax) {
+            plan.append(.delete(pod.reference, uid: pod.uid, .background))
+        }
         let waits = pods.compactMap {
             $0.secondsUntilAvailable(minReadySeconds: set.minReadySeconds, at: now)
         }

@@ -7,8 +7,6 @@ package import Runtimes
 /// containers block on their output while it is away.
 package actor ContainerdDaemon {
     /// Its log is cut at a start if it is longer.
-    private static let logBytesMax: Int = 10 << 20
-
     package nonisolated let paths: ContainerdPaths
     private let settings: ContainerdSettings
     /// Starting and importing block; one at a time.
@@ -54,11 +52,6 @@ package actor ContainerdDaemon {
     func ensureRunning() throws(RuntimeFailure) -> Int32? {
         try ensureConfigured()
         guard let program, running() == nil else { return nil }
-        if HostFiles.status(paths.log)?.st_size ?? 0 > Self.logBytesMax {
-            try host { () throws(HostFailure) in
-                try HostFiles.rename(paths.log, to: paths.log + ".1")
-            }
-        }
         removeTornNetworkRecords()
         let process: Int32 = try program.startDaemon(
             ["--config", paths.configuration], log: paths.log)
@@ -69,7 +62,7 @@ package actor ContainerdDaemon {
     /// Why the containerd that this process started has ended, as far as its log tells.
     var lastWords: String? {
         guard child != nil else { return nil }
-        let tail: Substring? = HostFiles.text(paths.log, bytesMax: 2 * Self.logBytesMax)?
+        let tail: Substring? = HostFiles.text(paths.log, bytesMax: 20 << 20)?
             .suffix(1_000).split(separator: "\n").last
         return "containerd has exited; \(paths.log) ends: \(tail ?? "")"
     }

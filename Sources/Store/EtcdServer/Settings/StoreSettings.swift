@@ -37,6 +37,8 @@ package struct StoreSettings: Sendable, Equatable {
     package var electionMilliseconds = 1_000
     /// Entries kept in the log for followers that lag.
     package var catchUpEntries: UInt64 = 5_000
+    /// How long a few small writes may stay in the log alone. Not of etcd.
+    package var quietCommitMilliseconds = 0
     /// 0 for the default, negative for no bound.
     package var quotaBytes = 0
     /// Bytes of a file of the log; a new member fills two of them with zeros. Not of etcd.
