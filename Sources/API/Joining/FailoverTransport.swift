@@ -10,6 +10,7 @@ package final class FailoverTransport: APITransport {
     private struct State {
         var servers: [String]
         var current: String
+        var authority: String
         var identity: HTTPIdentity
         var pool: HTTPConnectionPool
         /// Open watches. They end with a failover: their server may have lost its quorum.
@@ -17,7 +18,6 @@ package final class FailoverTransport: APITransport {
         var watchCount: Int = 0
     }
 
-    private let authority: String
     private let onFailover: @Sendable (_ server: String, _ reason: String) -> Void
     private let state: Mutex<State>
 
@@ -26,12 +26,11 @@ package final class FailoverTransport: APITransport {
         servers: [String], authority: String, certificate: String, key: String,
         onFailover: @escaping @Sendable (_ server: String, _ reason: String) -> Void = { _, _ in }
     ) {
-        self.authority = authority
         self.onFailover = onFailover
         let identity: HTTPIdentity = Self.identity(authority, certificate, key)
         state = Mutex(
             State(
-                servers: servers, current: servers[0], identity: identity,
+                servers: servers, current: servers[0], authority: authority, identity: identity,
                 pool: HTTPConnectionPool(identity)))
     }
 
@@ -39,9 +38,16 @@ package final class FailoverTransport: APITransport {
         if !servers.isEmpty { state.withLock { $0.servers = servers } }
     }
 
-    package func use(certificate: String, key: String) {
+    /// The CAs by which it verifies servers, in PEM.
+    package var authority: String { state.withLock { $0.authority } }
+
+    package func use(authority: String, certificate: String, key: String) {
         let identity: HTTPIdentity = Self.identity(authority, certificate, key)
-        state.withLock { ($0.identity, $0.pool) = (identity, HTTPConnectionPool(identity)) }
+        state.withLock {
+            ($0.authority, $0.identity, $0.pool) = (
+                authority, identity, HTTPConnectionPool(identity)
+            )
+        }
     }
 
     /// Gives up all connections and ends the watches.

@@ -4,13 +4,19 @@ internal import Primitives
 extension CertificateAuthority {
     package static let authoritySeconds: Int64 = 10 * 365 * 86_400
     package static let leafSeconds: Int64 = 365 * 86_400
-    /// Clocks of other machines may be behind by this.
-    package static let skewSeconds: Int64 = 3_600
+    /// A clock before 2020 has not been set.
+    private static let plausibleSeconds: Int64 = 1_577_836_800
+
+    /// A machine may start with any time. So certificates are valid since 1970, and one that is issued
+    /// before the clock is set lasts until 2038, and is renewed once it is.
+    package static func validity(seconds: Int64, now: Int64) -> Validity {
+        0...(now < plausibleSeconds ? Int64(Int32.max) : now + seconds)
+    }
 
     package init(commonName: String, now: Int64) throws(CertificateError) {
         try self.init(
             commonName: commonName, serial: Self.randomSerial,
-            validity: (now - Self.skewSeconds)...(now + Self.authoritySeconds))
+            validity: Self.validity(seconds: Self.authoritySeconds, now: now))
     }
 
     package static var randomSerial: UInt64 { .random(in: 1...(1 << 63)) }
@@ -21,7 +27,7 @@ extension CertificateAuthority {
     ) throws(CertificateError) -> Identity {
         try issue(
             to: subject, for: purpose, serial: Self.randomSerial,
-            validity: (now - Self.skewSeconds)...(now + Self.leafSeconds))
+            validity: Self.validity(seconds: Self.leafSeconds, now: now))
     }
 
     /// Nil if there is no certificate.
@@ -42,9 +48,11 @@ extension CertificateAuthority {
         (try? CertificateSubject.end(of: PEM.bytes("CERTIFICATE", in: pem))) ?? 0
     }
 
-    /// Whether a third of a leaf certificate's year is over.
+    /// Whether a third of a leaf certificate's year is over, or it was issued by a clock that was far off.
     package static func needsRenewal(_ pem: String, now: Int64) -> Bool {
-        expiry(of: pem) - now < leafSeconds / 3 * 2
+        let end: Int64 = expiry(of: pem)
+        return end - now < leafSeconds / 3 * 2
+            || end > validity(seconds: 2 * leafSeconds, now: now).upperBound
     }
 }
 

@@ -116,6 +116,15 @@ package struct CertificateAuthority: Sendable {
         ).pem
     }
 
+    /// Whether clients accept the CAs that this one cross-signs, and theirs.
+    package var mayCrossSign: Bool { certificate.pathLength < 0 }
+
+    /// Whether a certificate in PEM is for this CA's key.
+    package func owns(_ pem: String) -> Bool {
+        // What is no certificate is not.
+        (try? X509Certificate(pem: pem))?.belongs(to: key) == true
+    }
+
     package func hasSameKey(as other: CertificateAuthority) -> Bool {
         certificate.belongs(to: other.key)
     }

@@ -68,6 +68,9 @@ final class X509Certificate: @unchecked Sendable {
 
     var isCA: Bool { unsafe X509_check_ca(handle) != 0 }
 
+    /// How many CAs may stand below this one; negative without a limit.
+    var pathLength: Int { unsafe X509_get_pathlen(handle) }
+
     /// The subject key identifier as `x509v3_config` writes it; nil if there is none.
     var keyIdentifier: String? {
         guard unsafe X509_get0_subject_key_id(handle) != nil,

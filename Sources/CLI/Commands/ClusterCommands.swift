@@ -13,7 +13,7 @@ package enum ClusterCommands {
         ExecCommand.self, EventsCommand.self, APIResourcesCommand.self, StatusCommand.self,
         TreeCommand.self, PlanCommand.self, DriftCommand.self, DiffCommand.self,
         DescribeCommand.self, ExplainCommand.self, TopCommand.self, TokenCommand.self,
-        NodeCommand.self, VolumeCommand.self,
+        NodeCommand.self, CertificateCommand.self, VolumeCommand.self,
         ModelCommand.self,
         HistoryCommand.self, DashboardCommand.self,
     ]

@@ -12,22 +12,23 @@ package struct ServerCAPublisher: Sendable {
 
     private let client: ObjectClient
     private let key: String
-    private let certificate: String
+    private let authorities: @Sendable () -> (current: String, retired: [String])
     private let clockwork: Clockwork
     private let log: Logger
 
     /// - Parameter instance: stays the same when the server restarts or is restored, so that a
     ///   new CA replaces the old one.
     package init(
-        _ transport: any APITransport, instance: String, certificate: String, clockwork: Clockwork,
-        log: Logger
+        _ transport: any APITransport, instance: String,
+        authorities: @escaping @Sendable () -> (current: String, retired: [String]),
+        clockwork: Clockwork, log: Logger
     ) {
         client = ObjectClient(transport, manager: "keelson-controllers")
         let plain: [Character] = instance.prefix(200).map {
             $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") ? $0 : "-"
         }
         key = String(plain) + ".crt"
-        self.certificate = certificate
+        self.authorities = authorities
         self.clockwork = clockwork
         self.log = log
     }
@@ -39,21 +40,36 @@ package struct ServerCAPublisher: Sendable {
             fieldSelector:
                 "metadata.namespace=\(Self.reference.namespace),metadata.name=\(Self.reference.name)",
             clockwork: clockwork, log: log)
-        await informer.run { news in
-            if case .event(.bookmark) = news { return }
-            var isReported: Bool = false
-            while !Task.isCancelled {
-                do throws(APIFailure) {
-                    return try await publish()
-                } catch {
-                    if !isReported, error.reason != .alreadyExists, !Task.isCancelled {
-                        log.warning(
-                            "cannot publish the CA certificate; retrying",
-                            metadata: ["reason": "\(error.message)"])
-                        isReported = true
-                    }
-                    await clockwork.pause(milliseconds: 500)
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                await informer.run { news in
+                    if case .event(.bookmark) = news { return }
+                    await keepPublishing()
                 }
+            }
+            var known: (current: String, retired: [String]) = authorities()
+            while !Task.isCancelled {
+                await clockwork.pause(milliseconds: 5_000)
+                let now: (current: String, retired: [String]) = authorities()
+                if now != known { await keepPublishing() }
+                known = now
+            }
+        }
+    }
+
+    private func keepPublishing() async {
+        var isReported: Bool = false
+        while !Task.isCancelled {
+            do throws(APIFailure) {
+                return try await publish()
+            } catch {
+                if !isReported, error.reason != .alreadyExists, !Task.isCancelled {
+                    log.warning(
+                        "cannot publish the CA certificate; retrying",
+                        metadata: ["reason": "\(error.message)"])
+                    isReported = true
+                }
+                await clockwork.pause(milliseconds: 500)
             }
         }
     }
@@ -63,10 +79,17 @@ package struct ServerCAPublisher: Sendable {
         var address: ObjectClient.Address = ObjectClient.Address(
             place.kind, namespace: place.namespace, name: place.name)
         var data: JSON = .emptyObject
+        let (certificate, retired): (String, [String]) = authorities()
         data[key] = .string(certificate)
         do throws(APIFailure) {
-            guard try await client.get(address)["data"][key] != data[key] else { return }
-            _ = try await client.patch(address, ["data": data])
+            let present: JSON? = try await client.get(address)["data"]
+            var patch: JSON = present[key] == data[key] ? .emptyObject : data
+            // Those of servers that are gone.
+            for entry in present.objectValue?.members ?? []
+            where entry.name != key && retired.contains(entry.value.stringValue ?? "") {
+                patch[entry.name] = .null
+            }
+            if patch != .emptyObject { _ = try await client.patch(address, ["data": patch]) }
         } catch {
             guard error.reason == .notFound else { throw error }
             address.name = ""

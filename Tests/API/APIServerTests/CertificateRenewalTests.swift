@@ -46,4 +46,29 @@ import Testing
         #expect(renewed[1] != first[1] && renewed[2] == first[2])
         #expect(await certificates.failure == nil)
     }
+
+    @Test(arguments: [86_400, 2_300_000_000] as [Int64])
+    func `what a wrong clock has issued lasts until it is renewed`(wrong: Int64) throws {
+        let right: Int64 = 1_800_000_000
+        let authority = try CertificateAuthority(commonName: "ca", now: wrong)
+        let issued = try authority.issue(
+            to: CertificateSubject(commonName: "a"), for: .client, now: wrong)
+        #expect(!CertificateAuthority.needsRenewal(issued.certificate, now: wrong))
+        #expect(CertificateAuthority.needsRenewal(issued.certificate, now: right))
+        for pem in [issued.certificate, authority.identity.certificate] {
+            #expect(CertificateAuthority.expiry(of: pem) > right + CertificateAuthority.leafSeconds)
+        }
+    }
+
+    @Test func `the previous CA is trusted until its rotation is finished`() throws {
+        let first = AuthorityRecord(try CertificateAuthority(commonName: "ca", now: 1_800_000_000))
+        var record = try AuthorityRecord(stored: try first.rotated(now: 1_800_000_001).encoded)
+        #expect(record.trusted.contains(first.trusted) && record.chain.count == 1)
+        record.isRotating = false
+        #expect(
+            try AuthorityRecord(stored: record.encoded).trusted
+                == record.authority.identity.certificate)
+        for second in 2..<9 { record = try record.rotated(now: 1_800_000_000 + Int64(second)) }
+        #expect(record.chain.count == 4 && record.retired.count == 4)
+    }
 }

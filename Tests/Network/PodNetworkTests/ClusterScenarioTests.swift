@@ -14,7 +14,7 @@ struct ClusterScenarioTests {
     @Test(arguments: [
         "cluster", "joining", "certificates", "guards", "machine-checks", "restore", "stuck-log",
         "identity", "node-powers", "harness-checks", "recovery", "volumes", "store-overrides",
-        "components", "outage",
+        "components", "outage", "rotation",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -21,7 +21,9 @@ final class AccountTokens: Sendable {
     }
 
     private struct State {
-        var key: TokenKey?
+        /// The first signs.
+        var keys: [TokenKey] = []
+        var revision: Revision = .zero
         var known: [String: Known] = [:]
     }
 
@@ -32,13 +34,19 @@ final class AccountTokens: Sendable {
         self.now = now
     }
 
-    /// Signs with a key from now on, and knows no other.
-    func use(_ key: TokenKey) {
-        state.withLock { $0 = State(key: key) }
+    /// Signs with a key from now on, and accepts that and the previous one.
+    /// - Parameter revision: of the store when they were read; what is older than the last is ignored.
+    func use(_ key: TokenKey, previous: TokenKey? = nil, at revision: Revision = .zero) {
+        let keys: [TokenKey] = [key, previous].compactMap { $0 }
+        state.withLock { state in
+            guard revision >= state.revision else { return }
+            if keys.map(\.identifier) != state.keys.map(\.identifier) { state = State(keys: keys) }
+            state.revision = revision
+        }
     }
 
     /// Whether there is a key yet, without which every token looks wrong.
-    var hasKey: Bool { state.withLock { $0.key != nil } }
+    var hasKey: Bool { state.withLock { !$0.keys.isEmpty } }
 
     /// The OpenID configuration of the issuer, by which others find the key.
     static let configuration: JSON = [
@@ -47,19 +55,21 @@ final class AccountTokens: Sendable {
         "id_token_signing_alg_values_supported": [.string(algorithm)],
     ]
 
-    /// The public key as a JSON Web Key Set (RFC 7517).
+    /// The public keys as a JSON Web Key Set (RFC 7517).
     func keySet() throws(APIFailure) -> JSON {
-        let key: TokenKey = try signingKey()
-        let entry: JSON = [
-            "use": "sig", "kty": "EC", "kid": .string(key.identifier), "crv": "P-256",
-            "alg": .string(Self.algorithm), "x": .string(URLBase64.text(key.point.x)),
-            "y": .string(URLBase64.text(key.point.y)),
-        ]
-        return ["keys": [entry]]
+        _ = try signingKey()
+        let entries: [JSON] = state.withLock { $0.keys }.map { key in
+            [
+                "use": "sig", "kty": "EC", "kid": .string(key.identifier), "crv": "P-256",
+                "alg": .string(Self.algorithm), "x": .string(URLBase64.text(key.point.x)),
+                "y": .string(URLBase64.text(key.point.y)),
+            ]
+        }
+        return ["keys": .array(entries)]
     }
 
     private func signingKey() throws(APIFailure) -> TokenKey {
-        guard let key = state.withLock({ $0.key }) else {
+        guard let key = state.withLock({ $0.keys.first }) else {
             throw .serviceUnavailable("the token signing key has not been created yet")
         }
         return key
@@ -96,14 +106,14 @@ final class AccountTokens: Sendable {
     /// Who shows a token; nil for what is none for the API server, or has ended. Whether the
     /// account is still there is to be seen apart from that.
     func user(of token: String) -> UserInfo? {
-        let (key, known) = state.withLock { ($0.key, $0.known[token]) }
+        let (keys, known) = state.withLock { ($0.keys, $0.known[token]) }
         if let known { return now() < known.untilSeconds ? known.user : nil }
-        guard let key, let content = read(token, signedBy: key),
+        guard let content = read(token, signedBy: keys),
             content.audiences.contains(Self.issuer)
         else { return nil }
         state.withLock { state in
             // The key may be another by now.
-            guard state.key?.identifier == key.identifier else { return }
+            guard state.keys.map(\.identifier) == keys.map(\.identifier) else { return }
             if state.known.count >= Self.knownMax { state.known = [:] }
             state.known[token] = Known(user: content.user, untilSeconds: content.untilSeconds)
         }
@@ -114,9 +124,7 @@ final class AccountTokens: Sendable {
     func user(
         of token: String, for audiences: [String]
     ) -> (user: UserInfo, audiences: [String])? {
-        guard let key = state.withLock({ $0.key }),
-            let content = read(token, signedBy: key)
-        else { return nil }
+        guard let content = read(token, signedBy: state.withLock { $0.keys }) else { return nil }
         let common = audiences.filter { content.audiences.contains($0) }
         return common.isEmpty ? nil : (content.user, common)
     }
@@ -128,14 +136,14 @@ final class AccountTokens: Sendable {
         var untilSeconds: Int64
     }
 
-    /// Reads a token; nil if the key has not signed it, or it has ended.
-    private func read(_ token: String, signedBy key: TokenKey) -> Content? {
+    /// Reads a token; nil if none of the keys has signed it, or it has ended.
+    private func read(_ token: String, signedBy keys: [TokenKey]) -> Content? {
         guard token.utf8.count <= Self.bytesMax else { return nil }
         let parts = token.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
         // What names no key of ours does not cost a look at its signature.
         guard parts.count == 3, let head = Self.json(parts[0]),
             head["alg"].stringValue == Self.algorithm,
-            head["kid"].stringValue == key.identifier,
+            let key = keys.first(where: { head["kid"].stringValue == $0.identifier }),
             let signature = URLBase64.bytes(parts[2]),
             key.hasSigned(Bytes("\(parts[0]).\(parts[1])".utf8), with: signature),
             let claims = Self.json(parts[1]), claims["iss"].stringValue == Self.issuer,

@@ -18,13 +18,15 @@ extension AggregatedAPIs {
 
     /// Checks each APIService after every change and every ten seconds, until the task is cancelled.
     /// - Parameter clientCA: the CA of the API's client certificates, in PEM.
-    func maintainAPIServices(clientCA: String) async {
+    func maintainAPIServices(clientCA: @escaping @Sendable () async -> String) async {
         let wakeups: Wakeups = admission.aggregationWork
         await surroundings.serve(wakeups, period: .seconds(10), log: log, tick: { wakeups.send() })
         {
             () async throws(APIFailure) in
             let services: [JSON] = admission.objects(.apiServices)
-            if services.contains(where: Self.isRemote) { try await publishAuthentication(clientCA) }
+            if services.contains(where: Self.isRemote) {
+                try await publishAuthentication(clientCA())
+            }
             let names: [String] = services.compactMap { $0["metadata"]["name"].stringValue }
             aggregator.resourceLists.withLock { lists in
                 lists = lists.filter { names.contains($0.key) }

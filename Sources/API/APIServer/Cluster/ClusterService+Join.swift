@@ -57,8 +57,9 @@ extension ClusterService {
                 try await record.publish(for: node, store)
             }
         }
+        let isOutdated: Bool = try await noteCredentials(of: node, given["credentials"], cluster)
         var result: JSON = try await agentFacts(
-            node, registration: given["renew"] == true ? registration : nil, cluster)
+            node, registration: given["renew"] == true || isOutdated ? registration : nil, cluster)
         if given["certifyAddress"] == true, let address = given["address"].stringValue {
             result["serving"] = try await servingCertificate(
                 for: node, at: address, request, cluster)
@@ -133,9 +134,10 @@ extension ClusterService {
             ],
         ]
         guard let registration else { return result }
-        let authority: CertificateAuthority = await cluster.certificates.cluster
+        let record: AuthorityRecord = await cluster.certificates.record
+        result["authorities"] = .string(record.trusted)
         do throws(CertificateError) {
-            let identity: CertificateAuthority.Identity = try authority.issue(
+            let identity: CertificateAuthority.Identity = try record.authority.issue(
                 to: CertificateSubject(
                     commonName: NodeRules.userPrefix + node,
                     organizations: [NodeRules.group, UserInfo.registrationPrefix + registration]),

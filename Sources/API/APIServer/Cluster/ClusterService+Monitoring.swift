@@ -47,6 +47,7 @@ extension ClusterService {
         // A full store, or one without a leader, takes its Event only when the problem is over.
         var unrecorded: [ClusterProblem] = []
         var known: Set<String> = []
+        var authority: String = cluster.way.authority
         while !Task.isCancelled {
             // A store that takes no writes is asked until it does.
             if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
@@ -54,7 +55,12 @@ extension ClusterService {
             guard (try? await surroundings.clock.sleep(for: pause)) != nil else { return }
             // Repeated in each round until the certificates are published.
             if !(await cluster.certificates.isPublished) { try? await cluster.settle(store) }
+            // A store that is away is a problem of its own, and the next round reads again.
+            try? await refreshCredentials(cluster)
             await cluster.certificates.renewIfDue()
+            if exchange(&authority, with: cluster.way.authority) != cluster.way.authority {
+                isPublished = !cluster.settings.hasOtherServers && isPublished
+            }
             let status: MemberStatus? = try? await cluster.hooks.administration?.status()
             let found: [ClusterProblem] = await problems(cluster, status)
             cluster.changing.withLock { $0.problems = found.map(\.reason.rawValue) }
@@ -159,7 +165,8 @@ extension ClusterService {
             add(
                 .certificateExpiring,
                 "the CA expires at \(Timestamp.text(seconds: expiry)): put a renewed pki/ca.crt in "
-                    + "the data directory and restart with --replace-cluster-ca")
+                    + "the data directory and restart with --replace-cluster-ca, or run: "
+                    + "keelson certificate rotate ca")
         }
         if let failure = await cluster.certificates.failure {
             add(.jobFailing, "certificates cannot be renewed: \(failure)")

@@ -13,6 +13,7 @@ struct ClusterService: Sendable {
     let store: ObjectStore
     let authorizer: Authorizer
     let decoder: RequestDecoder
+    let tokens: TokenIssuer
     let settledNetwork: SettledNetwork
     let surroundings: Surroundings
     let log: Logger
@@ -47,6 +48,10 @@ struct ClusterService: Sendable {
         case "GET status": result = try await report(cluster)
         case "GET servers": result = ["items": .array(try await servers(cluster))]
         case "GET restore": result = try await restoreReport(cluster)
+        case "GET certificates": result = try await certificateReport(cluster)
+        case "POST certificates/":
+            try await rotate(path[1], try decoder.body(of: request).json, cluster)
+            result = .emptyObject
         case "POST admit/":
             try await admitWaiting(path[1], cluster)
             result = .emptyObject
@@ -209,6 +214,7 @@ struct ClusterService: Sendable {
         try await revokeAgents(named: name)
         try await noteReturn(of: name)
         try await store.records(.nodes).delete(name)
+        try await store.records(.credentials).delete(name)
         return result
     }
 }

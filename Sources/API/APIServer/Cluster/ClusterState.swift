@@ -10,6 +10,8 @@ final class ClusterState: Sendable {
         /// How other machines reach this server; known once its port is bound.
         var way: NodeWay = NodeWay(address: "", authority: "", token: "")
         var transport: LocalTransport?
+        /// The CAs that nothing is to trust any more.
+        var retiredAuthorities: [String] = []
         /// The reasons of the problems that the last check found.
         var problems: [String] = []
         /// By agent, its last check-in at this server.
@@ -49,8 +51,14 @@ final class ClusterState: Sendable {
         } catch {
             throw (error as? KeyValueFailure).map { APIFailure($0) } ?? .internalError("\(error)")
         }
+        await noteAuthorities()
+    }
+
+    func noteAuthorities() async {
         let authority: String = await certificates.local.identity.certificate
-        changing.withLock { $0.way.authority = authority }
+        let record: AuthorityRecord = await certificates.record
+        let retired: [String] = Array(record.retired.dropFirst(record.isRotating ? 1 : 0))
+        changing.withLock { ($0.way.authority, $0.retiredAuthorities) = (authority, retired) }
     }
 }
 
@@ -58,6 +66,7 @@ final class ClusterState: Sendable {
 struct ClusterRecords: Sendable {
     enum Kind: String {
         case tokens, agents, servers, nodes, revoked, waiting, awaited
+        case credentials = "agent-credentials"
     }
 
     let store: ObjectStore

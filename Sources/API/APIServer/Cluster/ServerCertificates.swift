@@ -10,8 +10,6 @@ internal import StoreModel
 /// had another CA keeps it: its serving certificate comes with a cross-signature of the cluster CA,
 /// and it accepts clients of both, so that old and new kubeconfigs work.
 actor ServerCertificates {
-    static let storeKey: Bytes = Bytes("/keelson/ca".utf8)
-
     private let identity: ServerIdentity
     private let names: [String]
     private var addresses: [[UInt8]]
@@ -20,10 +18,12 @@ actor ServerCertificates {
     private let now: @Sendable () -> Int64
     private let log: Logger
     /// Whether the local CA was made by this start, so that no client can depend on it.
-    private let isNew: Bool
+    private var isNew: Bool
     /// Signs the serving certificate.
     private(set) var local: CertificateAuthority
-    private var stored: CertificateAuthority?
+    private var stored: AuthorityRecord?
+    /// Of `stored`.
+    private var revision: Revision = .zero
     private var serverURL: String?
     /// The serving certificate of the last renewal; empty while it has to be issued again.
     private var serving: String = ""
@@ -50,10 +50,21 @@ actor ServerCertificates {
     }
 
     /// Signs client certificates.
-    var cluster: CertificateAuthority { stored ?? local }
+    var cluster: CertificateAuthority { record.authority }
 
-    /// The CA of client certificates, in PEM.
-    var clientAuthorities: String { cluster.identity.certificate }
+    var record: AuthorityRecord { stored ?? AuthorityRecord(local) }
+
+    /// The CAs of client certificates, in PEM.
+    var clientAuthorities: String { record.trusted }
+
+    /// When the certificates in the data directory expire, by file name.
+    var expiries: [(name: String, seconds: Int64)] {
+        ["ca", "apiserver", "kubelet", "kubelet-client", "peer-ca", "peer"].compactMap { name in
+            // Not every server has each.
+            (try? PrivateFiles.read("\(identity.root)/pki/\(name).crt"))
+                .map { (name, CertificateAuthority.expiry(of: $0)) }
+        }
+    }
 
     /// The file that the listener verifies clients with.
     var trustFile: String {
@@ -64,12 +75,12 @@ actor ServerCertificates {
     /// Adopts the cluster CA if the local member knows it, which needs no quorum, and writes the
     /// serving certificate.
     func prepare(_ store: any KeyValueClient, replacesClusterCA: Bool) async throws {
-        let request: RangeRequest = RangeRequest(KeyRange(key: Self.storeKey))
+        let request: RangeRequest = RangeRequest(KeyRange(key: AuthorityRecord.key))
         // `settle` asks again, and waits for the store.
         if !replacesClusterCA,
             let known = try? await store.range(request, isSerializable: true).answer.keyValues.first
         {
-            try adopt(known.value)
+            try adopt(known)
         }
         renewIfDue()
         // On a full disk the previous certificate serves on.
@@ -80,28 +91,53 @@ actor ServerCertificates {
 
     /// Publishes the local CA or adopts the cluster's.
     func settle(_ store: any KeyValueClient, replacesClusterCA: Bool) async throws {
-        let range: KeyRange = KeyRange(key: Self.storeKey)
-        let json: JSON = [
-            "certificate": .string(local.identity.certificate), "key": .string(local.identity.key),
-        ]
+        let range: KeyRange = KeyRange(key: AuthorityRecord.key)
         let found: KeyValue? = try await store.range(RangeRequest(range), isSerializable: false)
             .answer.keyValues.first
-        if let found, !replacesClusterCA || found.value == json.encoded {
-            if stored == nil { try adopt(found.value) }
-            isPublished = true
+        // A damaged record is one to replace.
+        let known: AuthorityRecord? = found.flatMap { try? AuthorityRecord(stored: $0.value) }
+        // The flag may have stayed in a unit file since before a rotation.
+        let isKnown: Bool =
+            known.map { [$0.authority.identity.certificate] + $0.retired }?
+            .contains(local.identity.certificate) ?? false
+        if let found, !replacesClusterCA || isKnown {
+            try adopt(found)
+            (isPublished, isNew) = (true, false)
             return renewIfDue()
         }
         let publication: TransactionRequest = TransactionRequest(
             compares: [Compare(range, .equal, .mod(found?.modRevision ?? .zero))],
-            success: [.put(PutRequest(key: Self.storeKey, value: json.encoded))])
+            success: [
+                .put(PutRequest(key: AuthorityRecord.key, value: AuthorityRecord(local).encoded))
+            ])
         do throws(KeyValueFailure) {
-            isPublished = try await store.transaction(publication).answer.succeeded
+            let result = try await store.transaction(publication)
+            isPublished = result.answer.succeeded
+            if isPublished {
+                (stored, revision, isNew) = (AuthorityRecord(local), result.revision, false)
+            }
         } catch {
             // A full store must not keep the server from starting. It is tried again later.
             if error == .store(.noSpace) { return }
             throw error
         }
         if !isPublished { try await settle(store, replacesClusterCA: replacesClusterCA) }
+    }
+
+    /// Follows a rotation of the cluster CA, as far as the local member knows of it.
+    func refresh(_ store: any KeyValueClient) async throws {
+        let request: RangeRequest = RangeRequest(KeyRange(key: AuthorityRecord.key))
+        guard isPublished,
+            let found = try await store.range(request, isSerializable: true).answer.keyValues.first,
+            found.modRevision > revision
+        else { return }
+        do {
+            try adopt(found)
+        } catch {
+            failure = "\(error)"
+            throw error
+        }
+        renewIfDue()
     }
 
     func writeKubeconfig(serverURL: String) throws {
@@ -166,26 +202,21 @@ actor ServerCertificates {
         }
     }
 
-    private func adopt(_ value: Bytes) throws {
-        guard let json = try? JSON(parsing: value), let pem = json["certificate"].stringValue,
-            let key = json["key"].stringValue
-        else { throw CertificateError.unusable("/keelson/ca in the store is damaged") }
-        let found: CertificateAuthority = try CertificateAuthority(
-            CertificateAuthority.Identity(certificate: pem, key: key))
-        if found.hasSameKey(as: local) {
-            stored = found
-            return
-        }
-        if isNew {
-            try PrivateFiles.write(found.identity.files(identity.authorityStem))
-            local = found
-        } else {
+    private func adopt(_ value: KeyValue) throws {
+        guard value.modRevision > revision else { return }
+        let found: AuthorityRecord = try AuthorityRecord(stored: value.value)
+        let isOwn: Bool = found.authority.hasSameKey(as: local)
+        if !isOwn, isNew || found.retired.contains(where: local.owns) {
+            try PrivateFiles.write(found.authority.identity.files(identity.authorityStem))
+            local = found.authority
+            log.info("adopted the cluster CA")
+        } else if !isOwn {
             log.warning(
                 "pki/ca.crt is not the cluster CA; both are trusted",
                 metadata: ["hint": "--replace-cluster-ca makes it the cluster CA"])
         }
-        stored = found
-        serving = ""
+        if !isOwn || !found.retired.isEmpty { (serving, kubeletCertificate) = ("", "") }
+        (stored, revision) = (found, value.modRevision)
     }
 
     private func issue(withKubeconfig: Bool = true) throws {
@@ -193,16 +224,20 @@ actor ServerCertificates {
         var server: CertificateAuthority.Identity = try local.issue(
             to: CertificateSubject(commonName: "kube-apiserver"),
             for: .server(names: names, addresses: addresses + laterAddresses), now: time)
-        var trusted: String = local.identity.certificate
+        var trusted: [String] = [local.identity.certificate]
         if !cluster.hasSameKey(as: local) {
-            let start: Int64 = time - CertificateAuthority.skewSeconds
             server.certificate += try cluster.crossSign(
                 local, serial: CertificateAuthority.randomSerial,
-                validity: start...(time + CertificateAuthority.leafSeconds))
-            trusted += "\n" + cluster.identity.certificate
+                validity: CertificateAuthority.validity(
+                    seconds: CertificateAuthority.leafSeconds, now: time))
+            trusted.append(cluster.identity.certificate)
         }
+        server.certificate += record.chain.joined()
+        trusted += record.retired.prefix(record.isRotating ? 1 : 0)
         try PrivateFiles.write(
-            server.files(identity.serverStem) + [(identity.clientAuthoritiesFile, trusted)]
+            server.files(identity.serverStem) + [
+                (identity.clientAuthoritiesFile, trusted.joined(separator: "\n"))
+            ]
                 + (withKubeconfig ? kubeconfig() : []))
         // Renewal goes by the certificate that is as old as the kubeconfig.
         if withKubeconfig { serving = server.certificate }

@@ -1,6 +1,7 @@
 internal import Certificates
 internal import Primitives
 internal import ResourceModel
+internal import StoreModel
 
 /// Tokens of service accounts.
 struct TokenIssuer: Sendable {
@@ -12,36 +13,91 @@ struct TokenIssuer: Sendable {
 
     /// Where the servers of a store have the key that signs tokens (docs/internals/formats/registry.md).
     private static let tokenKey = Bytes("/keelson/token-key".utf8)
+    /// The key before that, while its tokens are still accepted.
+    private static let previousKey: Bytes = Bytes("/keelson/token-key-previous".utf8)
     /// How long a token is valid if its client does not say, and what it may say.
-    private static let tokenSeconds: Int64 = 3_600
+    static let tokenSeconds: Int64 = 3_600
     private static let tokenSecondsMin: Int64 = 600
     private static let tokenSecondsMax: Int64 = 1 << 32
 
     /// Takes up the key that signs tokens, or makes it: of several servers the first one does.
     func prepareTokenKey() async throws(APIFailure) {
-        if try await takeUpTokenKey() { return }
-        let made: TokenKey
-        do throws(CertificateError) {
-            made = try TokenKey()
-        } catch {
-            throw .internalError("cannot create the token signing key: \(error)")
-        }
+        if try await refreshKeys(isLocal: false) { return }
         // Where another server is faster its key is the one.
         _ = try await store.write(
-            VersionedObject(bytes: Bytes(made.pem.utf8), revision: .zero), to: Self.tokenKey,
+            VersionedObject(bytes: try Self.newKey(), revision: .zero), to: Self.tokenKey,
             expecting: .zero)
-        _ = try await takeUpTokenKey()
+        try await refreshKeys(isLocal: false)
     }
 
-    /// Answers whether there is a key.
-    private func takeUpTokenKey() async throws(APIFailure) -> Bool {
-        guard let object = try await store.object(Self.tokenKey) else { return false }
+    /// Takes up the keys that the store has.
+    /// - Returns: whether it has one.
+    @discardableResult
+    func refreshKeys(isLocal: Bool = true) async throws(APIFailure) -> Bool {
+        let request: RangeRequest = RangeRequest(KeyRange(key: Self.tokenKey, end: Self.previousKey + [0]))
+        let (found, revision): ([KeyValue], Revision)
+        do throws(KeyValueFailure) {
+            let result = try await store.client.range(request, isSerializable: isLocal)
+            (found, revision) = (Array(result.answer.keyValues), result.revision)
+        } catch {
+            throw APIFailure(error)
+        }
+        guard let current = found.first(where: { $0.key == Self.tokenKey }) else { return false }
+        // A damaged record of the previous key accepts no token.
+        let previous: String? = found.first { $0.key == Self.previousKey }
+            .flatMap { try? JSON(parsing: $0.value) }["key"].stringValue
         do throws(CertificateError) {
-            accounts.use(try TokenKey(pem: String(decoding: object.bytes, as: UTF8.self)))
+            accounts.use(
+                try TokenKey(pem: String(decoding: current.value, as: UTF8.self)),
+                previous: previous.flatMap { try? TokenKey(pem: $0) }, at: revision)
         } catch {
             throw .internalError("invalid token signing key in the store: \(error)")
         }
         return true
+    }
+
+    /// When the key was replaced; nil unless the previous one is still accepted.
+    func rotationSeconds() async throws(APIFailure) -> Int64? {
+        try await store.object(Self.previousKey).map { (try? JSON(parsing: $0.bytes))["time"].integerValue ?? 0 }
+    }
+
+    func rotateKey() async throws(APIFailure) {
+        guard let old = try await store.object(Self.tokenKey) else {
+            throw .serviceUnavailable("the token signing key has not been created yet")
+        }
+        let record: JSON = [
+            "version": 1, "key": .string(String(decoding: old.bytes, as: UTF8.self)),
+            "time": .integer(surroundings.now()),
+        ]
+        try await change(
+            TransactionRequest(
+                compares: [Compare(KeyRange(key: Self.previousKey), .equal, .mod(.zero))],
+                success: [
+                    .put(PutRequest(key: Self.tokenKey, value: try Self.newKey())),
+                    .put(PutRequest(key: Self.previousKey, value: record.encoded)),
+                ]))
+    }
+
+    func retirePreviousKey() async throws(APIFailure) {
+        try await change(
+            TransactionRequest(success: [.deleteRange(DeleteRangeRequest(KeyRange(key: Self.previousKey)))]))
+    }
+
+    private func change(_ request: TransactionRequest) async throws(APIFailure) {
+        do throws(KeyValueFailure) {
+            if try await store.client.transaction(request).answer.succeeded { return }
+        } catch {
+            throw APIFailure(error)
+        }
+        throw APIFailure(409, .conflict, "the token key was changed meanwhile")
+    }
+
+    private static func newKey() throws(APIFailure) -> Bytes {
+        do throws(CertificateError) {
+            return Bytes(try TokenKey().pem.utf8)
+        } catch {
+            throw .internalError("cannot create the token signing key: \(error)")
+        }
     }
 
     /// Answers a TokenRequest with a token for the service account in the address.

@@ -107,7 +107,7 @@ final class APIService: Sendable {
             admission: admission, webhooks: webhooks, store: store, registry: registry,
             surroundings: surroundings, log: log)
         cluster = ClusterService(
-            facts: facts, store: store, authorizer: authorizer, decoder: decoder,
+            facts: facts, store: store, authorizer: authorizer, decoder: decoder, tokens: tokens,
             settledNetwork: settledNetwork, surroundings: surroundings, log: log)
         history = HistoryService(
             store: store, archive: facts.cluster?.hooks.archive, reader: reader,

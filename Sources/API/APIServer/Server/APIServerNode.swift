@@ -95,7 +95,9 @@ package struct APIServerNode: Sendable {
                 server.network = network
                 server.host = IPv4Address(settings.host) ?? .localhost
                 server.port = UInt16(clamping: port)
-                server.caCertificate = cluster.way.authority
+                server.authorities = { [weak cluster] in
+                    cluster?.changing.withLock { ($0.way.authority, $0.retiredAuthorities) } ?? ("", [])
+                }
                 server.otherServers = { [weak cluster] in cluster?.changing.withLock { $0.otherServers } ?? [] }
                 let local: LocalTransport = LocalTransport(
                     connection: connection, token: localToken, server: server)

@@ -76,8 +76,9 @@ struct APIServerParts: Sendable {
             }
             group.addTask { await service.committer.maintainQuotas() }
             group.addTask {
-                let authority = await service.facts.cluster?.certificates.clientAuthorities
-                await service.aggregation.maintainAPIServices(clientCA: authority ?? clientCA)
+                await service.aggregation.maintainAPIServices {
+                    await service.facts.cluster?.certificates.clientAuthorities ?? clientCA
+                }
             }
             group.addTask {
                 await service.authenticator.authentication.identityProviders.maintain(

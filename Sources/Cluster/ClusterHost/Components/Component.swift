@@ -95,7 +95,7 @@ final class ComponentContext: Sendable {
 
     var api: any APITransport { parent.link }
     var isAgent: Bool { parent.settings["isAgent"] == true }
-    var caCertificate: String { parent.settings["caCertificate"].stringValue ?? "" }
+    var authorities: String { fact("authorities").stringValue ?? "" }
 
     func fact(_ name: String) -> JSON? { facts.withLock { $0[name] } }
 

@@ -85,7 +85,9 @@ struct NodeComponent: ComponentWork {
 
     func respond() async -> [String] {
         let hanging: String? = await (try? pods.node())?.respond()
-        let cacheProblem: String? = await cache.diskProblem.map { "the node's cache cannot be written: \($0)" }
+        let cacheProblem: String? = await cache.diskProblem.map {
+            "the node's cache cannot be written: \($0)"
+        }
         return [hanging, cacheProblem].compactMap { $0 }
     }
 
@@ -103,27 +105,46 @@ struct NodeComponent: ComponentWork {
 
     /// Serves logs, exec and the kubelet's pages, and tells the parent where.
     private func servePort() async {
-        let certificate: NodeCertificate =
-            context.isAgent
-            ? .agent(dataDirectory: context.dataDirectory, clusterAuthority: context.caCertificate)
-            : .server(dataDirectory: context.dataDirectory)
-        let server: PodStreamServer = PodStreamServer(
-            node: machine.nodeName, certificate: certificate, api: context.api, podStreams: pods,
-            surroundings: ControlPlane.surroundings, log: log)
         let port: Int = Int(context.parent.settings["nodePort"].integerValue ?? 0)
         repeat {
             do {
-                try await server.run(port: port, hosts: { context.addresses("portHosts") }) {
-                    kubelet.listens(on: $1)
-                    // It fails only if the parent is gone.
-                    _ = try? await LinkCall.announce.make($0, on: context.parent.link)
-                }
+                while !Task.isCancelled { try await serveUntilChanged(port) }
             } catch {
                 kubelet.listens(on: 0)
                 guard !Task.isCancelled else { return }
                 log.error("cannot serve the node's port", metadata: ["reason": "\(error)"])
             }
         } while (try? await Task.sleep(for: .seconds(10))) != nil
+    }
+
+    /// Returns when the node's addresses or the cluster's CAs change.
+    private func serveUntilChanged(_ port: Int) async throws {
+        let (hosts, authorities): ([IPv4Address], String) = (
+            context.addresses("portHosts"), context.authorities
+        )
+        let certificate: NodeCertificate =
+            context.isAgent
+            ? .agent(dataDirectory: context.dataDirectory, clusterAuthority: authorities)
+            : .server(dataDirectory: context.dataDirectory)
+        let server: PodStreamServer = PodStreamServer(
+            node: machine.nodeName, certificate: certificate, api: context.api, podStreams: pods,
+            surroundings: ControlPlane.surroundings, log: log)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask {
+                try await server.run(hosts: hosts.map(\.octets), port: port) {
+                    kubelet.listens(on: $1)
+                    // It fails only if the parent is gone.
+                    _ = try? await LinkCall.announce.make($0, on: context.parent.link)
+                }
+            }
+            group.addTask {
+                while (try? await Task.sleep(for: .seconds(2))) != nil,
+                    context.addresses("portHosts") == hosts, context.authorities == authorities
+                {}
+            }
+            try await group.next()
+            group.cancelAll()
+        }
     }
 
     private func runNode(_ services: ServiceAgent, _ settings: NodeSettings) async {
@@ -185,27 +206,5 @@ struct NodeComponent: ComponentWork {
         settings.eviction = machine.eviction
         settings.reserved = machine.reserved
         return settings
-    }
-}
-
-extension PodStreamServer {
-    /// Serves until the task is cancelled, and moves whenever `hosts` changes.
-    fileprivate func run(
-        port: Int, hosts: @escaping @Sendable () -> [IPv4Address],
-        ready: @escaping @Sendable (JSON, Int) async -> Void
-    ) async throws {
-        while !Task.isCancelled {
-            let bound: [IPv4Address] = hosts()
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask {
-                    try await run(hosts: bound.map(\.octets), port: port, ready: ready)
-                }
-                group.addTask {
-                    while (try? await Task.sleep(for: .seconds(2))) != nil, hosts() == bound {}
-                }
-                try await group.next()
-                group.cancelAll()
-            }
-        }
     }
 }

@@ -38,7 +38,14 @@ actor AgentSession {
             return AgentSession(try await enroll(state, join, options, log), options, log)
         }
         let isExpired: Bool = CertificateAuthority.expiry(of: certificate) <= now
-        if let join = options.join, isExpired || !join.pins(state["authority"].stringValue ?? "") {
+        // A token from before or after a rotation is for the same cluster.
+        let known: [String] = [
+            state["authority"].stringValue ?? "",
+            authorities(in: state).split(separator: "\n\n").first.map {
+                $0.hasSuffix("\n") ? String($0) : $0 + "\n"
+            } ?? "",
+        ]
+        if let join = options.join, isExpired || !known.contains(where: join.pins) {
             do {
                 return AgentSession(try await enroll(state, join, options, log), options, log)
             } catch let error as JoinError {
@@ -77,7 +84,7 @@ actor AgentSession {
         var state: JSON = old
         state["node"] = .string(name)
         state["joinURL"] = .string(join.url)
-        state["authority"] = .string(authority)
+        (state["authority"], state["authorities"]) = (.string(authority), nil)
         for member in response.objectValue?.members ?? [] { state[member.name] = member.value }
         try PrivateFiles.write([(path, state.encodedText + "\n")])
         log.info("joined the cluster", metadata: ["through": "\(join.url)"])
@@ -104,7 +111,7 @@ actor AgentSession {
         self.options = options
         self.log = log
         transport = FailoverTransport(
-            servers: Self.servers(in: state), authority: state["authority"].stringValue ?? "",
+            servers: Self.servers(in: state), authority: Self.authorities(in: state),
             certificate: state["certificate"].stringValue ?? "", key: state["key"].stringValue ?? ""
         ) { server, reason in
             log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
@@ -134,7 +141,7 @@ actor AgentSession {
     private var certificate: NodeCertificate {
         .agent(
             dataDirectory: options.dataDirectory,
-            clusterAuthority: state["authority"].stringValue ?? "")
+            clusterAuthority: Self.authorities(in: state))
     }
 
     /// The listener takes new files for its next connection.
@@ -165,7 +172,9 @@ actor AgentSession {
             throw LifecycleError("this cluster's network needs --runtime \(runtime)")
         }
         var server: ServerPresence = ServerPresence()
-        (server.network, server.caCertificate) = (network, state["authority"].stringValue ?? "")
+        (server.network, server.authorities) = (
+            network, { [transport] in (transport.authority, []) }
+        )
         (server.host, server.port) = (host, port)
         return server
     }
@@ -233,6 +242,8 @@ actor AgentSession {
             CertificateAuthority.needsRenewal(servingCertificate, now: Self.now))
         certificateExpiries["client"] = .integer(
             CertificateAuthority.expiry(of: state["certificate"].stringValue ?? ""))
+        body["credentials"] = certificateExpiries
+        body["credentials"]["authorities"] = .string(JoinToken.hash(Self.authorities(in: state)))
         var response: JSON = try await transport.post("/keelson/v1/node", body)
         if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
         response["serving"] = nil
@@ -243,7 +254,7 @@ actor AgentSession {
         if let certificate = response["certificate"].stringValue,
             let key = response["key"].stringValue
         {
-            transport.use(certificate: certificate, key: key)
+            transport.use(authority: Self.authorities(in: next), certificate: certificate, key: key)
             log.info("renewed the client certificate")
         }
         try save(next)
@@ -252,6 +263,11 @@ actor AgentSession {
 
     private func save(_ state: JSON) throws {
         try PrivateFiles.write([(options.dataDirectory + "/agent.json", state.encodedText + "\n")])
+    }
+
+    /// The CAs that the cluster has now. `authority` stays the one of the join.
+    private static func authorities(in state: JSON) -> String {
+        (state["authorities"] ?? state["authority"]).stringValue ?? ""
     }
 
     /// The URL of `--join` comes first: it may be a load balancer's.

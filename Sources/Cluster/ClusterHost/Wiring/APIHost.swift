@@ -93,7 +93,7 @@ struct APIHost: Sendable {
                 if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
                     await ServerCAPublisher(
                         transport, instance: machine.instance,
-                        certificate: transport.server.caCertificate,
+                        authorities: transport.server.authorities,
                         clockwork: ControlPlane.clockwork, log: log
                     ).run()
                 }

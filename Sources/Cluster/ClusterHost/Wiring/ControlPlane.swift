@@ -104,7 +104,6 @@ final class ControlPlane: Sendable {
             "memberName": .string(machine.memberName), "dataDirectory": .string(dataDirectory),
             "isAgent": .bool(!machine.roles.contains(.api)), "network": server.network.described,
             "apiHost": .string("\(server.host)"), "apiPort": .integer(Int64(server.port)),
-            "caCertificate": .string(server.caCertificate),
             "nodePort": .integer(Int64(port.number)),
             "logLevel": .string(log.logLevel.rawValue),
         ]
@@ -116,6 +115,7 @@ final class ControlPlane: Sendable {
             return [
                 "nodeAddress": list([address.current]), "otherServers": list(server.otherServers()),
                 "isAlone": .bool(isAlone()), "portHosts": list(isNode ? port.hosts() : []),
+                "authorities": .string(isNode ? server.authorities().current : ""),
                 "certificateExpiries": await port.certificateExpiries(),
             ]
         }

@@ -64,8 +64,9 @@ extension ContainerFactory {
     func currentTokens() async throws(APIFailure) -> [TokenProjection: String] {
         let wallSeconds: Int64 = node.clockwork.wall().seconds
         // By the wall clock, like their expiry: the monotonic one stops while a machine sleeps.
+        // One that is set back renews them too.
         for projection in TokenProjection.all(of: podWithVolumes)
-        where tokens[projection].map({ $0.renewAt <= wallSeconds }) ?? true {
+        where tokens[projection]?.fresh.contains(wallSeconds) != true {
             let address: ObjectClient.Address = ObjectClient.Address(
                 GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount"),
                 namespace: Resource(pod).namespace, name: InClusterAccess.accountName(of: pod),
@@ -77,7 +78,8 @@ extension ContainerFactory {
             let lifetime: Int64 = expiry.map { $0 - wallSeconds } ?? projection.expirationSeconds
             tokens[projection] = (
                 status["token"].stringValue ?? "",
-                wallSeconds + TokenProjection.renewalSeconds(lifetime: lifetime)
+                wallSeconds..<wallSeconds
+                    + max(0, TokenProjection.renewalSeconds(lifetime: lifetime))
             )
         }
         return tokens.mapValues(\.text)

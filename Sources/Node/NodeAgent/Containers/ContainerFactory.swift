@@ -16,7 +16,7 @@ actor ContainerFactory: VolumeInputs {
     /// Whether the node mounts the ServiceAccount token; nil until that is decided.
     var automounts: Bool?
     /// Each with the wall-clock second of its renewal.
-    var tokens: [TokenProjection: (text: String, renewAt: Int64)] = [:]
+    var tokens: [TokenProjection: (text: String, fresh: Range<Int64>)] = [:]
     /// Volumes that were given to `fsGroup`.
     var ownedVolumes: Set<String> = []
     /// By volume name.

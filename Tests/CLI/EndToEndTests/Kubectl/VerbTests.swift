@@ -14,6 +14,8 @@ import Testing
         "agent": "serves until it is ended; ClusterScenarioTests run it",
         "token create": "prints random tokens; ClusterScenarioTests run it",
         "token list": "prints random tokens; ClusterScenarioTests run it",
+        "certificate list": "prints times; ClusterScenarioTests run it",
+        "certificate rotate": "needs several machines; ClusterScenarioTests run it",
         "volume list": "prints ages; ClusterScenarioTests run it",
         "volume backup": "needs a node and restic; ClusterScenarioTests run it",
         "volume restore": "needs a node and restic; ClusterScenarioTests run it",

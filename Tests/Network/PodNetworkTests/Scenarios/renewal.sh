@@ -1,4 +1,4 @@
-# Two servers and an agent run for 400 days, on a wall clock that a preloaded library moves.
+# Two servers and an agent start in 1970 or in the future, and run for 400 days, on a wall clock that a preloaded library moves.
 . "$(dirname "$0")/machines.sh"
 plug s1 0 1; plug s2 0 2; plug a1 0 3
 must gcc -shared -fPIC -o "$T/clock.so" -x c - <<END
@@ -9,6 +9,8 @@ must gcc -shared -fPIC -o "$T/clock.so" -x c - <<END
 int clock_gettime(clockid_t clock, struct timespec *now) {
     int result = syscall(SYS_clock_gettime, clock, now);
     if (clock == CLOCK_REALTIME) now->tv_sec += 86400 * (!access("$T/400", F_OK) ? 400 : !access("$T/200", F_OK) ? 200 : 0);
+    if (clock == CLOCK_REALTIME && !access("$T/1970", F_OK)) now->tv_sec -= $(date +%s) - 86400;
+    if (clock == CLOCK_REALTIME && !access("$T/future", F_OK)) now->tv_sec += 86400 * 365 * 12;
     return result;
 }
 int gettimeofday(struct timeval *restrict out, void *restrict zone) {
@@ -26,6 +28,21 @@ END
 # Only Keelson sees that clock.
 printf '#!/bin/sh\nLD_PRELOAD=%s exec %s "$@"\n' "$T/clock.so" "$KEELSON" > "$T/keelson"
 chmod +x "$T/keelson"; KEELSON=$T/keelson
+
+for wrong in 1970 future; do
+    step "a cluster that is founded in $wrong recovers once its clock is right"
+    touch "$T/$wrong"
+    start s1 server --api-listen 10.9.0.1:6443
+    start a1 $(invitation agent)
+    rm "$T/$wrong"
+    for name in 's1 +apiserver' 'a1 +client'; do eventually says "^$name .* 36[45]d" k certificate list; done
+    eventually k apply -f - <<< "{apiVersion: v1, kind: Pod, metadata: {name: after-$wrong}, spec: {nodeName: a1,
+        containers: [{name: c, image: host, command: [sleep, '999']}]}}"
+    eventually k exec "after-$wrong" -- true
+    eventually k status
+    stop a1; stop s1
+    for name in a1 s1; do must on $name "$KEELSON" down --purge --data-dir "$T/$name"; rm -r "${T:?}/$name"; done
+done
 
 start s1 server --api-listen 10.9.0.1:6443
 launch s2 $(invitation server); launch a1 $(invitation agent)
