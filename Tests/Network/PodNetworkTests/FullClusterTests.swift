@@ -24,4 +24,8 @@ struct FullClusterTests {
     @Test func `churn leaves no descriptors or series behind`() throws {
         try Scenario.run("soak", "3")
     }
+
+    @Test func `agents serve the quickstart through ten minutes without a server`() throws {
+        try Scenario.run("long-outage")
+    }
 }
