@@ -18,8 +18,10 @@ package protocol SupervisedProcess: Sendable {
 }
 
 package enum ProcessHealth: Sendable, Equatable {
-    /// It answers, or is not needed.
+    /// It answers.
     case fine
+    /// It has nothing to do, and may have ended for that reason. Its next start is a first one.
+    case unneeded
     /// It runs and does not answer, which is also how it begins.
     case silent
     /// It is needed and does not run; with the reason, if it has failed.
@@ -85,6 +87,7 @@ package struct Supervisor {
         switch health {
         case .fine:
             if answering >= Self.recovery { starts = 0 }
+        case .unneeded: starts = 0
         case .silent:
             guard silence >= process.patience else { break }
             note(failure: "it gave no answer for \(process.patience.components.seconds) s")

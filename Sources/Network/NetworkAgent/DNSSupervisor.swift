@@ -85,7 +85,7 @@ actor DNSSupervisor: SupervisedProcess {
     }
 
     func probe() -> ProcessHealth {
-        guard let written else { return .fine }
+        guard let written else { return .unneeded }
         if let child, GatewayProcess.hasEnded(child) { self.child = nil }
         let isAnswered: Bool = queries.contains(where: \.isAnswered)
         queries = isAnswered ? [] : queries.suffix(9)

@@ -15,7 +15,10 @@ import Testing
 
         init(_ name: String, lives: [ProcessHealth]) { (self.name, self.lives) = (name, lives) }
 
-        func probe() -> ProcessHealth { health }
+        func probe() -> ProcessHealth {
+            defer { if health == .unneeded { health = .absent(nil) } }
+            return health
+        }
 
         func start() {
             story.append("start")
@@ -55,5 +58,13 @@ import Testing
         let fake = Fake("interrupted", lives: Array(repeating: .interrupted("trap"), count: 50))
         try await supervise(fake) { await fake.health == .fine }
         #expect(!Supervisor.problems.contains { $0.hasPrefix("interrupted") })
+    }
+
+    @Test func `nor is one that is needed now and then`() async throws {
+        let fake = Fake("idle", lives: Array(repeating: .unneeded, count: 6))
+        try await supervise(fake) {
+            #expect(!Supervisor.problems.contains { $0.hasPrefix("idle") })
+            return await fake.health == .fine
+        }
     }
 }

@@ -47,7 +47,10 @@ import Testing
             5: veth2@if2: <BROADCAST,MULTICAST> mtu 1500 master kbr0 state DOWN
             6: veth3@if2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 state UP
             """
-        #expect(HostListings.bridgePorts(in: listing) == ["veth1": true, "veth2": false, "veth3": false])
+        #expect(
+            HostListings.bridgePorts(in: listing) == [
+                "veth1": true, "veth2": false, "veth3": false,
+            ])
     }
 
     @Test func `a host port needs each of its rules`() {

@@ -311,9 +311,9 @@ package actor GatewayAgent {
         children.removeAll(where: GatewayProcess.hasEnded)
         let hasFailed: Bool = starting.map { !children.contains($0) } ?? false
         if hasFailed { starting = nil }
+        if configuration.listeners.isEmpty { return .unneeded }
         // A gateway reports at least every five seconds.
         if control != nil { return lastHeard.duration(to: .now) < .seconds(7) ? .fine : .silent }
-        if configuration.listeners.isEmpty { return .fine }
         guard starting == nil, GatewayProcess.holder(directory: directory) == nil else {
             return .silent
         }
