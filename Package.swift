@@ -107,7 +107,7 @@ let base: [Module] = [
     module(.base, "Console", .library),
     module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
-    module(.base, "ObjectStorage", .library, "CCrypto HTTPClient Primitives"),
+    module(.base, "ObjectStorage", .library, "CCrypto HTTPClient JSONModel Primitives"),
     module(
         .base, "Transport", .library,
         "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire",
@@ -290,13 +290,13 @@ let cluster: [Module] = [
     module(
         .cluster, "ClusterHost", .library,
         """
-        APIClient APIServer BackupArchive BackupPolicies BackupService Certificates ChildProcesses
-        Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient EtcdServer
-        EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
+        APIClient APIServer BackupArchive BackupPolicies BackupService Backups Certificates
+        ChildProcesses Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient
+        EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
         ModelControllers ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
-        NetworkAgent NodeAgent NodeCache Planning PodModel Primitives Quarantine Reconciliation
-        ResourceModel Runtimes ServiceModel Startup Storage StoreModel Supervision Transport
-        VolumeBackups Wire
+        NetworkAgent NodeAgent NodeCache ObjectStorage Planning PodModel Primitives Quarantine
+        Reconciliation ResourceModel Restoring Runtimes ServiceModel Startup Storage StoreModel
+        Supervision Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost ModelKinds PodModel Startup"),
@@ -519,9 +519,14 @@ let backup: [Module] = [
         .backup, "VolumeBackups", .library,
         """
         APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Objects
-        Primitives ResourceModel StoreModel VolumeProtocol
+        Primitives ResourceModel Storage StoreModel VolumeProtocol
         """,
         release: "-Osize"),
+    module(
+        .backup, "Restoring", .library,
+        """
+        APIClient BackupPolicies Backups ObjectHistory Primitives ResourceModel StoreModel VolumeBackups
+        """),
     module(
         .backup, "VolumeBackupsTests", .tests,
         "BackupPolicies ResourceModel VolumeBackups VolumeProtocol"),
@@ -640,20 +645,19 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library,
         """
-        ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI
-        EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix
-        Primitives ReplicatedStore ResourceModel Storage StoreModel Transport VolumeBackups Wire
+        ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI EtcdClient
+        EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix Primitives
+        ReplicatedStore ResourceModel Restoring Storage StoreModel Transport VolumeBackups Wire
         """,
         release: "-Onone"),
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser BackupPolicies Backups Certificates ClusterAccess Console
-        Containerd DashboardServer Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient
-        HostNetwork HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds
-        ModelPlanning ModelRouting NIOCore NIOPosix ObjectHistory Objects Patching Planning
-        Primitives Printing ResourceModel Runtimes ServiceModel ServiceRules Transport
-        VolumeProtocol Wire
+        APIClient ArgumentParser BackupPolicies Backups Certificates ClusterAccess Console Containerd
+        DashboardServer Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork
+        HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds ModelPlanning
+        ModelRouting NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives Printing
+        ResourceModel Runtimes ServiceModel ServiceRules StoreModel Transport VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

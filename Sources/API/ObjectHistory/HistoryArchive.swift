@@ -8,6 +8,9 @@ package protocol HistoryArchive: Sendable {
     /// The start of the archive; nil if the cluster has no continuous backup yet.
     func oldest() async throws(APIFailure) -> DatedRevision?
     func revision(at milliseconds: Int64) async throws(APIFailure) -> Revision
+    /// The last state that the backup has at or before a moment, which may be that of a snapshot
+    /// without segments; nil if it has none.
+    func state(atOrBefore moment: Moment) async throws(APIFailure) -> DatedRevision?
     /// The keys of a selection as they were, in order.
     func keyValues(_ selection: KeySelection, at revision: Revision) async throws(APIFailure)
         -> [KeyValue]

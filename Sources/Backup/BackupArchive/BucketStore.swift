@@ -18,7 +18,7 @@ package final class BucketStore: BackupStore {
         let key: String = location.key
         prefix = key.isEmpty || BytePath(key).hasTrailingSlash ? key : key + "/"
         client = S3Client(configuration, isStopped: isStopped)
-        isAnonymous = configuration.credentials == nil
+        isAnonymous = configuration.credentials == nil && configuration.role == nil
     }
 
     package var localDisk: (any Disk)? { nil }
@@ -68,7 +68,16 @@ package final class BucketStore: BackupStore {
     }
 
     package func remove(_ names: [String]) throws {
-        for name in names { try request(name) { try client.delete(location(name)) } }
+        for name in names {
+            try request(name) {
+                do throws(S3Error) {
+                    try client.delete(location(name))
+                } catch {
+                    if error.isDenied { throw ArchiveError.deletionDenied(path: path(of: name)) }
+                    throw error
+                }
+            }
+        }
     }
 
     private func location(_ name: String) -> S3Location {

@@ -1,6 +1,7 @@
 internal import BackupArchive
 package import EtcdServer
 internal import Kinds
+internal import Primitives
 package import ResourceModel
 
 /// The cluster's BackupPolicy, with its defaults (docs/internals/formats/backup-policy.md).
@@ -8,6 +9,8 @@ package struct BackupPolicy: Sendable, Equatable {
     package static let key: String = "/registry/backup.keelson.dev/backuppolicies/default"
     package static let path: String = "/apis/backup.keelson.dev/v1alpha1/backuppolicies/default"
     package static let restoredToAnnotation: String = "backup.keelson.dev/restored-to"
+    /// Only for what is shown and scheduled: `ClusterLineage` keeps a rehearsal from writing.
+    package static let rehearsalAnnotation: String = "backup.keelson.dev/rehearsal"
     /// The Secret that flags seed.
     package static let seededSecretName: String = "keelson-backup"
 
@@ -21,7 +24,12 @@ package struct BackupPolicy: Sendable, Equatable {
     package var secretName: String? {
         spec["secretName"].stringValue.flatMap { $0.isEmpty ? nil : $0 }
     }
-    package var backsUpVolumes: Bool { spec["volumes"]["enabled"].boolValue ?? isRemote }
+    package var isRehearsal: Bool {
+        object["metadata"]["annotations"][Self.rehearsalAnnotation] != nil
+    }
+    package var backsUpVolumes: Bool {
+        !isRehearsal && spec["volumes"]["enabled"].boolValue ?? isRemote
+    }
 
     package var keepDeletedMilliseconds: Int64 {
         Self.milliseconds(spec["volumes"]["keepDeleted"]) ?? 86_400_000
@@ -64,6 +72,7 @@ package struct BackupPolicy: Sendable, Equatable {
     /// What an operator has to act on: errors, a failed drill, and a snapshot that is overdue for
     /// whatever reason.
     package func problems(nowMilliseconds now: Int64) -> [String] {
+        guard !isRehearsal else { return [] }
         let status: JSON? = object["status"]
         var found: [String] = (status["errors"].arrayValue ?? []).compactMap(\.stringValue)
         if drillMilliseconds != nil, status["lastDrill"]["passed"] == false {
@@ -85,6 +94,26 @@ package struct BackupPolicy: Sendable, Equatable {
             "backup is overdue: \(text.map { "the last good one is of \($0)" } ?? "there is none")."
                 + " See the log of the store's leader; with --store-endpoints, servers take none"
         ]
+    }
+
+    /// No backup has the file of encryption at rest, so only the operator can tell that it is safe.
+    package func unsavedKeyProblem(_ atRestKey: String?) -> String? {
+        let annotation: String = "backup.keelson.dev/encryption-config-saved"
+        guard let mark = atRestKey.map(Self.mark),
+            object["metadata"]["annotations"][annotation] != .string(mark)
+        else { return nil }
+        return
+            "a restore needs the file of --encryption-provider-config, which no backup has. Keep a copy "
+            + "outside the cluster, then run: keelson annotate --overwrite backuppolicy default \(annotation)=\(mark)"
+    }
+
+    /// Stands for the location where tenants and nodes may see it.
+    package var locationMark: String { Self.mark(location) }
+
+    private static func mark(_ text: String) -> String {
+        var digest: Digest = Digest()
+        digest.update(Bytes(text.utf8))
+        return String(digest.text.prefix(12))
     }
 
     private static func milliseconds(_ value: JSON?) -> Int64? {

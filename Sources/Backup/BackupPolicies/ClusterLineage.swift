@@ -24,8 +24,11 @@ package struct ClusterLineage: Sendable, Equatable {
     package private(set) var id: String
     /// The parent first.
     package private(set) var ancestors: [Ancestor]
+    /// It only reads backups, and is cut off from the original.
+    package var isRehearsal: Bool
 
     package init(_ json: JSON?) {
+        isRehearsal = json["isRehearsal"] == true
         storeID = json["storeID"].stringValue
         id = json["id"].stringValue ?? ""
         ancestors = (json["ancestors"].arrayValue ?? []).map {
@@ -45,7 +48,10 @@ package struct ClusterLineage: Sendable, Equatable {
             entry["secretName"] = $0.secretName.map(JSON.string)
             return entry
         }
-        return ["storeID": .string(storeID ?? ""), "id": .string(id), "ancestors": .array(entries)]
+        return [
+            "storeID": .string(storeID ?? ""), "id": .string(id), "ancestors": .array(entries),
+            "isRehearsal": .bool(isRehearsal),
+        ]
     }
 
     /// Where a cluster keeps its volume backups, below its location.

@@ -7,7 +7,7 @@ package import StoreModel
 /// The policy together with what its Secret holds.
 package struct ResolvedBackupPolicy: Sendable, Equatable {
     package private(set) var policy: BackupPolicy
-    package let keys: BackupKeys
+    package var keys: BackupKeys
     /// The Secret's values by key; empty without one.
     package private(set) var secret: [String: String]
 
@@ -73,6 +73,7 @@ package struct ResolvedBackupPolicy: Sendable, Equatable {
     package func s3Configuration() throws(S3Error) -> S3Configuration {
         guard !secret.isEmpty else { return try S3Configuration.fromEnvironment() }
         var result: S3Configuration = try S3Configuration.resolve { secret[$0] }
+        if result.credentials == nil { result.role = try S3Configuration.fromEnvironment().role }
         result.usesPathStyle = secret[BackupSecret.addressingStyle].map { !$0.hasPrefix("virtual") }
         result.identity.authorities = secret[BackupSecret.authorities].map { Bytes($0.utf8) }
         return result

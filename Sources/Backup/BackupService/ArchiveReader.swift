@@ -46,6 +46,30 @@ final class ArchiveReader {
         return max(snapshot.revision, later?.revision.previous ?? segment.last)
     }
 
+    func state(atOrBefore moment: Moment) throws -> DatedRevision? {
+        let timeline: Timeline = try timeline()
+        func isReached(_ revision: Revision, _ milliseconds: Int64) -> Bool {
+            switch moment {
+            case .revision(let last): revision <= last
+            case .time(let last): milliseconds <= last
+            }
+        }
+        guard let base = timeline.snapshots.last(where: { isReached($0.revision, $0.milliseconds) })
+        else { return nil }
+        var state: DatedRevision = DatedRevision(base.revision, milliseconds: base.milliseconds)
+        for segment in timeline.chain(after: base.revision, through: Revision(.max)) {
+            guard isReached(segment.last, segment.milliseconds) else {
+                let last: DatedEvent? = try events(in: segment).last {
+                    $0.revision > base.revision && isReached($0.revision, $0.milliseconds)
+                }
+                return last.map { DatedRevision($0.revision, milliseconds: $0.milliseconds) }
+                    ?? state
+            }
+            state = DatedRevision(segment.last, milliseconds: segment.milliseconds)
+        }
+        return state
+    }
+
     func keyValues(
         _ selection: KeySelection, at revision: Revision, within timeMax: Duration = replayTimeMax
     ) throws -> [KeyValue] {

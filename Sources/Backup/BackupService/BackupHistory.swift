@@ -9,7 +9,7 @@ package import ResourceModel
 package import StoreModel
 internal import Synchronization
 
-/// Where a cluster's continuous backup is.
+/// Where a cluster's backup is.
 struct ArchiveAccess: Sendable, Equatable {
     var location: String
     var cluster: String
@@ -60,7 +60,9 @@ package final class BackupHistory: HistoryArchive {
 
     /// Every response needs it, so it is cached and does not wait behind a replay.
     package func oldest() async throws(APIFailure) -> DatedRevision? {
-        guard let access = await supervisor.archiveAccess() else { return nil }
+        guard let access = await supervisor.archiveAccess(),
+            access.resolved.policy.settings.isContinuous
+        else { return nil }
         if let known = start.withLock({ $0 }), known.access == access,
             .now - known.asked < .seconds(30), known.result != .success(nil)
         {
@@ -76,6 +78,11 @@ package final class BackupHistory: HistoryArchive {
 
     package func revision(at milliseconds: Int64) async throws(APIFailure) -> Revision {
         try await read { try $0.revision(at: milliseconds) }
+    }
+
+    package func state(atOrBefore moment: Moment) async throws(APIFailure) -> DatedRevision? {
+        guard await supervisor.archiveAccess() != nil else { return nil }
+        return try await read { try $0.state(atOrBefore: moment) }
     }
 
     package func keyValues(_ selection: KeySelection, at revision: Revision)
@@ -112,7 +119,7 @@ package final class BackupHistory: HistoryArchive {
         async throws(APIFailure) -> Value
     {
         guard let access = await supervisor.archiveAccess() else {
-            throw .expired("the cluster has no continuous backup")
+            throw .expired("the cluster has no backup")
         }
         defer {
             queue.asyncAfter(deadline: .now() + .seconds(Self.idleSeconds + 1)) { [self] in

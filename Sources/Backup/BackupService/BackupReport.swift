@@ -29,6 +29,8 @@ struct BackupReport: Sendable, Equatable {
     var failures: [Job: Int] = [:]
     /// The errors of the jobs whose last attempt failed.
     var problems: [Job: String] = [:]
+    /// What `LocationAudit` has found.
+    var findings: [String] = []
     var notices: [String: Notice] = [:]
 
     mutating func notice(_ reason: String, _ message: String, isWarning: Bool, now: Int64) {

@@ -31,6 +31,7 @@ package actor BackupSupervisor {
     private let storeID: @Sendable () throws -> String
     private let member: String
     private let formerMember: String?
+    private let atRestKey: String?
     private let drill: Drill
     private let log: Logger
     private var seed: PolicySeed
@@ -46,10 +47,11 @@ package actor BackupSupervisor {
     ///   - store: must decrypt what is encrypted at rest.
     ///   - storeID: the cluster ID of the store, once it runs.
     ///   - formerMember: a name under which this member's older snapshots may be.
+    ///   - atRestKey: the ID of the key that encrypts at rest.
     package init(
         _ node: StoreNode, store: any KeyValueClient,
         storeID: @escaping @Sendable () throws -> String, seed: PolicySeed, member: String,
-        formerMember: String?, log: Logger, drill: @escaping Drill
+        formerMember: String?, atRestKey: String?, log: Logger, drill: @escaping Drill
     ) {
         self.node = node
         self.store = store
@@ -57,6 +59,7 @@ package actor BackupSupervisor {
         self.seed = seed
         self.member = member
         self.formerMember = formerMember
+        self.atRestKey = atRestKey
         self.log = log
         self.drill = drill
     }
@@ -81,11 +84,9 @@ package actor BackupSupervisor {
         await stopService()
     }
 
-    /// Nil without a continuous backup.
+    /// Nil without a backup.
     func archiveAccess() async -> ArchiveAccess? {
-        guard let running, running.service.settings.isContinuous,
-            let cluster = try? await state().identity
-        else { return nil }
+        guard let running, let cluster = try? await state().identity else { return nil }
         return ArchiveAccess(
             location: running.service.settings.location, cluster: cluster,
             resolved: running.resolved)
@@ -175,6 +176,10 @@ package actor BackupSupervisor {
         var errors: [String] = BackupReport.Job.allCases.compactMap { job in
             report?.problems[job].map { "backup of member \(member): \(job) failed: \($0)" }
         }
+        errors += report?.findings ?? []
+        errors +=
+            policy.value.flatMap { BackupPolicy($0).unsavedKeyProblem(atRestKey) }.map { [$0] }
+            ?? []
         if let problem { errors.append("backuppolicy/default is not in effect: \(problem.text)") }
         status["errors"] = errors.isEmpty ? nil : .array(errors.map(JSON.string))
         let result: JSON? = drillResult

@@ -18,6 +18,7 @@ final class SnapshotTaker {
     /// Nil until the location has been listed.
     private var due: Int64?
     private var failures: Int = 0
+    private var audit: LocationAudit = LocationAudit()
     private var retry: ContinuousClock.Instant = .now
 
     init(_ service: BackupService, _ source: BackupSource) {
@@ -44,7 +45,7 @@ final class SnapshotTaker {
         let isActive: Bool = state.isLeader || !service.isShared
         service.report.withLock { report in
             report.isActive = isActive
-            if !isActive { report.problems = [:] }
+            if !isActive { (report.problems, report.findings) = ([:], []) }
         }
         guard isActive else {
             (due, failures, retry) = (nil, 0, .now)
@@ -53,7 +54,9 @@ final class SnapshotTaker {
         // Without a leader, this member's data may be stale.
         guard state.hasLeader, ContinuousClock.now >= retry else { return }
         let wanted: Revision? = service.wantedRevision.withLock { $0 }
-        guard wanted != nil || BackupService.now >= due ?? .min else { return }
+        guard wanted != nil || BackupService.now >= min(due ?? .min, audit.dueMilliseconds) else {
+            return
+        }
 
         let store: any BackupStore =
             try self.store ?? service.openStore { [service] in service.isStopping }
@@ -68,15 +71,30 @@ final class SnapshotTaker {
             return
         }
         note(own)
+        review(own, cluster, store)
         if try isDue(own, wanted, store) {
             let name: SnapshotName = try take(cluster, store)
             own = own.filter { $0 != name } + [name]
             note(own)
             prune(own, cluster, store)
+            review(own, cluster, store)
         }
         service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
         failures = 0
         service.succeeded(.snapshot)
+    }
+
+    private func review(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
+        let found: [String] = audit.findings(
+            own, of: cluster, in: store, keys: service.keys, now: BackupService.now)
+        let known: [String] = service.report.withLock { report in
+            defer { report.findings = found }
+            return report.findings
+        }
+        for finding in found where !known.contains(finding) {
+            service.log.warning(
+                "earlier backups cannot be restored", metadata: ["reason": "\(finding)"])
+        }
     }
 
     private func isOwn(_ name: SnapshotName, _ cluster: String) -> Bool {
@@ -169,6 +187,14 @@ final class SnapshotTaker {
                 nowSeconds: BackupService.now / 1_000
             ).perform(in: store)
             service.succeeded(.retention)
+        } catch ArchiveError.deletionDenied(let path) {
+            service.succeeded(.retention)
+            service.report.withLock {
+                $0.notice(
+                    "RetentionDenied",
+                    "\(ArchiveError.deletionDenied(path: path)): its lifecycle rules have to remove old backups",
+                    isWarning: false, now: BackupService.now)
+            }
         } catch {
             service.failed(.retention, error)
         }

@@ -1,5 +1,6 @@
 internal import Primitives
 package import ResourceModel
+internal import StoreModel
 
 /// Plans how an earlier state of an object is written through the API, where `RestorePlan` writes
 /// to the store. RBAC and admission apply then, and a deleted object gets a new UID.
@@ -11,36 +12,21 @@ package enum APIRestore {
     ]
     private static let bindingAnnotations: [String] = [
         "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller",
-        "volume.kubernetes.io/selected-node",
+        "volume.kubernetes.io/selected-node", ClaimOrigin.time, ClaimOrigin.source,
     ]
 
-    /// - Parameter resource: with its group, as in `deployments.apps`.
-    package static func name(of object: JSON, resource: String) -> ObjectName? {
-        let group: Substring = resource.drop { $0 != "." }.dropFirst()
-        let parts: [String?] = [
-            group.isEmpty ? "core" : String(group), String(resource.prefix { $0 != "." }),
-            object["metadata"]["namespace"].stringValue, object["metadata"]["name"].stringValue,
-        ]
-        return ObjectName(
-            key: Bytes((ObjectName.root + parts.compactMap(\.self).joined(separator: "/")).utf8))
-    }
-
-    /// Dependencies first, and owners before what they own.
-    package static func ordered(
-        _ objects: [(name: ObjectName, object: JSON)], addedKinds: [KindDefinition]
-    ) -> [(name: ObjectName, object: JSON)] {
-        let added: [String: RestoreRank] = RestoreSelection.ranks(of: addedKinds)
-        func place(_ entry: (name: ObjectName, object: JSON)) -> (Int, RestoreRank) {
-            let rank: RestoreRank = added[entry.name.kind] ?? RestoreRank(entry.name)
-            let isOwned: Bool = entry.object["metadata"]["ownerReferences"] != nil
-            return (isOwned && !rank.precedesOwners ? 1 : 0, rank)
-        }
-        return objects.sorted { place($0) < place($1) }
-    }
-
-    /// Whether `snapshot apply` skips it too, unless it is named.
-    package static func isSkipped(_ saved: JSON, _ name: ObjectName) -> Bool {
-        RestorePlan.isSkipped(value: saved.encoded, name)
+    /// - Parameter items: as the history API lists them, each with its `resource` and `object`.
+    package static func objects(_ items: [JSON]) -> ObjectList {
+        ObjectList(
+            items.compactMap { item in
+                guard let object = item["object"], let name = object["metadata"]["name"].stringValue
+                else { return nil }
+                return KeyValue(
+                    ObjectName(
+                        kind: item["resource"].stringValue ?? "",
+                        namespace: object["metadata"]["namespace"].stringValue, name: name),
+                    object.encoded)
+            })
     }
 
     /// - Parameter ownerUID: the present UID of the owner in a reference; nil if it is gone.
@@ -78,9 +64,10 @@ package enum APIRestore {
             keep("spec", "volumeName")
             for annotation in bindingAnnotations { keep("metadata", "annotations", annotation) }
             if saved["spec"]["volumeName"] != nil,
+                present["metadata"]["uid"] != saved["metadata"]["uid"],
                 saved["spec"]["volumeName"] != present["spec"]["volumeName"]
             {
-                note = "without its data: see keelson volume restore"
+                note = "without its data: see keelson restore --overwrite-volumes"
             }
         default: break
         }

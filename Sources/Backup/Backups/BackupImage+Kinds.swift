@@ -3,7 +3,7 @@ internal import ResourceModel
 internal import StoreModel
 
 /// The custom kinds that a backup defines.
-extension BackupImage {
+extension SavedObjects {
     /// The custom kind that a singular, a short name or a kind's name means, with or without its
     /// group and in lower case: `boats.example.org` for `boat`. Any other text stays as it is.
     /// - Throws: `BackupError` if it may mean several.

@@ -8,11 +8,13 @@ package import StoreModel
 package struct BackupError: Error, Equatable, Sendable, CustomStringConvertible {
     /// For the operator.
     package var description: String
+
+    package init(description: String) { self.description = description }
 }
 
 /// What a backup holds: a verified file, read with the store's own code. Takes memory for keys,
 /// not for values, which are read from the file as they are asked for.
-package struct BackupImage {
+package struct BackupImage: SavedObjects {
     /// The file's facts.
     package let summary: SnapshotSummary
     private let store: StateMachine
@@ -32,11 +34,6 @@ package struct BackupImage {
         } catch {
             throw BackupError(description: "\(path): \(error)")
         }
-    }
-
-    init(summary: SnapshotSummary, store: StateMachine) {
-        self.summary = summary
-        self.store = store
     }
 
     /// The newest revision.
@@ -70,12 +67,12 @@ package struct BackupImage {
     }
 
     /// For how long a lease was granted, in seconds; nil for none.
-    func ttlSeconds(of lease: LeaseID) -> Int64? {
+    package func ttlSeconds(of lease: LeaseID) -> Int64? {
         store.lease(lease, wantsKeys: false)?.grantedTTLSeconds
     }
 
     /// Reads a few keys in order.
-    func page(_ range: KeyRange, limit: Int, keysOnly: Bool) -> [KeyValue] {
+    package func page(_ range: KeyRange, limit: Int, keysOnly: Bool) -> [KeyValue] {
         do {
             let request = RangeRequest(range, limit: Int64(limit), isKeysOnly: keysOnly)
             return Array(try store.range(request).keyValues)
@@ -104,14 +101,14 @@ extension KeyRange {
 package struct BackupReader {
     private static let pageKeys = 64
 
-    private let image: BackupImage
+    private let image: any SavedObjects
     private let keysOnly: Bool
     private var rest: KeyRange
     private var page: ArraySlice<KeyValue> = []
     private var isAtEnd = false
 
     /// Starts at the first key of a range.
-    package init(_ image: BackupImage, range: KeyRange, keysOnly: Bool = false) {
+    package init(_ image: any SavedObjects, range: KeyRange, keysOnly: Bool = false) {
         self.image = image
         self.keysOnly = keysOnly
         rest = range

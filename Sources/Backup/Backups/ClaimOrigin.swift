@@ -46,10 +46,7 @@ extension RestorePlan {
     /// `NAMESPACE/NAME/UID` of the claim in the backup that a step restores; nil for other objects.
     package func origin(of step: RestoreStep) -> String? {
         guard step.name.kind == "persistentvolumeclaims",
-            let saved = image.page(
-                KeyRange(key: Bytes(step.name.key.utf8)), limit: 1, keysOnly: false
-            )
-            .first, let claim = try? JSON(parsing: saved.value)
+            let saved = image.entry(step.name), let claim = try? JSON(parsing: saved.value)
         else { return nil }
         return selection.isCopy
             ? claim["metadata"]["annotations"][ClaimOrigin.source].stringValue

@@ -5,13 +5,16 @@ internal import StoreModel
 /// Fits objects of a backup into a store that runs. What was deleted and made anew since has
 /// another uid there, by which the garbage collector knows what it owns.
 struct LiveIdentities {
-    private let image: BackupImage
+    private let image: any SavedObjects
+    /// Owners are in it or cluster-scoped; nil for any.
+    private let namespace: String?
     private let client: any KeyValueClient
     /// Where the backup has the object of a uid; nil until somebody has an owner.
     private var keys: [String: Bytes]?
 
-    init(_ image: BackupImage, client: any KeyValueClient) {
+    init(_ image: any SavedObjects, in namespace: String?, client: any KeyValueClient) {
         self.image = image
+        self.namespace = namespace
         self.client = client
     }
 
@@ -179,12 +182,11 @@ struct LiveIdentities {
 
     private func keysByIdentity() -> [String: Bytes] {
         var keys: [String: Bytes] = [:]
-        var reader = BackupReader(image, range: .prefix(ObjectName.root))
-        while let next = reader.next() {
+        image.forEachObject(in: namespace, includesClusterScoped: true) { _, next in
             // What is no object has no uid.
             guard let object = try? JSON(parsing: next.value),
                 let uid = object["metadata"]["uid"].stringValue
-            else { continue }
+            else { return }
             keys[uid] = next.key
         }
         return keys

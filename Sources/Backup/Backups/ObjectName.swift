@@ -39,4 +39,11 @@ package struct ObjectName: Hashable, Sendable, CustomStringConvertible {
     package func isOfKind(_ text: String) -> Bool {
         text == resource || text == kind
     }
+
+    /// - Parameter kind: a resource with its group.
+    package init(kind: String, namespace: String? = nil, name: String) {
+        resource = String(kind.prefix { $0 != "." })
+        group = String(kind.dropFirst(resource.count + 1))
+        (self.namespace, self.name) = (namespace, name)
+    }
 }

@@ -1,7 +1,6 @@
 internal import Kinds
 internal import Primitives
 internal import ResourceModel
-internal import StoreModel
 
 typealias RestoreRank = KindTraits.RestoreRank
 
@@ -33,15 +32,14 @@ struct RestoreOrder {
     /// The objects asked for.
     let names: [ObjectName]
 
-    init(_ image: BackupImage, _ selection: RestoreSelection) {
+    /// - Parameter objects: visits each object with its value.
+    init(addedKinds: [KindDefinition], _ objects: ((ObjectName, Bytes) -> Void) -> Void) {
         var found: [(name: ObjectName, rank: RestoreRank, uid: String?)] = []
-        let added = RestoreSelection.ranks(of: selection.addedKinds)
+        let added = RestoreSelection.ranks(of: addedKinds)
         var owners: [String: [String]] = [:]
-        var reader = BackupReader(image, range: .prefix(ObjectName.root))
-        while let saved = reader.next() {
-            guard let name = ObjectName(key: saved.key), selection.wants(name) else { continue }
+        objects { name, value in
             // What is no object has no owner.
-            let object = try? JSON(parsing: saved.value)
+            let object = try? JSON(parsing: value)
             let references = object["metadata"]["ownerReferences"].arrayValue ?? []
             let rank = added[name.kind] ?? RestoreRank(name)
             let waits = !references.isEmpty && !rank.precedesOwners

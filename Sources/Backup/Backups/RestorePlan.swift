@@ -20,20 +20,53 @@ package struct RestoreSelection: Sendable {
     package var moment: String?
     /// Whether the image has copies, made by `moving`.
     package var isCopy: Bool = false
+    /// The Secret of the present backup policy: an older key would take effect at once.
+    package var policySecret: String?
+    /// Cluster-scoped objects that are missing, and go back with those asked for.
+    var dependencies: Set<ObjectName> = []
 
     /// Everything but what others make again.
     package init() {}
 
     /// Whether an object is asked for.
-    func wants(_ object: ObjectName) -> Bool {
-        if let namespace {
-            let isNamespace = object.kind == "namespaces" && object.name == namespace
-            guard object.namespace == namespace || (isNamespace && objects.isEmpty) else {
-                return false
-            }
+    package func wants(_ object: ObjectName) -> Bool {
+        if dependencies.contains(object) { return true }
+        if let namespace, object.namespace != namespace {
+            guard object.namespace == nil else { return false }
+            if objects.isEmpty { return object.kind == "namespaces" && object.name == namespace }
         }
         return objects.isEmpty
             || objects.contains { object.isOfKind($0.kind) && object.name == $0.name }
+    }
+
+    /// Whether an object is not put back; what was asked for by name always is.
+    package func skips(_ value: Bytes, _ name: ObjectName) -> Bool {
+        guard objects.isEmpty, !includesOwned else { return false }
+        return name == policySecret.map { ObjectName(kind: "secrets", namespace: "kube-system", name: $0) }
+            || RestorePlan.isSkipped(value: value, name)
+    }
+
+    /// Every name must mean one saved object before anything is written.
+    /// - Parameter place: what the source is called in an error.
+    package func checkNames(in source: any SavedObjects, called place: String) throws {
+        guard !objects.isEmpty else { return }
+        var names: [ObjectName] = []
+        source.forEachObject(of: self) { name, _ in names.append(name) }
+        for (kind, name) in objects {
+            let meant = names.filter { $0.isOfKind(kind) && $0.name == name }
+            guard !meant.isEmpty else {
+                throw BackupError(
+                    description: "\(place) has no \(kind)/\(name)"
+                        + (namespace.map { " in namespace \($0)" } ?? ""))
+            }
+            guard meant.count == 1 else {
+                let choice = Set(meant.map(\.kind)).count > 1 ? "its group" : "--namespace"
+                throw BackupError(
+                    description: "\(kind)/\(name) may be "
+                        + meant.map(\.description).joined(separator: " or ")
+                        + ": choose one with \(choice)")
+            }
+        }
     }
 }
 
@@ -67,33 +100,21 @@ package struct RestoreStep: Sendable, Equatable {
     var newPorts: [Int64] = []
     /// What will be other than in the backup, for whoever reads the plan; nil for nothing.
     package var note: String?
-
-    /// One line, as in `create configmaps default/a`.
-    package var line: String {
-        let note = note.map { " (\($0))" } ?? ""
-        return switch action {
-        case .create: "create \(name)\(note)"
-        case .change: "change \(name)\(note)"
-        case .none: "same   \(name)\(note)"
-        case .tie: "tie    \(name)"
-        case .skip: "skip   \(name)"
-        }
-    }
 }
 
 /// Puts chosen objects of a backup back into a running store, each in one transaction that
 /// compares the version that the plan has seen. Objects keep their identifiers, and those that were
 /// made anew since the backup the ones that they have now, so that what they own stays theirs.
 package struct RestorePlan {
-    let image: BackupImage
-    let selection: RestoreSelection
+    let image: any SavedObjects
+    private(set) var selection: RestoreSelection
     let client: any KeyValueClient
     private let leases: RestoredLeases
     private let addresses: LiveAddresses
 
     /// Plans for a store.
     package init(
-        _ image: BackupImage, _ selection: RestoreSelection, client: any KeyValueClient
+        _ image: any SavedObjects, _ selection: RestoreSelection, client: any KeyValueClient
     ) {
         self.image = image
         self.selection = selection
@@ -104,15 +125,29 @@ package struct RestorePlan {
 
     /// What is to be done for each object asked for, in the order of `RestoreOrder`, and then the
     /// ties. `body` is given each step before the next is looked at.
+    /// - Parameter last: the key of the object after which an earlier run has paused.
     /// - Throws: `KeyValueFailure`, `BackupError` for an object whose namespace or owner is not
     ///   there, and what `body` throws.
-    package func forEachStep(_ body: (RestoreStep) async throws -> Void) async throws {
-        var identities = LiveIdentities(image, client: client)
+    package func forEachStep(after last: String? = nil, _ body: (RestoreStep) async throws -> Void) async throws {
+        let outline = try await outline()
+        var plan = self
+        plan.selection = outline.selection
+        var identities = LiveIdentities(image, in: selection.namespace, client: client)
         var early: [RestoreStep] = []
-        for name in RestoreOrder(image, selection).names {
-            let range = KeyRange(key: Bytes(name.key.utf8))
-            guard let saved = image.page(range, limit: 1, keysOnly: false).first else { continue }
-            let step = try await step(saved, name, &identities)
+        let names = outline.names
+        let start = last.flatMap { last in names.firstIndex { $0.key == last } }.map { $0 + 1 } ?? 0
+        for (index, name) in names.enumerated() {
+            guard let saved = outline.entry(name) else { continue }
+            // The earlier run has not come to the ties.
+            let awaitsOwners =
+                RestoreRank(name).precedesOwners && saved.value.contains("ownerReferences".utf8)
+            guard index >= start || awaitsOwners else { continue }
+            var step = try await plan.step(saved, name, &identities)
+            step.note = step.note ?? outline.note(on: name)
+            guard index >= start else {
+                if step.action != .skip { early.append(step) }
+                continue
+            }
             let untied = try await untied(step, &identities)
             if untied != nil { early.append(step) }
             try await body(untied ?? step)
@@ -122,12 +157,32 @@ package struct RestorePlan {
         }
     }
 
-    /// The names of the objects asked for, in the order of keys.
-    package func forEachName(_ body: (ObjectName) -> Void) {
-        var reader = BackupReader(image, range: .prefix(ObjectName.root), keysOnly: true)
-        while let next = reader.next() {
-            if let name = ObjectName(key: next.key), selection.wants(name) { body(name) }
+    /// A step anew, after its object has changed; nil for a Helm record that was not saved as it is.
+    package func replanned(_ step: RestoreStep) async throws -> RestoreStep? {
+        guard !step.name.name.hasPrefix(HelmRelease.prefix), let saved = image.entry(step.name)
+        else { return nil }
+        var identities = LiveIdentities(image, in: selection.namespace, client: client)
+        let again = try await self.step(saved, step.name, &identities)
+        return try await untied(again, &identities) ?? again
+    }
+
+    private func outline() async throws -> RestoreOutline {
+        var outline = RestoreOutline(image, selection)
+        let dependencies = ClusterDependencies(image, selection)
+        for name in dependencies.required + dependencies.related {
+            try outline.include(name, over: try await client.object(at: name.key))
         }
+        var records: [ObjectName: JSON] = [:]
+        for store in outline.helmStores {
+            let found = try await client.range(RangeRequest(.prefix(store.key)), isSerializable: false)
+            for record in found.answer.keyValues {
+                // One that is encrypted at rest stays as it is.
+                guard let name = ObjectName(key: record.key) else { continue }
+                records[name] = try? JSON(parsing: record.value)
+            }
+        }
+        outline.reconcileReleases(with: records)
+        return outline
     }
 
     /// Does what a step says.
@@ -159,7 +214,7 @@ package struct RestorePlan {
     ) async throws -> RestoreStep {
         var step = RestoreStep(
             name: name, action: .create, modRevision: .zero, value: saved.value)
-        if isSkipped(saved, name) {
+        if selection.skips(saved.value, name) {
             step.action = .skip
             return step
         }
@@ -235,12 +290,6 @@ package struct RestorePlan {
         }
     }
 
-    /// Whether an object is not put back; what was asked for by name always is.
-    private func isSkipped(_ saved: KeyValue, _ name: ObjectName) -> Bool {
-        guard selection.objects.isEmpty, !selection.includesOwned else { return false }
-        return Self.isSkipped(value: saved.value, name)
-    }
-
     static func isSkipped(value: Bytes, _ name: ObjectName) -> Bool {
         // Leases and events tell of a moment, and hang on leases of the store that are gone.
         if ["events", "events.events.k8s.io", "leases.coordination.k8s.io"].contains(name.kind) {
@@ -280,7 +329,7 @@ package struct RestorePlan {
 
 extension ObjectName {
     /// Where it is in the store.
-    var key: String {
+    package var key: String {
         Self.root + (group.isEmpty ? "core" : group) + "/\(resource)/"
             + (namespace.map { "\($0)/" } ?? "") + name
     }

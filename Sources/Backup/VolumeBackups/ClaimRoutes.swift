@@ -21,7 +21,11 @@ struct ClaimRoutes {
         }
         if call.method == "GET", path.count < 2 {
             try await call.authorize("list", Self.resource, path.first ?? "", "")
-            return ["items": .array(try await rows(in: path.first))]
+            var result: JSON = ["items": .array(try await rows(in: path.first))]
+            result["policy"] = try await service.policy().map {
+                Self.summary($0, isDetailed: call.isAdministrator)
+            }
+            return result
         }
         guard path.count >= 2 else { throw APIFailure.pageNotFound }
         try await call.authorize(
@@ -66,12 +70,10 @@ struct ClaimRoutes {
         return claims.compactMap { claim in
             guard let identity = ClaimIdentity(claim["metadata"]) else { return nil }
             let volume: JSON? = volumes[claim["spec"]["volumeName"].stringValue ?? ""]
-            guard let volume, VolumeSituation.node(of: volume) != nil,
-                ClaimIdentity(volume["spec"]["claimRef"]) == identity
-            else {
+            guard let volume, ClaimIdentity(volume["spec"]["claimRef"]) == identity else {
                 return [
                     "namespace": .string(identity.namespace), "name": .string(identity.name),
-                    "exemption": volume == nil ? "no volume yet" : "not of the class local-path",
+                    "exemption": "no volume yet",
                 ]
             }
             return Self.row(
@@ -82,14 +84,40 @@ struct ClaimRoutes {
         }
     }
 
+    /// For `keelson backup status`. The location, which problems name too, is not for tenants.
+    private static func summary(_ policy: BackupPolicy, isDetailed: Bool) -> JSON {
+        let status: JSON? = policy.object["status"]
+        let problems: [String] = policy.problems(nowMilliseconds: VolumeService.nowMilliseconds)
+        var summary: JSON = [
+            "isContinuous": .bool(policy.settings.isContinuous), "isRemote": .bool(policy.isRemote),
+            "problems": .array(
+                isDetailed || problems.isEmpty
+                    ? problems.map(JSON.string) : ["backups have a problem: tell an administrator"]),
+        ]
+        guard !policy.isRehearsal else {
+            return ["problems": ["this cluster is a rehearsal, and takes no backups"]]
+        }
+        summary["lastSnapshotTime"] = status["lastSnapshotTime"]
+        if status["lastDrill"]["passed"] == true {
+            summary["provenTime"] = status["lastDrill"]["time"]
+        }
+        if isDetailed { summary["location"] = .string(policy.location) }
+        return summary
+    }
+
     private static func row(_ situation: VolumeSituation) -> JSON {
         var row: JSON = .emptyObject
+        let node: String? = VolumeSituation.node(of: situation.volume)
         let texts: KeyValuePairs<String, String?> = [
             "namespace": situation.identity.namespace, "name": situation.identity.name,
-            "node": situation.node, "lastBackup": situation.annotation(VolumeKeys.lastBackup),
+            "node": node, "firstBackup": situation.annotation(VolumeSituation.firstBackup),
+            "lastBackup": situation.isLeftBehind
+                ? nil : situation.annotation(VolumeKeys.lastBackup),
             "activity": situation.annotation(VolumeKeys.activity), "problem": situation.problem,
-            "exemption": situation.exemption, "request": situation.request?.id,
+            "exemption": node == nil ? "not of the class local-path" : situation.exemption,
+            "request": situation.request?.id,
             "action": situation.request?.action.rawValue,
+            "settled": situation.annotation(VolumeKeys.settledClaim),
         ]
         for (name, text) in texts { row[name] = text.map(JSON.string) }
         row["bytes"] = situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) }
@@ -145,7 +173,9 @@ struct ClaimRoutes {
     }
 
     private func backUp(_ situation: VolumeSituation) async throws -> JSON {
-        _ = try await service.locations()
+        guard try await !service.locations().own.isReadOnly else {
+            throw VolumeError("a rehearsal takes no backups")
+        }
         guard situation.policy?.backsUpVolumes == true else { throw VolumeError(Self.disabled) }
         return try await submit(VolumeRequest(.backup), situation)
     }

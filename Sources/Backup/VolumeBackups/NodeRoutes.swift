@@ -48,6 +48,11 @@ struct NodeRoutes {
         case ("POST", "commit"): result = try await commit(situation, try call.json())
         case ("POST", "release"): result = try await release(situation)
         case ("POST", "pruned"):
+            try await VolumeArchive.with(try await service.locations().own) {
+                [root = situation.identity.repository] in
+                try $0.take(
+                    try $0.inventory(of: root) ?? VolumeInventory(), of: root, isPruning: false)
+            }
             let now: String = Timestamp.text(seconds: situation.nowSeconds)
             try await service.annotate(situation, [Self.lastPrune: now])
             result = .emptyObject
@@ -104,12 +109,19 @@ struct NodeRoutes {
             situation.identity, try await service.clusterID()
         )
         return try await VolumeArchive.with(own) { archive in
-            [
+            let needsIndex: Bool = try archive.repair(claim)
+            // A damaged snapshot's record stays in a bucket that forbids deletion.
+            let last: VolumeBackup? = try archive.backups(of: claim).last {
+                try archive.storage.size(of: "\(claim.repository)/snapshots/\($0.snapshot)") ?? 0
+                    > 0
+            }
+            return [
                 "password": .string(
                     try archive.preparedPassword(
                         of: claim, cluster: cluster, namespaceUID: situation.namespaceUID)),
                 "isInitialized": .bool(try archive.isInitialized(claim)),
-                "backup": .string(try archive.backups(of: claim).last?.name ?? ""),
+                "backup": .string(needsIndex ? "" : last?.name ?? ""),
+                "needsIndex": .bool(needsIndex),
             ]
         }
     }
@@ -150,7 +162,7 @@ struct NodeRoutes {
         guard situation.mayRestore(backup, of: source, namespaceUID: namespaceUID) else {
             throw VolumeError(
                 "\(VolumeKeys.restoreSource) names a claim of an earlier namespace of this name, "
-                    + "whose data only keelson snapshot apply brings back")
+                    + "whose data only an administrator's keelson restore brings back")
         }
         if !locations.ancestors.isEmpty {
             try await service.annotate(situation, [Self.sourceDirectory: location.directory])
@@ -187,13 +199,13 @@ struct NodeRoutes {
                 && storage.size(of: claim.repository + "/config") == nil:
                 throw VolumeError("the repository has changed during the backup")
             case "POST": try storage.write(name, call.body)
-            case "DELETE": try storage.remove(name)
+            case "DELETE": try storage.discard(name)
             case _ where call.query("size") != nil:
                 return try storage.size(of: name).map { Bytes("\($0)".utf8) }
             case _ where isKind && file.count == 1:
                 let files: [JSON] = try storage.list(name).compactMap { file in
                     let id: String = BytePath(file.name).name
-                    guard VolumeBackup.isID(id) else { return nil }
+                    guard VolumeBackup.isID(id), file.bytes > 0 else { return nil }
                     return ["name": .string(id), "size": .integer(Int64(file.bytes))]
                 }
                 return JSON.array(files).encoded
@@ -211,18 +223,24 @@ struct NodeRoutes {
             throw APIFailure.badRequest("expected the name of a backup")
         }
         backup.milliseconds = VolumeService.nowMilliseconds
-        let hasExpired: Bool = try await VolumeArchive.with(try await service.locations().own) {
-            [backup] in try $0.commit(backup, of: situation.identity)
-        }
-        try await service.annotate(
-            situation,
-            [
-                VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
-                VolumeSituation.restoredAt: nil,
-            ])
         let pruned: Int64 = situation.annotation(Self.lastPrune).flatMap(Timestamp.seconds) ?? 0
         let isDue: Bool = abs(situation.nowSeconds - pruned) > Self.pruneSeconds
-        return ["prunes": .bool(hasExpired && isDue && situation.request == nil)]
+        let own: VolumeLocation = try await service.locations().own
+        let prunes: Bool = try await VolumeArchive.with(own) { [backup] in
+            try $0.commit(
+                backup, of: situation.identity, isRepaired: body["isRepaired"] == true,
+                mayPrune: isDue && situation.request == nil)
+        }
+        let place: String = "\(own.settings.policy.locationMark)/\(own.directory)"
+        var changes: [String: String?] = [
+            VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
+            VolumeSituation.restoredAt: nil, VolumeSituation.place: place,
+        ]
+        if situation.annotation(VolumeSituation.place) != place {
+            changes[VolumeSituation.firstBackup] = backup.time
+        }
+        try await service.annotate(situation, changes)
+        return ["prunes": .bool(prunes)]
     }
 
     /// Deletes the volume's pods, which only a user's request allows.

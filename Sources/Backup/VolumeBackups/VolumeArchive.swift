@@ -11,7 +11,7 @@ internal import VolumeProtocol
 /// (docs/internals/formats/volume-backups.md).
 struct VolumeArchive {
     let storage: any VolumeStorage
-    private let location: VolumeLocation
+    let location: VolumeLocation
 
     private var settings: ResolvedBackupPolicy { location.settings }
 
@@ -43,7 +43,7 @@ struct VolumeArchive {
 
     /// The password of a claim's repository, for a restore. Earlier releases recorded no namespace.
     func access(to claim: ClaimIdentity) throws -> (password: String, namespaceUID: String?) {
-        let json: JSON? = try record(claim.repository)?.json
+        let json: JSON? = try document("claims/" + claim.repository)?.json
         guard let password = json["password"].stringValue else {
             throw VolumeError("\(location.directory)/claims/\(claim.repository) is missing")
         }
@@ -54,7 +54,7 @@ struct VolumeArchive {
     func preparedPassword(of claim: ClaimIdentity, cluster: String, namespaceUID: String) throws
         -> String
     {
-        let found: (json: JSON, isCurrent: Bool)? = try record(claim.repository)
+        let found: (json: JSON, isCurrent: Bool)? = try document("claims/" + claim.repository)
         if found == nil, try storage.size(of: claim.repository + "/config") != nil {
             return try access(to: claim).password
         }
@@ -65,7 +65,9 @@ struct VolumeArchive {
             "claim": .string(claim.description), "cluster": .string(cluster),
             "namespaceUID": .string(namespaceUID), "password": .string(password),
         ]
-        if found?.json != wanted || found?.isCurrent != true { try save(wanted, claim.repository) }
+        if found?.json != wanted || found?.isCurrent != true {
+            try save(wanted, as: "claims/" + claim.repository)
+        }
         return password
     }
 
@@ -77,33 +79,59 @@ struct VolumeArchive {
         guard try storage.list(root + "/snapshots").isEmpty else {
             throw VolumeError("\(location.directory)/\(root)/config is missing")
         }
-        for file in try storage.list(root) { try storage.remove("\(root)/\(file.name)") }
+        for file in try storage.list(root) { try storage.discard("\(root)/\(file.name)") }
         return false
     }
 
-    /// Records a backup and applies the retention. One backup more is kept than of snapshots, so
-    /// that the oldest snapshot has one from before it.
+    /// Records a backup and applies the retention.
+    /// - Parameter isRepaired: whether the node has rebuilt the index before it.
     /// - Returns: whether restic should prune.
-    func commit(_ backup: VolumeBackup, of claim: ClaimIdentity) throws -> Bool {
+    func commit(_ backup: VolumeBackup, of claim: ClaimIdentity, isRepaired: Bool, mayPrune: Bool)
+        throws -> Bool
+    {
         let root: String = claim.repository
         guard try storage.size(of: "\(root)/snapshots/\(backup.snapshot)") != nil else {
             throw VolumeError("snapshot \(backup.snapshot) was not stored")
         }
         try storage.write("\(root)/backups/\(backup.name)", [])
-        let all: [VolumeBackup] = try backups(of: claim)
-        let expired: Set<String> = Self.expired(all, settings.policy, nowSeconds: backup.seconds)
-        for name in expired { try storage.remove("\(root)/backups/\(name)") }
-        let kept: Set<String> = Set(all.filter { !expired.contains($0.name) }.map(\.snapshot))
-        // This is all that `restic forget` does. It also takes first passes and interrupted runs.
-        for file in try storage.list(root + "/snapshots") where !kept.contains(file.name) {
-            try storage.remove("\(root)/snapshots/\(file.name)")
+        var inventory: VolumeInventory = try inventory(of: root) ?? VolumeInventory()
+        if isRepaired, inventory.needsIndex {
+            (inventory.needsIndex, inventory.wholeSinceMilliseconds) = (false, backup.milliseconds)
         }
-        return !expired.isEmpty
+        let all: [VolumeBackup] = try backups(of: claim)
+        var expired: Set<String> = Self.expired(
+            all, settings.policy, snapshots: [], nowSeconds: backup.seconds)
+        if !expired.isEmpty {
+            expired = Self.expired(
+                all, settings.policy, snapshots: try snapshotTimes(), nowSeconds: backup.seconds)
+        }
+        let kept: [VolumeBackup] = all.filter { !expired.contains($0.name) }
+        // This is all that `restic forget` does. It also takes first passes and interrupted runs.
+        let unused: [String] = try storage.list(root + "/snapshots").map(\.name).filter { name in
+            !kept.contains { $0.snapshot == name }
+        }
+        let isRemoved: Bool = try
+            (expired.map { "backups/" + $0 } + unused.map { "snapshots/" + $0 })
+            .allSatisfy { try storage.remove("\(root)/\($0)") }
+        // restic does not prune while a snapshot lacks data.
+        let prunes: Bool =
+            mayPrune && isRemoved && !expired.isEmpty && !inventory.needsIndex
+            && kept.allSatisfy { $0.milliseconds >= inventory.wholeSinceMilliseconds }
+        try take(inventory, of: root, isPruning: prunes)
+        return prunes
     }
 
+    /// Since 1970.
+    private func snapshotTimes() throws -> [Int64] {
+        try openBackupStore(settings.policy.location, s3: settings.s3Configuration)
+            .scheduledSnapshots().map { $0.milliseconds / 1_000 }
+    }
+
+    /// One backup more is kept than of snapshots, and the last one before each snapshot: manual
+    /// backups must not push that out.
     /// - Parameter backups: the oldest first.
     static func expired(
-        _ backups: [VolumeBackup], _ policy: BackupPolicy, nowSeconds: Int64
+        _ backups: [VolumeBackup], _ policy: BackupPolicy, snapshots: [Int64], nowSeconds: Int64
     ) -> Set<String> {
         var retention: BackupFolder.Retention = BackupFolder.Retention(
             count: policy.settings.count,
@@ -117,6 +145,7 @@ struct VolumeArchive {
         let plan: RetentionPlan = RetentionPlan(
             entries, segments: [], retention, nowSeconds: nowSeconds)
         return Set(plan.snapshots.dropFirst().map(\.name))
+            .subtracting(snapshots.compactMap { backups.last(atOrBefore: $0)?.name })
     }
 
     /// Removes the repositories of a cluster's deleted claims, once no snapshot is left that has
@@ -125,33 +154,32 @@ struct VolumeArchive {
     func sweep(cluster: String, live: Set<String>, nowSeconds: Int64) throws {
         let names: [String] = try storage.list("claims").map(\.name).filter { !live.contains($0) }
         guard !names.isEmpty else { return }
-        let times: [Int64] = try openBackupStore(
-            settings.policy.location, s3: settings.s3Configuration
-        ).list("", after: nil).compactMap { SnapshotName($0.name)?.milliseconds }
         let horizon: Int64 = min(
-            (times.min() ?? 0) / 1_000, nowSeconds - settings.policy.keepDeletedMilliseconds / 1_000
-        )
+            try snapshotTimes().min() ?? 0,
+            nowSeconds - settings.policy.keepDeletedMilliseconds / 1_000)
         for name in names {
             // One that has another key may be another cluster's.
-            guard var json = (try? record(name))?.json, json["cluster"].stringValue == cluster
+            guard var json = (try? document("claims/" + name))?.json,
+                json["cluster"].stringValue == cluster
             else { continue }
             guard let gone = json["goneSeconds"].integerValue else {
                 json["goneSeconds"] = .integer(nowSeconds)
-                try save(json, name)
+                try save(json, as: "claims/" + name)
                 continue
             }
             guard gone < horizon else { continue }
             for directory in [name + "/backups", name] {
                 for file in try storage.list(directory) {
-                    try storage.remove("\(directory)/\(file.name)")
+                    guard try storage.remove("\(directory)/\(file.name)") else { return }
                 }
             }
-            try storage.remove("claims/" + name)
+            _ = try storage.remove("claims/" + name)
         }
     }
 
-    private func record(_ repository: String) throws -> (json: JSON, isCurrent: Bool)? {
-        let name: String = "claims/" + repository
+    /// A file that is encrypted with the cluster's key; nil if there is none.
+    /// - Throws: `VolumeError` for a wrong key, `SnapshotError` for damage.
+    func document(_ name: String) throws -> (json: JSON, isCurrent: Bool)? {
         guard let stored = try storage.read(name, offset: 0, count: nil) else { return nil }
         var content: Bytes = []
         var reader: PackReader = PackReader(
@@ -170,11 +198,11 @@ struct VolumeArchive {
         return (try JSON(parsing: content), reader.header?.isCurrent(settings.keys) ?? false)
     }
 
-    private func save(_ record: JSON, _ repository: String) throws {
+    func save(_ record: JSON, as name: String) throws {
         var stored: Bytes = []
-        var writer: PackWriter = PackWriter(keys: settings.keys, compresses: false) { stored += $0 }
+        var writer: PackWriter = PackWriter(keys: settings.keys, compresses: true) { stored += $0 }
         try writer.write(record.encoded)
         try writer.finish()
-        try storage.write("claims/" + repository, stored)
+        try storage.write(name, stored)
     }
 }

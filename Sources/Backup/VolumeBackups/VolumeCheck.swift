@@ -3,106 +3,214 @@ internal import BackupPolicies
 package import Backups
 internal import Primitives
 internal import ResourceModel
+internal import Storage
 internal import StoreModel
 internal import VolumeProtocol
 
-/// Reads the volume backups of a location. restic names a file by the SHA-256 of its content, so a
-/// changed byte is found without restic and without a key. Every call blocks.
+/// Reads the volume backups of a location, without restic. It marks what is damaged, so that the
+/// next backup does not build on it. Every call blocks.
 package struct VolumeCheck {
     package struct Result {
         package var fileCount: Int = 0
         /// Each with its remedy.
         package var problems: [String] = []
+        package var warnings: [String] = []
     }
 
     private let location: String
     private let keys: BackupKeys
 
-    /// - Parameter keys: only to name the claim of a damaged file.
     package init(location: String, keys: BackupKeys) {
         (self.location, self.keys) = (location, keys)
     }
 
     /// Those of all clusters.
     package func all() throws -> Result {
-        try check(ClusterLineage.volumeDirectory(of: "")) { _ in true }
-    }
-
-    /// Those that the cluster of a snapshot writes, with a seventh of their data: another each day.
-    package func share(of image: BackupImage, day: Int64) throws -> Result {
-        var reader: BackupReader = BackupReader(image, range: .prefix(ClusterLineage.key))
-        // Without a record the cluster was never restored.
-        let lineage: ClusterLineage = ClusterLineage(
-            reader.next().flatMap { try? JSON(parsing: $0.value) })
-        return try check(ClusterLineage.volumeDirectory(of: lineage.id)) { path in
-            guard path[0] != "restored" else { return false }
-            return path.count < 4 || (Int64(path[2], radix: 16) ?? 0) % 7 == day % 7
-        }
-    }
-
-    private func check(_ directory: String, _ isWanted: ([String]) -> Bool) throws -> Result {
-        let policy: BackupPolicy = BackupPolicy(["spec": ["location": .string(location)]])
-        let storage: any VolumeStorage = try openVolumeStorage(
-            VolumeLocation(
-                settings: try ResolvedBackupPolicy(policy, secret: nil), directory: directory))
+        let top: String = ClusterLineage.volumeDirectory(of: "")
+        let files: [(name: String, bytes: Int)] = try archive(top).storage.list("")
         var result: Result = Result()
-        for name in try storage.list("").map(\.name).sorted() {
-            let path: [String] = BytePath(name).segments
-            // `restored/ID/` leads to a directory of the same layout.
-            let top: [String] = path[0] == "restored" ? Array(path.prefix(2)) : []
-            let file: [String] = Array(path.dropFirst(top.count))
-            guard file.count >= 2, isWanted(path) else { continue }
-            let repository: String = file[0] == "claims" ? file[1] : file[0]
-            let root: String = (top + [repository]).joined(separator: "/")
-            let record: String = (top + ["claims", repository]).joined(separator: "/")
-            var fault: String?
-            if file[1] == "backups", let backup = VolumeBackup(name: path[path.count - 1]) {
-                let needed: [String] = [
-                    record, root + "/config", "\(root)/snapshots/\(backup.snapshot)",
-                ]
-                let missing: String? = try needed.first { try storage.size(of: $0) == nil }
-                // Retention removes the backup's own file first.
-                if let missing, try storage.size(of: name) != nil {
-                    fault = missing + " is missing"
-                }
-            } else if VolumeBackup.isID(path[path.count - 1])
-                || (name == record && !name.hasSuffix(".new"))
-            {
-                // It may have been pruned since the listing.
-                guard let bytes = try storage.read(name, offset: 0, count: nil) else { continue }
-                result.fileCount += 1
-                let isGood: Bool =
-                    name == record ? Self.isPack(bytes) : Self.hash(bytes) == path[path.count - 1]
-                if !isGood { fault = name + " is damaged" }
+        // `restored/ID/` leads to a directory of the same layout.
+        let clusters: [String: [(name: String, bytes: Int)]] = Dictionary(grouping: files) {
+            let path: [String] = BytePath($0.name).segments
+            return path.count > 2 && path[0] == "restored" ? path[1] : ""
+        }
+        for (id, files) in clusters.sorted(by: { $0.key < $1.key }) {
+            let directory: String = ClusterLineage.volumeDirectory(of: id)
+            let own: [(name: String, bytes: Int)] = files.map {
+                (String($0.name.dropFirst(directory.count - top.count)), $0.bytes)
             }
-            guard let fault else { continue }
-            let problem: String =
-                "\(location): \(directory)/\(fault), in the volume backups of "
-                + "\(claim(record, storage) ?? "a claim"). Put the file back, or delete "
-                + "\(directory)/\(root) and take a new backup"
-            if !result.problems.contains(problem) { result.problems.append(problem) }
+            try check(own, in: try archive(directory), &result) { _ in true }
         }
         return result
     }
 
-    private static func hash(_ bytes: Bytes) -> String {
-        var digest: Digest = Digest()
-        digest.update(bytes)
-        return digest.text
+    /// Those that the cluster of a snapshot writes, with a seventh of their data: another each day.
+    /// Each volume that the snapshot calls backed up must have a backup that the keys open.
+    package func share(of image: BackupImage, day: Int64) throws -> Result {
+        func object(_ key: String) -> JSON? {
+            // What is encrypted at rest cannot be judged.
+            image.page(KeyRange(key: Bytes(key.utf8)), limit: 1, keysOnly: false).first
+                .flatMap { try? JSON(parsing: $0.value) }
+        }
+        let directory: String = ClusterLineage.volumeDirectory(
+            of: ClusterLineage(object(ClusterLineage.key)).id)
+        let archive: VolumeArchive = try archive(directory)
+        var result: Result = Result()
+        try check(try archive.storage.list(""), in: archive, &result) { name in
+            (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
+        }
+        guard let policy = object(BackupPolicy.key).map(BackupPolicy.init) else { return result }
+        var reader: BackupReader = BackupReader(
+            image, range: .prefix(VolumeService.key(ofVolume: "")))
+        while let next = reader.next() {
+            guard let volume = try? JSON(parsing: next.value),
+                let claim = ClaimIdentity(volume["spec"]["claimRef"])
+            else { continue }
+            let situation: VolumeSituation = VolumeSituation(
+                volume: volume, identity: claim, claim: object(claim.key),
+                namespace: object("/registry/core/namespaces/" + claim.namespace), policy: policy,
+                nowSeconds: 0)
+            guard situation.exemption == nil,
+                situation.annotation(VolumeSituation.place) == "\(policy.locationMark)/\(directory)"
+            else { continue }
+            do {
+                guard try !archive.backups(of: claim).isEmpty else {
+                    throw VolumeError("its backups are gone")
+                }
+                _ = try archive.access(to: claim)
+            } catch {
+                result.problems.append(
+                    "\(location): claim \(claim.namespace)/\(claim.name) cannot be restored: \(error). "
+                        + "Then run: keelson volume backup \(claim.name) -n \(claim.namespace)")
+            }
+        }
+        return result
     }
 
-    private static func isPack(_ bytes: Bytes) -> Bool {
-        var reader: PackReader = PackReader(path: "", keys: BackupKeys(), output: nil)
-        return (try? reader.write(bytes)) != nil && (try? reader.finish()) != nil
+    private func archive(_ directory: String) throws -> VolumeArchive {
+        let policy: BackupPolicy = BackupPolicy(["spec": ["location": .string(location)]])
+        var settings: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
+        settings.keys = keys
+        let place: VolumeLocation = VolumeLocation(settings: settings, directory: directory)
+        return VolumeArchive(storage: try openVolumeStorage(place), location: place)
     }
 
-    /// Nil if the record cannot be read: the problem is reported without a name then.
-    private func claim(_ record: String, _ storage: any VolumeStorage) -> String? {
-        var content: Bytes = []
-        var reader: PackReader = PackReader(path: record, keys: keys) { content += $0 }
-        try? reader.write(try storage.read(record, offset: 0, count: nil) ?? [])
-        try? reader.finish()
-        return (try? JSON(parsing: content))["claim"].stringValue
-            .flatMap(ClaimIdentity.init(parsing:)).map { "claim \($0.namespace)/\($0.name)" }
+    /// - Parameter readsData: whether a file of `data` is read.
+    private func check(
+        _ files: [(name: String, bytes: Int)], in archive: VolumeArchive, _ result: inout Result,
+        readsData: (String) -> Bool
+    ) throws {
+        let repositories: [String: [(name: String, bytes: Int)]] = Dictionary(grouping: files) {
+            let path: BytePath = BytePath($0.name)
+            return path.head == "claims" ? path.tail ?? "" : path.head
+        }
+        for (root, files) in repositories.sorted(by: { $0.key < $1.key })
+        where root.utf8.count == 32 {
+            let inventory: VolumeInventory? = try archive.inventory(of: root)
+            // Without its record, the problem is reported without a name.
+            let record: JSON? = inventory?.record ?? (try? archive.document("claims/" + root))?.json
+            let claim: ClaimIdentity? = record["claim"].stringValue.flatMap(
+                ClaimIdentity.init(parsing:))
+            let owner: String = claim.map { "claim \($0.namespace)/\($0.name)" } ?? "a claim"
+            let directory: String = archive.location.directory
+            for (name, fault) in try faults(
+                root, files, inventory, archive, &result.fileCount, readsData)
+            {
+                let isRepairable: Bool =
+                    inventory != nil
+                    || !(name.hasPrefix("claims/")
+                        || ["config", "keys"].contains(BytePath(name).segments[1]))
+                let remedy: String =
+                    !isRepairable
+                    ? "delete \(directory)/\(root) and \(directory)/claims/\(root), and take a new backup"
+                    : "let the next backup repair it"
+                        + (claim.map { ": keelson volume backup \($0.name) -n \($0.namespace)" }
+                            ?? "")
+                result.problems.append(
+                    "\(location): \(directory)/\(name) is \(fault), in the volume backups of \(owner). "
+                        + "Put the file back, or \(remedy)")
+                guard fault == "damaged", let file = BytePath(name).tail,
+                    ["data", "index", "snapshots"].contains(BytePath(file).head)
+                else { continue }
+                do {
+                    try archive.storage.write("\(root)/suspect/\(file)", [1])
+                } catch {
+                    result.warnings.append(
+                        "cannot mark \(name) for repair, so delete it before the next backup: \(error)"
+                    )
+                }
+            }
+            let since: Int64 = inventory?.wholeSinceMilliseconds ?? 0
+            if files.contains(where: {
+                VolumeBackup(name: BytePath($0.name).name)?.milliseconds ?? .max < since
+            }) {
+                result.warnings.append(
+                    "the backups of \(owner) from before its repair at \(ArchiveTime.text(since)) may be incomplete"
+                )
+            }
+        }
+    }
+
+    /// The files of one repository that are `damaged` or `missing`.
+    private func faults(
+        _ root: String, _ files: [(name: String, bytes: Int)], _ inventory: VolumeInventory?,
+        _ archive: VolumeArchive, _ count: inout Int, _ readsData: (String) -> Bool
+    ) throws -> [(name: String, fault: String)] {
+        let storage: any VolumeStorage = archive.storage
+        let present: Set<String> = Set(files.filter { $0.bytes > 0 }.map(\.name))
+        var faults: [String: String] = [:]
+        /// Each with the file that would be gone as well, had retention or a prune removed it meanwhile.
+        var needed: [String: String] = [:]
+        for (name, bytes) in files {
+            let path: [String] = BytePath(name).segments
+            guard path.count >= 2 else { continue }
+            var isDamaged: Bool = false
+            if path[1] == "backups", let backup = VolumeBackup(name: BytePath(name).name) {
+                isDamaged = bytes > 0
+                for file in ["claims/" + root, root + "/config"] { needed[file] = name }
+                // An empty one was damaged, in a bucket that forbids deletion.
+                let snapshot: String = "\(root)/snapshots/\(backup.snapshot)"
+                if !files.contains(where: { $0.name == snapshot }) { needed[snapshot] = name }
+            } else if name == "claims/" + root || name == root + "/inventory" {
+                do {
+                    _ = try archive.document(name)
+                } catch is SnapshotError {
+                    isDamaged = true
+                } catch is VolumeError {
+                    // Another cluster has another key. The drill tries this cluster's.
+                }
+            } else if let copy = inventory?.copies[BytePath(name).tail ?? ""] {
+                isDamaged = try storage.read(name, offset: 0, count: nil) ?? copy != copy
+            } else if ["data", "index", "keys", "snapshots"].contains(path[1]), bytes > 0,
+                VolumeBackup.isID(BytePath(name).name), path[1] != "data" || readsData(name)
+            {
+                isDamaged = try archive.isDamaged(name)
+            } else {
+                continue
+            }
+            count += 1
+            if isDamaged { faults[name] = "damaged" }
+        }
+        for (name, witness) in needed where !present.contains(name) {
+            if try storage.size(of: name) ?? 0 == 0, try storage.size(of: witness) != nil {
+                faults[name] = "missing"
+            }
+        }
+        func listed(_ inventory: VolumeInventory?) -> Set<String> {
+            Set(
+                ((inventory?.names ?? []) + (inventory?.copies.keys.map(\.self) ?? [])).map {
+                    "\(root)/\($0)"
+                })
+        }
+        let absent: [String] = try listed(inventory).subtracting(present).filter {
+            try storage.size(of: $0) ?? 0 == 0
+        }
+        // A prune may have begun since.
+        for name in absent.isEmpty
+            ? [] : listed(try archive.inventory(of: root)).intersection(absent)
+        {
+            faults[name] = "missing"
+        }
+        return faults.sorted(by: <).map { ($0.key, $0.value) }
     }
 }

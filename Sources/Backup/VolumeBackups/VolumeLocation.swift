@@ -9,6 +9,7 @@ struct VolumeLocation: Sendable {
     let directory: String
     /// Later backups there are not of this cluster's history.
     var untilSeconds: Int64 = .max
+    var isReadOnly: Bool = false
 }
 
 /// A cluster writes volume backups only to its own directory, and also reads those of the clusters
@@ -25,13 +26,14 @@ struct VolumeLocations: Sendable {
             try await store.document(ClusterLineage.key, isLocal: true).value)
         var locations: VolumeLocations = VolumeLocations(
             own: VolumeLocation(
-                settings: settings, directory: ClusterLineage.volumeDirectory(of: lineage.id)))
+                settings: settings, directory: ClusterLineage.volumeDirectory(of: lineage.id),
+                isReadOnly: lineage.isRehearsal))
         for ancestor in lineage.ancestors {
             locations.ancestors.append(
                 VolumeLocation(
                     settings: try await settings.reading(ancestor, store),
                     directory: ClusterLineage.volumeDirectory(of: ancestor.id),
-                    untilSeconds: ancestor.untilSeconds))
+                    untilSeconds: ancestor.untilSeconds, isReadOnly: true))
         }
         return locations
     }

@@ -1,7 +1,7 @@
 internal import BackupPolicies
 package import Backups
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 package import StoreModel
 internal import VolumeProtocol
 
@@ -11,6 +11,8 @@ package struct VolumeRestores {
     private struct Pending {
         let claim: ClaimIdentity
         let request: String?
+        /// Without a request, the claim's annotations are the ID of its outcome.
+        let mark: String?
         var shown: String = ""
         var changedAt: ContinuousClock.Instant?
 
@@ -66,7 +68,8 @@ package struct VolumeRestores {
         if !overwrites, let kept = try await kept(name, leaving: isLeaving ? node : nil) {
             Self.annotate(&claim, "volume.kubernetes.io/selected-node", kept.node)
             (step.value, step.note) = (claim.encoded, nil)
-            pending.append(Pending(claim: identity, request: nil))
+            pending.append(
+                Pending(claim: identity, request: nil, mark: VolumeSituation.mark(of: claim)))
             let text: String =
                 label + "as of its deletion\(kept.details), kept on node \(kept.node)"
             guard try await !VolumeService.isReady(kept.node, in: store) else { return text }
@@ -78,6 +81,15 @@ package struct VolumeRestores {
         let text: String
         do {
             guard let backup = try await backup(of: source) else {
+                if source.namespace != identity.namespace, step.action == .create {
+                    // With the annotation its pods would wait for ever.
+                    claim["metadata"]["annotations"][VolumeKeys.restoreSource] = nil
+                    step.value = claim.encoded
+                    step.note =
+                        "the original has no backup at or before that time, so the copy is empty: "
+                        + "see keelson volume backup"
+                    return nil
+                }
                 if overwrites, exists { step.note = step.note ?? "its volume has no backup" }
                 let hasPolicy: Bool = try await store.document(BackupPolicy.key).value != nil
                 return hasPolicy ? label + "no backup of its data at or before that time" : nil
@@ -88,13 +100,14 @@ package struct VolumeRestores {
         }
         step.note = nil
         guard overwrites || source.namespace != identity.namespace, !isDryRun else {
-            pending.append(Pending(claim: identity, request: nil))
+            pending.append(
+                Pending(claim: identity, request: nil, mark: VolumeSituation.mark(of: claim)))
             return label + text
         }
         var request: VolumeRequest = VolumeRequest(.restore)
         (request.source, request.seconds, request.overwrites) = (source, seconds, overwrites)
         try await request.save(for: identity, in: store)
-        pending.append(Pending(claim: identity, request: request.id))
+        pending.append(Pending(claim: identity, request: request.id, mark: nil))
         if exists, var json = volume.value {
             // This only wakes the node, which otherwise asks within half a minute.
             Self.annotate(&json, VolumeKeys.request, request.id)
@@ -151,6 +164,16 @@ package struct VolumeRestores {
             return (node["metadata"]["name"].stringValue ?? "", " \(age) ago (\(size))")
         }
         return nil
+    }
+
+    /// The claims whose data is on its way, each with the `id` that its outcome will have.
+    package var awaited: [JSON] {
+        pending.map {
+            [
+                "namespace": .string($0.claim.namespace), "name": .string($0.claim.name),
+                "id": .string($0.request ?? $0.mark ?? ""),
+            ]
+        }
     }
 
     /// Shows the nodes' progress until each volume is restored, has failed, or has no node yet.

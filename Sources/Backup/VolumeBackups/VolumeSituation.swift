@@ -14,6 +14,10 @@ struct VolumeSituation: Sendable {
     /// so the restored state soon needs one of its own.
     static let restoredAt: String = "backup.keelson.dev/restored-at"
 
+    /// On a volume: `LOCATION-MARK/DIRECTORY` of its last backup, and the time of its first one there.
+    static let place: String = "backup.keelson.dev/place"
+    static let firstBackup: String = "backup.keelson.dev/first-backup"
+
     /// A new volume gets time to fill before its first backup.
     private static let firstBackupSeconds: Int64 = 300
     private static let overdueSeconds: Int64 = 900
@@ -51,6 +55,7 @@ struct VolumeSituation: Sendable {
 
     /// Why it is not backed up on schedule; nil if it is.
     var exemption: String? {
+        if policy?.isRehearsal == true { return "a rehearsal takes no backups" }
         guard policy?.backsUpVolumes == true else { return "volume backups are off" }
         return choice == "false" ? "opted out" : nil
     }
@@ -60,10 +65,19 @@ struct VolumeSituation: Sendable {
             ?? VolumeKeys.annotation(VolumeKeys.enabled, of: namespace)
     }
 
+    /// Whether its backups are in a location that the policy no longer names.
+    var isLeftBehind: Bool {
+        guard let policy, !policy.isRehearsal, let place = annotation(Self.place) else {
+            return false
+        }
+        return !place.hasPrefix(policy.locationMark) && annotation(Self.restoredAt) == nil
+    }
+
     /// When the next backup is due; nil for never.
     var dueSeconds: Int64? {
         guard exemption == nil, let policy, let schedule = try? BackupSchedule(policy.settings)
         else { return nil }
+        if isLeftBehind { return nowSeconds }
         func next(after seconds: Int64) -> Int64 {
             schedule.next(after: [seconds * 1_000], now: nowSeconds * 1_000) / 1_000
         }
@@ -81,6 +95,16 @@ struct VolumeSituation: Sendable {
         if let error = annotation(VolumeKeys.error) { return error }
         if let choice, !["true", "false"].contains(choice) {
             return "invalid \(VolumeKeys.enabled) \(GoText.quoted(choice)): expected true or false"
+        }
+        if exemption == nil, Self.node(of: volume) == nil {
+            return
+                "nothing backs up its volume, which is not of the class local-path. Back it up by other "
+                + "means, then run: keelson annotate pvc \(identity.name) -n \(identity.namespace) "
+                + "\(VolumeKeys.enabled)=false"
+        }
+        if exemption == nil, isLeftBehind {
+            return "the backup location has changed, and has no backup of it yet: "
+                + (annotation(VolumeKeys.activity) ?? "node \(node) is about to take one")
         }
         guard !isNew, let due = dueSeconds, nowSeconds - due > Self.overdueSeconds else {
             return nil
@@ -151,7 +175,7 @@ struct VolumeSituation: Sendable {
         guard source.namespace == identity.namespace else {
             throw VolumeError(
                 "\(VolumeKeys.restoreSource) names another namespace, whose data only keelson "
-                    + "snapshot apply --to-namespace copies")
+                    + "restore --to-namespace copies")
         }
         guard let time = VolumeKeys.annotation(VolumeKeys.restoreTime, of: claim) else {
             return Source(claim: source)

@@ -16,10 +16,38 @@ protocol VolumeStorage {
     func read(_ name: String, offset: Int, count: Int?) throws -> Bytes?
     /// Atomic and durable.
     func write(_ name: String, _ bytes: Bytes) throws
-    func remove(_ name: String) throws
+    /// - Returns: false if the bucket forbids it.
+    func remove(_ name: String) throws -> Bool
+}
+
+extension VolumeStorage {
+    /// Empties a file that may not be deleted. In a restic repository, an empty file counts as gone.
+    func discard(_ name: String) throws {
+        if try !remove(name) { try write(name, []) }
+    }
 }
 
 func openVolumeStorage(_ place: VolumeLocation) throws -> any VolumeStorage {
+    place.isReadOnly ? ReadOnlyVolumes(storage: try openWritable(place)) : try openWritable(place)
+}
+
+private struct ReadOnlyVolumes: VolumeStorage {
+    private static let refusal: VolumeError = VolumeError("this cluster only reads there")
+
+    let storage: any VolumeStorage
+
+    func list(_ directory: String) throws -> [(name: String, bytes: Int)] {
+        try storage.list(directory)
+    }
+    func size(of name: String) throws -> Int? { try storage.size(of: name) }
+    func read(_ name: String, offset: Int, count: Int?) throws -> Bytes? {
+        try storage.read(name, offset: offset, count: count)
+    }
+    func write(_ name: String, _ bytes: Bytes) throws { throw Self.refusal }
+    func remove(_ name: String) throws -> Bool { throw Self.refusal }
+}
+
+private func openWritable(_ place: VolumeLocation) throws -> any VolumeStorage {
     let location: String = place.settings.policy.location
     guard place.settings.policy.isRemote else {
         return DirectoryVolumes(location: location, top: place.directory)
@@ -67,7 +95,15 @@ private struct BucketVolumes: VolumeStorage {
     }
 
     func write(_ name: String, _ bytes: Bytes) throws { try client.put(place(name), bytes) }
-    func remove(_ name: String) throws { try client.delete(place(name)) }
+
+    func remove(_ name: String) throws -> Bool {
+        do {
+            try client.delete(place(name))
+            return true
+        } catch  where error.isDenied {
+            return false
+        }
+    }
 }
 
 private struct DirectoryVolumes: VolumeStorage {
@@ -119,5 +155,8 @@ private struct DirectoryVolumes: VolumeStorage {
         }
     }
 
-    func remove(_ name: String) throws { try HostFiles.remove(try path(name)) }
+    func remove(_ name: String) throws -> Bool {
+        try HostFiles.remove(try path(name))
+        return true
+    }
 }

@@ -193,7 +193,9 @@ package final class S3Client {
         if method == "PUT", let sum = body.flatMap(contentMD5) {
             headers.append(HTTPHeader("content-md5", sum))
         }
-        if let credentials = configuration.credentials {
+        if let credentials = try configuration.role?.credentials(configuration.identity)
+            ?? configuration.credentials
+        {
             let signature: Signature = Signature(
                 credentials: credentials, region: configuration.region,
                 unixSeconds: Int64(Date().timeIntervalSince1970))
@@ -211,6 +213,12 @@ package final class S3Client {
 
     /// Waits before the next attempt, or throws `error` if there is to be none.
     private func backOff(after error: S3Error, _ failures: Int) throws(S3Error) {
+        // With a wrong clock, a role's credentials expire before they seem to.
+        if case .response(_, "ExpiredToken", _) = error, let role = configuration.role,
+            failures == 1
+        {
+            return role.forget()
+        }
         guard error.isTransient, failures < configuration.attemptsMax else { throw error }
         let longest: Duration = min(
             .seconds(20), configuration.backoff * (1 << min(failures - 1, 16)))

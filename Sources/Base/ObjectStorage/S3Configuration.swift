@@ -22,8 +22,9 @@ package struct S3Configuration: Sendable {
     /// `http[s]://HOST[:PORT][/PATH]`; nil for AWS.
     package var endpoint: String?
     package var region: String
-    /// Nil sends unsigned requests, for public buckets.
+    /// Without them and a role, requests are unsigned, for public buckets.
     package var credentials: S3Credentials?
+    package var role: S3Role?
     /// Nil: path style for custom endpoints, virtual hosts for AWS.
     package var usesPathStyle: Bool?
     package var identity: HTTPIdentity = HTTPIdentity()
@@ -45,14 +46,16 @@ package struct S3Configuration: Sendable {
     package static func fromEnvironment() throws(S3Error) -> S3Configuration {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         return try resolve(
-            variables: { environment[$0] },
+            assumesRoles: true, variables: { environment[$0] },
             file: { FileManager.default.contents(atPath: $0).map { Bytes($0) } })
     }
 
     /// Applies the AWS CLI's precedence: variables, the credentials file, the config file.
-    /// Nothing else is consulted: no metadata service, no credential process.
+    /// - Parameter assumesRoles: only for this process's own variables. A role has the permissions
+    ///   of the machine.
     package static func resolve(
-        variables: (String) -> String?, file: (String) -> Bytes? = { _ in nil }
+        assumesRoles: Bool = false, variables: (String) -> String?,
+        file: (String) -> Bytes? = { _ in nil }
     ) throws(S3Error) -> S3Configuration {
         func variable(_ name: String) -> String? {
             variables(name).map { String(SharedFile.trimmed($0[...])) }.flatMap {
@@ -91,6 +94,9 @@ package struct S3Configuration: Sendable {
         result.region =
             ["AWS_REGION", "AWS_DEFAULT_REGION"].compactMap(variable).first
             ?? profile["region"] ?? result.region
+        if assumesRoles, result.credentials == nil {
+            result.role = try S3Role(variable, region: result.region)
+        }
         result.endpoint =
             ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"].compactMap(variable).first
             ?? profile["s3.endpoint_url"] ?? profile["endpoint_url"]

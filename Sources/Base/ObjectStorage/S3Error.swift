@@ -9,6 +9,8 @@ package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
     case response(status: Int, code: String, message: String)
     /// The response is not what S3 specifies.
     case malformed(String)
+    /// The service of an `S3Role` gave no credentials.
+    case role(String, String, isTransient: Bool)
     /// The caller cancelled.
     case stopped
 
@@ -24,6 +26,13 @@ package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
         return code != "NoSuchBucket"
     }
 
+    /// Whether the credentials are valid, and a policy or a retention lock forbids the request.
+    package var isDenied: Bool {
+        guard case .response(_, let code, _) = self else { return false }
+        return ["AccessDenied", "ObjectLockedByBucketPolicy", "RetentionPolicyNotMet"].contains(
+            code)
+    }
+
     /// Whether the same request may succeed later.
     package var isTransient: Bool {
         switch self {
@@ -35,6 +44,7 @@ package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
         case .response(let status, let code, _):
             [408, 429, 500, 502, 503, 504].contains(status)
                 || Self.transientCodes.contains(code)
+        case .role(_, _, let isTransient): isTransient
         case .configuration, .malformed, .stopped: false
         }
     }
@@ -46,6 +56,7 @@ package enum S3Error: Error, Sendable, Equatable, CustomStringConvertible {
         case .response(let status, let code, let message):
             [code, message].filter { !$0.isEmpty }.map { $0 + ": " }.joined() + "HTTP \(status)"
         case .malformed(let reason): "invalid S3 response: \(reason)"
+        case .role(let service, let reason, _): "cannot get credentials from \(service): \(reason)"
         case .stopped: "cancelled"
         }
     }

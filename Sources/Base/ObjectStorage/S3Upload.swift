@@ -9,7 +9,8 @@ package final class S3Upload {
 
     private let client: S3Client
     private let location: S3Location
-    private let firstPartBytes: Int
+    /// The same for all parts but the last, as Cloudflare R2 requires.
+    private let partBytes: Int
     private var buffer: Bytes = []
     private var uploadID: String?
     private var etags: [String] = []
@@ -18,14 +19,12 @@ package final class S3Upload {
     package init(_ client: S3Client, _ location: S3Location, partBytes: Int = 8 << 20) {
         self.client = client
         self.location = location
-        firstPartBytes = partBytes
+        self.partBytes = partBytes
     }
 
     package func write(_ bytes: Bytes) throws(S3Error) {
         buffer += bytes
         size += bytes.count
-        // Parts stay equal up to 2,000 of them, as some services require; then they grow.
-        let partBytes: Int = firstPartBytes << max(0, etags.count / 1_000 - 1)
         while buffer.count >= partBytes {
             try upload(Bytes(buffer[..<partBytes]))
             buffer.removeFirst(partBytes)

@@ -13,9 +13,9 @@ package enum ClusterCommands {
         ExecCommand.self, EventsCommand.self, APIResourcesCommand.self, StatusCommand.self,
         TreeCommand.self, PlanCommand.self, DriftCommand.self, DiffCommand.self,
         DescribeCommand.self, ExplainCommand.self, TopCommand.self, TokenCommand.self,
-        NodeCommand.self, CertificateCommand.self, VolumeCommand.self,
+        NodeCommand.self, CertificateCommand.self, VolumeCommand.self, BackupCommand.self,
         ModelCommand.self,
-        HistoryCommand.self, DashboardCommand.self,
+        HistoryCommand.self, RestoreCommand.self, DashboardCommand.self,
     ]
 
     /// Whether arguments begin with one of the commands.

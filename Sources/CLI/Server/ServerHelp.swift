@@ -88,6 +88,9 @@ enum ServerHelp {
           --to-time TIME               The state at this time: RFC 3339, or an age such as 10m
           --to-revision N              The state at this revision
           --cluster ID                 The cluster, if the location has several
+          --rehearsal                  Restore a copy on this machine that has its own credentials,
+                                       only reads the location, and does not reach the original
+          --rehearsal-egress           Let the pods of a rehearsal reach other machines
 
         Store:
           --listen-client-urls URLS    Serve the etcd API (default: only on DIR/store.sock)

@@ -29,6 +29,8 @@ package enum Startup: Equatable, Sendable {
         case missingStore
         /// Rejoining would remove the record that keeps the flag from restoring again.
         case supersededRestore
+        /// A rehearsal must neither replace a store nor share a CA.
+        case usedDirectory
     }
 
     /// What is in the data directory.
@@ -37,15 +39,17 @@ package enum Startup: Equatable, Sendable {
         /// It has joined a cluster, was joined, or was restored.
         package var hasMembership: Bool
         package var isOfAgent: Bool
+        package var hasCA: Bool
         /// The flags of the restore that made the store.
         package var restore: (request: String, isFinished: Bool)?
 
         package init(
             hasStore: Bool = false, hasMembership: Bool = false, isOfAgent: Bool = false,
+            hasCA: Bool = false,
             restore: (request: String, isFinished: Bool)? = nil
         ) {
             (self.hasStore, self.hasMembership) = (hasStore, hasMembership)
-            (self.isOfAgent, self.restore) = (isOfAgent, restore)
+            (self.isOfAgent, self.hasCA, self.restore) = (isOfAgent, hasCA, restore)
         }
     }
 
@@ -58,9 +62,14 @@ package enum Startup: Equatable, Sendable {
     }
 
     /// - Parameter restore: the flags of `--restore-from`.
-    package init(_ directory: Directory, join: JoinTarget?, restore: String?) {
+    package init(
+        _ directory: Directory, join: JoinTarget?, restore: String?, isRehearsal: Bool = false
+    ) {
         if let restore, restore != directory.restore?.request {
-            self = directory.isOfAgent ? .refuse(.agentDirectory) : .restore
+            let isUsed: Bool = isRehearsal && (directory.hasStore || directory.hasCA)
+            self =
+                directory.isOfAgent
+                ? .refuse(.agentDirectory) : isUsed ? .refuse(.usedDirectory) : .restore
         } else if directory.restore?.isFinished == false {
             self = .finishRestore
         } else if !directory.hasStore {
@@ -86,6 +95,8 @@ extension Startup.Refusal {
         case .missingStore:
             "the store in \(directory) is missing: restore a backup with --restore-from, or run "
                 + "keelson node remove at another server and start this one with --join"
+        case .usedDirectory:
+            "\(directory) already holds a cluster: rehearse with an empty --data-dir"
         case .supersededRestore:
             "the cluster was restored again at another server: remove --restore-from to join it"
         }

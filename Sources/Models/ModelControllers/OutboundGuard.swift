@@ -7,14 +7,17 @@ package import ResourceModel
 /// Limits a request that the cluster sends for a namespace as it limits a download.
 package struct OutboundGuard: Sendable {
     let client: ObjectClient
+    /// A rehearsal reads from the registry, and writes neither there nor to a sink.
+    let isRehearsal: Bool
     private let reachOf: @Sendable (JSON) async throws(APIFailure) -> PodReach?
 
     /// - Parameter reach: where NetworkPolicies let a pod connect.
     package init(
-        _ transport: any APITransport,
+        _ transport: any APITransport, isRehearsal: Bool,
         reach: @escaping @Sendable (JSON) async throws(APIFailure) -> PodReach?
     ) {
         (client, reachOf) = (ObjectClient(transport, manager: "model-controller"), reach)
+        self.isRehearsal = isRehearsal
     }
 
     /// What a pod with these labels may reach.

@@ -84,6 +84,9 @@ package actor PayloadSinks {
         for service in services.all {
             guard let logger = Self.logger(of: service) else { continue }
             do throws(ModelFailure) {
+                guard !outbound.isRehearsal else {
+                    throw .unavailable("this cluster is a rehearsal")
+                }
                 sinks[service.uid] = try await Self.check(logger, of: service, outbound)
             } catch {
                 let text: String = "payloads are not logged: \(error)"

@@ -116,7 +116,9 @@ package actor RegistryFollower {
             Self.verdict(of: deployment, on: $0)
         }
         let note: String? = verdict.map { "\(uri.name ?? "")/\($0.version) \($0.text)" }
-        let hasNews: Bool = uri.name != nil && note != nil && note != verdicts[deployment.uid]
+        let hasNews: Bool =
+            !outbound.isRehearsal && uri.name != nil && note != nil
+            && note != verdicts[deployment.uid]
         let hasModel: Bool =
             pin.flatMap { caches[.model]?[ObjectKey(deployment.namespace, $0.model)] } != nil
         guard uri.moves || !hasModel || hasNews else { return }

@@ -201,6 +201,7 @@ package struct PodNetworkHost: Sendable {
         else { return }
         if installedRules() != nil {
             try HostCommand.run(["nft", "delete table \(Ruleset.table)"])
+            try EgressFilter.set(isBlocking: false)
         }
         if (try? HostCommand.run(["ip", "route", "show", "proto", proto]))?.isEmpty == false {
             try HostCommand.run(["ip", "route", "flush", "proto", proto])

@@ -24,6 +24,8 @@ struct BackupJob: Sendable {
         if opened["isInitialized"] != true {
             try await restic.run(["init", "--repository-version", "2"])
         }
+        let isRepair: Bool = opened["needsIndex"] == true
+        if isRepair { try await restic.run(["rebuild-index"]) }
         let path: String = try VolumeFiles.resolved(job.path)
         var parent: String? = VolumeBackup(name: opened["backup"].stringValue ?? "")?.snapshot
         for _ in 0..<Self.attemptsMax {
@@ -38,7 +40,7 @@ struct BackupJob: Sendable {
                 guard try await !job.users.containers().contains(where: \.state.isRunning),
                     job.activity.uses(of: job.name) == uses
                 else { continue }
-                return try await commit(snapshot, restic, path, frozen: nil)
+                return try await commit(snapshot, restic, path, frozen: nil, isRepair: isRepair)
             }
             parent = try await pass(restic, path, parent, isLive: true)
             var since: Int64 = start
@@ -57,7 +59,7 @@ struct BackupJob: Sendable {
                 }
             }
             guard let frozen = await freeze.duration else { continue }
-            return try await commit(snapshot, restic, path, frozen: frozen)
+            return try await commit(snapshot, restic, path, frozen: frozen, isRepair: isRepair)
         }
         throw VolumeError("its containers kept starting during the backup")
     }
@@ -103,12 +105,13 @@ struct BackupJob: Sendable {
     }
 
     private func commit(
-        _ snapshot: String, _ restic: Restic, _ path: String, frozen: Duration?
+        _ snapshot: String, _ restic: Restic, _ path: String, frozen: Duration?, isRepair: Bool
     ) async throws -> String {
         let (bytes, dataBytes): (Int64, Int64) = try await blocking { try VolumeFiles.sizes(path) }
         let backup: VolumeBackup = VolumeBackup(
             milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
-        let result: JSON = try await job.client.post("commit", ["backup": .string(backup.name)])
+        let result: JSON = try await job.client.post(
+            "commit", ["backup": .string(backup.name), "isRepaired": .bool(isRepair)])
         if result["prunes"] == true {
             await job.show("removing expired backups")
             try await restic.run(["prune"])

@@ -31,6 +31,9 @@ actor RepositoryRelay {
     /// Uploads that wait for the end of a freeze, which a slow link would prolong. Nil for a run
     /// without one. An index always waits: it must never name a pack that is not stored.
     private var held: [(kind: String, target: String, body: Bytes)]?
+    private var pendingCount: Int = 0
+    /// When a request last ended, or began as the only one.
+    private var progressedAt: ContinuousClock.Instant = .now
     private var hasListedIndex: Bool = false
     /// Why the run was stopped. restic would retry for minutes, and then print a status code.
     private(set) var failure: String?
@@ -60,6 +63,15 @@ actor RepositoryRelay {
             stop()
             return Response(status: 500)
         }
+    }
+
+    /// A bucket that trickles, or a server that hangs, ends no request with an error.
+    func stopIfStalled(for limit: Duration) {
+        guard pendingCount > 0, progressedAt.duration(to: .now) >= limit else { return }
+        failure =
+            failure
+            ?? "the backup location has completed no request for \(limit.components.seconds)s"
+        stop()
     }
 
     private func relay(_ request: Request) async throws -> Response {
@@ -142,9 +154,17 @@ actor RepositoryRelay {
         Response(headers: [("content-type", "application/vnd.x.restic.rest.v2")], body: body)
     }
 
+    private func send(_ method: String, _ target: String, _ body: Bytes = []) async throws -> Bytes
+    {
+        if pendingCount == 0 { progressedAt = .now }
+        pendingCount += 1
+        defer { (pendingCount, progressedAt) = (pendingCount - 1, .now) }
+        return try await sendWithRetries(method, target, body)
+    }
+
     /// Every request can be repeated: files are named by their content.
-    private nonisolated func send(
-        _ method: String, _ target: String, _ body: Bytes = []
+    private nonisolated func sendWithRetries(
+        _ method: String, _ target: String, _ body: Bytes
     ) async throws -> Bytes {
         let type: String = method == "POST" ? "application/octet-stream" : ""
         var attempt: Int = 1

@@ -9,6 +9,9 @@ struct Restic: Sendable {
         "--quiet", "--pack-size", "8", "--option", "rest.connections=3",
     ]
 
+    /// Longer than a server retries a bucket that does not respond.
+    private static let stallMax: Duration = .seconds(180)
+
     let client: VolumeClient
     /// `own`, or `source` for the repository that a restore reads.
     let role: String
@@ -35,6 +38,7 @@ struct Restic: Sendable {
                 var shown: Int64 = 0
                 while true {
                     try await Task.sleep(for: .seconds(2))
+                    await relay.stopIfStalled(for: Self.stallMax)
                     let bytes: Int64 = await relay.transferredBytes
                     if bytes != shown { await onProgress(bytes) }
                     shown = bytes

@@ -21,13 +21,13 @@ import Transport
             try source.put("/registry/" + key, value)
         }
         try source.save(folder / "backup")
-        let image = try BackupImage(folder / "backup").moving("a", to: "b") { fatalError("\($0)") }
+        let image = try BackupImage(folder / "backup").moving("a", to: "b")
         func object(_ key: String) throws -> JSON {
             let range = KeyRange(key: Bytes("/registry/core/\(key)".utf8))
             return try JSON(
                 parsing: try #require(image.page(range, limit: 1, keysOnly: false).first).value)
         }
-        #expect(image.keyCount == 4)
+        #expect(image.page(.everything, limit: 9, keysOnly: true).count == 4)
         #expect(try object("namespaces/b")["metadata"]["name"] == "b")
         let (owner, service) = (try object("configmaps/b/owner"), try object("services/b/s"))
         #expect(owner["metadata"]["uid"].stringValue?.count == 36 && owner["data"]["text"] == "o")
@@ -94,7 +94,7 @@ import Transport
             try source.put("/registry/core/" + key, value)
         }
         try source.save(folder / "backup")
-        let image = try BackupImage(folder / "backup").moving("a", to: "b") { fatalError("\($0)") }
+        let image = try BackupImage(folder / "backup").moving("a", to: "b")
         let copies = try image.page(.everything, limit: 3, keysOnly: false).map {
             try JSON(parsing: $0.value)
         }
@@ -122,7 +122,8 @@ import Transport
         let owner: JSON = [
             "apiVersion": .string(version), "kind": .string(kind), "controller": true,
         ]
-        #expect(APIRestore.isSkipped(["metadata": ["ownerReferences": [owner]]], name) == isSkipped)
+        let object: JSON = ["metadata": ["ownerReferences": [owner]]]
+        #expect(RestoreSelection().skips(object.encoded, name) == isSkipped)
     }
 
     // A second apply printed "change" with no fields under it.

@@ -88,3 +88,11 @@ extension BackupImage {
         try self.init(path: path, disk: PosixDisk()) { fatalError("\($0)") }
     }
 }
+
+extension RestoreStep {
+    /// The first line that commands print, also for the steps that they do not show.
+    var line: String {
+        RestoreRecord(self).lines(isDryRun: false).first.flatMap { action == .tie ? nil : $0 }
+            ?? "\(action == .tie ? "tie   " : "skip  ") \(name)"
+    }
+}

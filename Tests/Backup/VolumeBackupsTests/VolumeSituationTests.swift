@@ -15,6 +15,12 @@ import VolumeProtocol
     ) throws -> VolumeSituation {
         var object = VolumeKeys.patch([LocalStorage.stateAnnotation: "used"].merging(volume) { $1 })
         object["metadata"]["creationTimestamp"] = .string(Timestamp.text(seconds: Self.day))
+        object["spec"] = [
+            "local": ["path": .string(LocalStorage.path(ofVolume: ""))],
+            "nodeAffinity": [
+                "required": ["nodeSelectorTerms": [["matchExpressions": [["values": ["a"]]]]]]
+            ],
+        ]
         var settings = VolumeKeys.patch(policy)
         settings["spec"] = ["location": "s3://bucket/prefix"]
         return VolumeSituation(
@@ -119,8 +125,26 @@ import VolumeProtocol
         }
         let policy = BackupPolicy(["spec": ["retention": ["count": 2]]])
         #expect(
-            VolumeArchive.expired(backups, policy, nowSeconds: 6) == Set(backups[..<2].map(\.name)))
+            VolumeArchive.expired(backups, policy, snapshots: [], nowSeconds: 6)
+                == Set(backups[..<2].map(\.name)))
+        #expect(
+            VolumeArchive.expired(backups, policy, snapshots: [1], nowSeconds: 6) == [
+                backups[1].name
+            ])
         #expect(backups.map { VolumeBackup(name: $0.name) } == backups)
         #expect(backups.last(atOrBefore: 3) == backups[2] && backups.last(atOrBefore: 0) == nil)
+    }
+
+    @Test func `a volume that the location has no backup of is a problem`() throws {
+        let recent = Timestamp.text(seconds: 10 * Self.day)
+        var situation = try situation(volume: [VolumeKeys.lastBackup: recent])
+        #expect(situation.problem == nil && situation.order(hasData: true).action == .idle)
+        situation.volume["metadata"]["annotations"][VolumeSituation.place] = "0123456789ab/volumes"
+        #expect(situation.problem?.contains("location has changed") == true)
+        #expect(situation.order(hasData: true).action == .backup)
+        situation.volume["spec"] = ["nfs": ["server": "files"]]
+        #expect(situation.problem?.contains("nothing backs up") == true)
+        situation.claim = VolumeKeys.patch([VolumeKeys.enabled: "false"])
+        #expect(situation.problem == nil)
     }
 }

@@ -45,6 +45,9 @@ package final class MockS3Server: Sendable {
         try post("faults", "\(faults)")
     }
 
+    /// How often it has given a role credentials.
+    package func grants() throws -> Int? { try post("grants", "") }
+
     package func setDown(_ isDown: Bool) throws {
         _ = try post(isDown ? "down" : "up", "")
     }

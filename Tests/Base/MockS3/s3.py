@@ -4,6 +4,9 @@ POST /_faults with a JSON list queues one fault for each of the next requests: "
 of a response), "lost" (done, but no response), "late" (an error behind status 200), "garbled"
 (a damaged request body) or "" (none). Uploads need Content-MD5, as with Object Lock.
 POST /_down and /_up refuse and resume all requests. Listings have pages of three keys.
+POST /_lock forbids deletion. Parts must be of one size, as for R2.
+/sts, /container and /latest/ give credentials as AWS's services do, for as many seconds as the
+token says; GET /_grants counts them.
 """
 import base64
 import hashlib
@@ -18,7 +21,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, quote, unquote
 from xml.sax.saxutils import escape
 
-objects, uploads, faults, state = {}, {}, [], {"down": False, "uploads": 0}
+objects, uploads, faults, state = {}, {}, [], {"down": False, "uploads": 0, "locked": False, "grants": 0}
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -69,7 +72,12 @@ class Handler(BaseHTTPRequestHandler):
         path, _, text = self.path.partition("?")
         path, query = unquote(path), dict(parse_qsl(text, keep_blank_values=True))
         self.fault = ""
+        if path == "/_grants":
+            return self.reply(200, str(state["grants"]))
+        if re.match("/(sts|container|latest/)", path):
+            return self.credentials(path, dict(parse_qsl(body.decode())))
         if path.startswith("/_"):
+            state["locked"] |= path == "/_lock"
             faults.extend(json.loads(body or "[]"))
             state["down"] = path == "/_down"
             return self.reply(200, str(len(uploads)))
@@ -96,6 +104,8 @@ class Handler(BaseHTTPRequestHandler):
             objects[key] = (body, time.gmtime())
             return self.reply(200)
         if self.command == "DELETE":
+            if state["locked"]:
+                return self.error(403, "AccessDenied")
             objects.pop(key, None)
             return self.reply(204)
         if key not in objects:
@@ -110,6 +120,19 @@ class Handler(BaseHTTPRequestHandler):
         if int(wanted[1]) >= len(data):
             return self.error(416, "InvalidRange")
         self.reply(206, data[int(wanted[1]) : int(wanted[2] or len(data)) + 1], ETag=etag)
+
+    def credentials(self, path, form):
+        if path == "/latest/api/token" and self.command == "PUT":
+            return self.reply(200 if "x-aws-ec2-metadata-token-ttl-seconds" in self.headers else 400, "3600")
+        token = form.get("WebIdentityToken") or self.headers["Authorization"] or self.headers["x-aws-ec2-metadata-token"]
+        if not (token or "").isdigit():
+            return self.error(403, "InvalidIdentityToken")
+        if path.endswith("/security-credentials/"):
+            return self.reply(200, "backups\n")
+        state["grants"] += 1
+        fields = {"AccessKeyId": "test", "SecretAccessKey": "secret", "SessionToken" if form else "Token": "session",
+                  "Expiration": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + int(token)))}
+        self.reply(200, "".join(f"<{k}>{v}</{k}>" for k, v in fields.items()) if form else json.dumps(fields))
 
     def listing(self, query):
         prefix = query.get("prefix", "")
@@ -140,6 +163,8 @@ class Handler(BaseHTTPRequestHandler):
         if self.command == "DELETE":
             return self.reply(204)
         numbers = re.findall(r"<PartNumber>(\d+)<", body.decode())
+        if len({len(parts[number]) for number in numbers[:-1]}) > 1:
+            return self.error(400, "InvalidPart")
         objects[key] = (b"".join(parts[number] for number in numbers), time.gmtime())
         self.reply(200, "<CompleteMultipartUploadResult></CompleteMultipartUploadResult>")
 

@@ -43,4 +43,15 @@ import Testing
         let (directory, join, restore, expected) = Self.table[row]
         #expect(Startup(directory, join: join, restore: restore) == expected)
     }
+
+    @Test func `a rehearsal replaces no store and shares no CA`() {
+        func start(_ directory: Startup.Directory) -> Startup {
+            Startup(directory, join: nil, restore: "a", isRehearsal: true)
+        }
+        #expect(start(.init()) == .restore)
+        #expect(start(.init(hasStore: true)) == .refuse(.usedDirectory))
+        #expect(start(.init(hasCA: true)) == .refuse(.usedDirectory))
+        #expect(
+            start(.init(hasStore: true, hasCA: true, restore: ("a", true))) == .resume(.ignoreFlag))
+    }
 }

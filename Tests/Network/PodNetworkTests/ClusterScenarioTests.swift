@@ -25,6 +25,12 @@ struct ClusterScenarioTests {
         try Scenario.run("breakage", "1", "flush_ruleset")
     }
 
+    @Test(
+        .enabled(
+            if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/helm/bin/helm"),
+            "helm is not installed"))
+    func `one command brings an application back`() throws { try Scenario.run("undo") }
+
     @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
         try Scenario.run("released", "959ea89")
     }
@@ -45,7 +51,10 @@ struct ClusterScenarioTests {
 
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterScenarioTests {
-    @Test(arguments: ["external-store", "pressure", "backup-policy", "volume-failures"])
+    @Test(arguments: [
+        "external-store", "pressure", "backup-policy", "volume-failures", "backup-damage",
+        "rehearsal",
+    ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(

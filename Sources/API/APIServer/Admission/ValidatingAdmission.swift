@@ -10,6 +10,8 @@ struct ValidatingAdmission: Sendable {
     let external: AdmissionHooks
     let settledNetwork: SettledNetwork
     let added: KindExtension
+    /// Why a rehearsal takes no such pod.
+    let podRefusal: (@Sendable (JSON) -> String?)?
 
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
@@ -45,6 +47,9 @@ struct ValidatingAdmission: Sendable {
         var errors: [FieldError] = []
         switch call.kind.kind {
         case "Pod":
+            if request.oldObject == nil, let reason = podRefusal?(object) {
+                throw request.forbidden(reason)
+            }
             if request.oldObject == nil || request.subresource == "resize" {
                 try checkLimits(request) { $0.problems(ofPod: object) }
             }

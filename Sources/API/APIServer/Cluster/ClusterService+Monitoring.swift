@@ -85,6 +85,9 @@ extension ClusterService {
             ["reason": .string($0.reason.rawValue), "message": .string($0.message)]
         }
         var result: JSON = ["problems": .array(found)]
+        result["rehearsal"] = cluster.hooks.rehearsal.map {
+            ["allowsEgress": .bool($0.allowsEgress)]
+        }
         guard let status else { return result }
         result["member"] = [
             "id": .string(status.hexID), "isLeader": .bool(status.leader == status.id),

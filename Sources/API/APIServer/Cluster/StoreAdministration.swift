@@ -81,6 +81,10 @@ package struct ClusterHooks: Sendable {
     /// Serves volume backups, with an administrator's access to the API.
     package var volumes:
         (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
+    /// Set in a rehearsal. `refusal` says why a pod may not be created.
+    package var rehearsal: (allowsEgress: Bool, refusal: @Sendable (JSON) -> String?)?
+    /// Restores objects into the store, with the same access.
+    package var restore: (@Sendable (RestoreCall, LocalTransport) async throws(APIFailure) -> JSON)?
 
     package init() {}
 }

@@ -76,7 +76,11 @@ final class HistoryReader: Sendable {
             guard revision <= newest else {
                 throw .badRequest("\(moment) is in the future: the newest revision is r\(newest)")
             }
-            guard revision >= reach.oldest.revision else { throw Self.tooOld(moment, reach) }
+            if revision >= reach.oldest.revision { return revision }
+            // A snapshot without segments has one revision. The error names the reach in any case.
+            guard (try? await archive?.state(atOrBefore: moment))?.revision == revision else {
+                throw Self.tooOld(moment, reach)
+            }
             return revision
         case .time(let time):
             let now: Int64 = Self.nowMilliseconds
@@ -97,13 +101,40 @@ final class HistoryReader: Sendable {
         }
     }
 
+    /// The state at a moment, or else the last one before it that a snapshot has.
+    /// - Returns: for an exact time, that time.
+    func state(atOrBefore moment: Moment, _ reach: Reach) async throws(APIFailure)
+        -> (DatedRevision, isExact: Bool)
+    {
+        do throws(APIFailure) {
+            let revision: Revision = try await revision(of: moment, reach)
+            if case .time(let time) = moment {
+                return (DatedRevision(revision, milliseconds: time), true)
+            }
+            if revision >= reach.store.revision { return (dated(revision), true) }
+        } catch {
+            guard error.code == 410 else { throw error }
+        }
+        do throws(APIFailure) {
+            if let state = try await archive?.state(atOrBefore: moment) {
+                return (state, moment == .revision(state.revision))
+            }
+        } catch {
+            guard error.code == 410 else { throw error }
+        }
+        throw Self.tooOld(moment, reach)
+    }
+
     func keyValues(_ selection: KeySelection, at revision: Revision, _ reach: Reach)
         async throws(APIFailure) -> [KeyValue]
     {
         if let found = try await stored(selection.ranges, at: revision) {
             return found.filter { selection.includes($0.key, revision) }
         }
-        guard let archive, reach.archive != nil else {
+        guard let archive,
+            try await reach.archive == nil
+                ? archive.state(atOrBefore: .revision(revision))?.revision == revision : true
+        else {
             throw Self.tooOld(.revision(revision), try await self.reach())
         }
         return try await archive.keyValues(selection, at: revision)

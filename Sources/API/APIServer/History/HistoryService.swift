@@ -15,14 +15,16 @@ final class HistoryService: Sendable {
     let store: ObjectStore
     let reader: ObjectReader
     let webhooks: WebhookClient
-    private let authorizer: Authorizer
+    let authorizer: Authorizer
+    let cluster: ClusterState?
     private let users: Mutex<[String]> = Mutex([])
 
     init(
-        store: ObjectStore, archive: (any HistoryArchive)?, reader: ObjectReader,
+        store: ObjectStore, cluster: ClusterState?, reader: ObjectReader,
         authorizer: Authorizer, webhooks: WebhookClient
     ) {
-        past = HistoryReader(client: store.client, archive: archive)
+        past = HistoryReader(client: store.client, archive: cluster?.hooks.archive)
+        self.cluster = cluster
         (self.store, self.reader) = (store, reader)
         (self.authorizer, self.webhooks) = (authorizer, webhooks)
     }
@@ -31,7 +33,8 @@ final class HistoryService: Sendable {
     func answer(to request: HTTPRequest, from user: UserInfo) async throws(APIFailure) -> Answer? {
         guard request.segments.starts(with: Self.root) else { return nil }
         guard user.groups.contains(UserInfo.authenticatedGroup) else { throw .unauthorized }
-        guard request.method == "GET" else {
+        guard request.method == (request.segments == Self.root + ["restore"] ? "POST" : "GET")
+        else {
             throw .methodNotAllowed(GroupName("history", group: ""), request.method)
         }
         let isAdmitted: Bool = users.withLock { users in
@@ -57,6 +60,9 @@ final class HistoryService: Sendable {
             case []: result = ["revision": .integer(try await past.newest().rawValue)]
             case ["objects"]: result = try await objects(request.query, user, reach)
             case ["changes"]: result = try await changes(request.query, user, reach)
+            case ["moment"]: result = try await moment(request.query, reach)
+            case ["restore"]:
+                result = try await restore(try RestoreOptions(parsing: request.body), user, reach)
             default: throw .pageNotFound
             }
             result["oldest"] = [
@@ -160,7 +166,7 @@ final class HistoryService: Sendable {
         }
     }
 
-    private func birth(of namespace: String?) async throws(APIFailure) -> Revision {
+    func birth(of namespace: String?) async throws(APIFailure) -> Revision {
         guard let namespace else { return Revision(.max) }
         let key: Bytes = RegistryKeys(group: "", resource: "namespaces", isNamespaced: false)
             .key(namespace: nil, name: namespace)

@@ -71,7 +71,8 @@ final class APIService: Sendable {
             authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
         let mutation: MutatingAdmission = MutatingAdmission(external: external, added: added)
         let validation: ValidatingAdmission = ValidatingAdmission(
-            external: external, settledNetwork: settledNetwork, added: added)
+            external: external, settledNetwork: settledNetwork, added: added,
+            podRefusal: facts.cluster?.hooks.rehearsal?.refusal)
         committer = ObjectCommitter(
             admission: admission, registry: registry, store: store, writeQueues: writeQueues,
             loop: loop, eventLeases: eventLeases,
@@ -110,7 +111,7 @@ final class APIService: Sendable {
             facts: facts, store: store, authorizer: authorizer, decoder: decoder, tokens: tokens,
             settledNetwork: settledNetwork, surroundings: surroundings, log: log)
         history = HistoryService(
-            store: store, archive: facts.cluster?.hooks.archive, reader: reader,
+            store: store, cluster: facts.cluster, reader: reader,
             authorizer: authorizer, webhooks: webhooks)
         pages = Pages(
             limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,

@@ -1,5 +1,8 @@
 internal import ArgumentParser
+internal import Backups
 internal import ClusterAccess
+internal import ModelKinds
+internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
 
@@ -45,8 +48,28 @@ struct HistoryCommand: ClusterCommand {
             throw CommandFailure(
                 "--restore cannot be combined with --since, --until, --limit, --output or -A")
         }
-        try HistoryRestore(session: session, isDryRun: dryRun != .none).run(
-            try selection(session), at: try HistoryRequests.moment(restore, flag: "restore"))
+        try self.restore(to: try HistoryRequests.moment(restore, flag: "restore"), session)
+    }
+
+    private func restore(to moment: Moment, _ session: Session) throws {
+        let query: [(name: String, value: String)] = try selection(session)
+        let items: [JSON] = try HistoryRequests.objects(query, at: moment, session)
+        guard !items.isEmpty else {
+            throw CommandFailure("nothing to restore: no such object existed at \(moment)")
+        }
+        var selection: RestoreSelection = RestoreSelection()
+        selection.addedKinds = ModelAPI.kinds
+        selection.namespace =
+            items.lazy.compactMap { $0["object"]["metadata"]["namespace"].stringValue }.first
+        selection.includesOwned = query.contains { $0.name == "name" && !$0.value.isEmpty }
+        var records: [RestoreRecord] = []
+        try APIRestoreRun(session: session, isDryRun: dryRun != .none).run(
+            APIRestore.objects(items), selection
+        ) {
+            records.append($0)
+            session.show($0, isDryRun: dryRun != .none)
+        }
+        Standard.say(records.summary(isDryRun: dryRun != .none))
     }
 
     /// The parameters that name the objects.

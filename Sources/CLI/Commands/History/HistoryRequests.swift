@@ -23,6 +23,16 @@ enum HistoryRequests {
         return .time(milliseconds: HostClock.now() / 1_000_000 - Int64(age / .milliseconds(1)))
     }
 
+    /// The objects that the user may read, each with its `resource`.
+    /// - Parameter moment: nil for the present.
+    static func objects(
+        _ query: [(name: String, value: String)], at moment: Moment?, _ session: Session
+    ) throws -> [JSON] {
+        var request: ClusterClient.Request = ClusterClient.Request("GET", root + "/objects")
+        request.query = query + [("at", moment?.description ?? "")]
+        return try session.client.json(request)["items"].arrayValue ?? []
+    }
+
     /// Tells a server without the API from an object that did not exist.
     static func requireAPI(_ session: Session) throws {
         do {

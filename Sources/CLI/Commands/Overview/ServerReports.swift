@@ -10,6 +10,7 @@ struct ServerReports {
     private(set) var isForbidden: Bool = false
     private(set) var store: StoreOverview = StoreOverview()
     private(set) var problems: [String] = []
+    private(set) var rehearsal: String?
     /// By member name.
     private(set) var appliedIndexes: [String: Int64] = [:]
     private(set) var warnings: Set<String> = []
@@ -52,6 +53,10 @@ struct ServerReports {
                 case "NoLeader": store.problems.append("server \(name): \(message)")
                 default: problems.append("server \(name): \(message)")
                 }
+            }
+            if let egress = report["rehearsal"]["allowsEgress"].boolValue {
+                rehearsal =
+                    "This cluster is a rehearsal: it writes no backups, and its pods have \(egress ? "" : "no ")egress."
             }
             guard let member = report["member"] else { continue }
             appliedIndexes[title] = member["appliedIndex"].integerValue

@@ -68,6 +68,7 @@ struct StatusCommand: ClusterCommand {
             return try StatusDocument.print(version, problems, servers, store, backups)
         }
         Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
+        if let rehearsal = servers.rehearsal { Standard.say(Colour.yellow(rehearsal)) }
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
         show("Backups", BackupOverview.columns, backups.rows)
         if let drill = backups.drill { Standard.say("  " + PlainText.line(drill)) }

@@ -30,6 +30,7 @@ enum StatusDocument {
                 }),
         ]
         document["version"] = version.map(JSON.string)
+        document["rehearsal"] = servers.rehearsal.map(JSON.string)
         document["drill"] = backups.drill.map(JSON.string)
         Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
         if !problems.isEmpty { throw CommandFailure.told }

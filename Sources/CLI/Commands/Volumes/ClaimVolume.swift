@@ -40,7 +40,11 @@ struct ClaimVolume {
 
     /// For `keelson status`.
     static func problems(_ client: ClusterClient) throws -> [String] {
-        try visibleRows(client).compactMap { row in
+        problems(in: try visibleRows(client))
+    }
+
+    static func problems(in rows: [JSON]) -> [String] {
+        rows.compactMap { row in
             row["problem"].stringValue.map {
                 "persistentvolumeclaim/\(row["name"].stringValue ?? "") in "
                     + "\(row["namespace"].stringValue ?? ""): \($0)"
@@ -124,7 +128,7 @@ struct ClaimVolume {
     }
 
     /// What the volume's state refuses needs no prefix of a Status.
-    private static func plainly(_ call: () throws -> JSON) throws -> JSON {
+    static func plainly(_ call: () throws -> JSON) throws -> JSON {
         do {
             return try call()
         } catch {

@@ -20,6 +20,10 @@ extension ServerSettings {
             try NodeFile.ranProcesses(in: $0 ?? APIServerSettings().dataDirectory)
         }
         var api: APIServerSettings = APIServerSettings()
+        let (isRehearsal, allowsEgress): (Bool, Bool) = (
+            arguments.contains("--rehearsal"), arguments.contains("--rehearsal-egress")
+        )
+        arguments.removeAll(where: ["--rehearsal", "--rehearsal-egress"].contains)
         let security: SecuritySettings = try SecuritySettings(taking: &arguments, &api)
         let (external, tls): (RemoteSettings?, ClientTLSFiles?) = try ExternalStore.settings(
             taking: &arguments)
@@ -45,11 +49,22 @@ extension ServerSettings {
         }
         var restoreKeyFile: String?
         let restore: RestoreRequest? = try values["restore-from"].map {
-            try RestoreRequest(location: $0, flags: values)
+            try RestoreRequest(location: $0, flags: values, isRehearsal: isRehearsal)
         }
         if restore == nil, let flag = RestoreRequest.momentFlags.first(where: values.keys.contains)
         {
             throw FlagError("--\(flag) needs --restore-from")
+        }
+        guard !isRehearsal || restore != nil else {
+            throw FlagError("--rehearsal needs --restore-from")
+        }
+        guard
+            !isRehearsal
+                || (join == nil && overrides == nil && !names.contains { $0.hasPrefix("backup-") })
+        else {
+            throw FlagError(
+                "--rehearsal runs alone and writes no backups: leave out --join, --store-overrides and the backup flags"
+            )
         }
         if restore != nil {
             guard external == nil else {
@@ -102,6 +117,7 @@ extension ServerSettings {
         self.init(api: api, store: store, machine: machine)
         (self.security, self.external, self.overrides) = (security, external, (overrides, tls))
         (self.join, self.restore, self.restoreKeyFile) = (join, restore, restoreKeyFile)
+        allowsRehearsalEgress = allowsEgress
         hasPeerFlags = !names.isDisjoint(with: Self.peerFlags)
         hasAPIAddress = values["api-listen"] != nil
         hasName = names.contains("name")

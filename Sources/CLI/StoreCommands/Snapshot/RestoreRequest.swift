@@ -14,19 +14,21 @@ package struct RestoreRequest: Sendable {
     package static let momentFlags: [String] = ["to-time", "to-revision", "cluster"]
 
     package let location: String
+    package let isRehearsal: Bool
     /// The flags as they were given, which tell one request from another.
     package let text: String
     private let target: RestoreTarget
     private let cluster: String?
 
     /// - Parameter flags: the values of `momentFlags`.
-    package init(location: String, flags: [String: String]) throws(Failure) {
+    package init(location: String, flags: [String: String], isRehearsal: Bool) throws(Failure) {
         let given: [String] = Self.momentFlags.compactMap { name in
             flags[name].map { "--\(name)=\($0)" }
         }
         guard !location.isEmpty else { throw Failure(description: "--restore-from is empty") }
         self.location = location
-        text = ([location] + given).joined(separator: " ")
+        self.isRehearsal = isRehearsal
+        text = ([location] + given + (isRehearsal ? ["--rehearsal"] : [])).joined(separator: " ")
         cluster = flags["cluster"]
         do {
             target = try MomentOptions.parse(given).target()

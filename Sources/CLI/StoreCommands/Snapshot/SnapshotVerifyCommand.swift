@@ -10,7 +10,8 @@ struct SnapshotVerifyCommand: ParsableCommand {
         commandName: "verify", abstract: "Verify snapshots, or everything in a backup location.",
         discussion: """
             In a location, every snapshot, segment and volume backup is read, and missing \
-            segments are named. Exits with 1 if anything is wrong.
+            files are named. A damaged file of a volume is marked, so that its next backup \
+            is whole. Exits with 1 if anything is wrong.
 
             keelson snapshot verify before.snapshot
             """)
@@ -85,6 +86,7 @@ private struct Check {
         }
         let volumes: VolumeCheck.Result = try VolumeCheck(location: location, keys: opener.keys)
             .all()
+        for warning in volumes.warnings { complain("Warning: \(warning)") }
         for problem in volumes.problems { fail(problem) }
         if volumes.fileCount > 0, volumes.problems.isEmpty {
             print("\(store.path(of: "volumes")): \(counted(volumes.fileCount, "file")) good")

@@ -97,6 +97,8 @@ final class ComponentContext: Sendable {
     var isAgent: Bool { parent.settings["isAgent"] == true }
     var authorities: String { fact("authorities").stringValue ?? "" }
 
+    var isRehearsal: Bool { parent.settings["isRehearsal"] == true }
+
     func fact(_ name: String) -> JSON? { facts.withLock { $0[name] } }
 
     func addresses(_ name: String) -> [IPv4Address] {

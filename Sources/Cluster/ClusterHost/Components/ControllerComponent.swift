@@ -39,7 +39,8 @@ final class ControllerComponent: ComponentWork {
             if new == nil { Quarantine.release(nil) }
         }
         let routes: ModelRoutePolicy = ModelRoutePolicy(node: network.nodeName)
-        let outbound: OutboundGuard = OutboundGuard(api) { (pod) async throws(APIFailure) in
+        let outbound: OutboundGuard = OutboundGuard(api, isRehearsal: context.isRehearsal) {
+            (pod) async throws(APIFailure) in
             try await PodReach.listed(
                 for: pod, on: network, routes: routes,
                 ObjectClient(api, manager: "model-controller"))

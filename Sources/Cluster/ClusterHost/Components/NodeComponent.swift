@@ -60,7 +60,8 @@ struct NodeComponent: ComponentWork {
         pods.forward(through: gateway)
         let services: ServiceAgent = ServiceAgent(
             api, settings: network, clockwork: clockwork, log: log, gateway: gateway)
-        let outbound: OutboundGuard = OutboundGuard(api) { (pod) async throws(APIFailure) in
+        let outbound: OutboundGuard = OutboundGuard(api, isRehearsal: context.isRehearsal) {
+            (pod) async throws(APIFailure) in
             try await services.reach(of: pod)
         }
         await withDiscardingTaskGroup { group in

@@ -18,6 +18,7 @@ struct StoreDirectory: Sendable {
             hasStore: PrivateFiles.exists(path + "/identity"),
             hasMembership: try MembershipFile(in: root) != nil,
             isOfAgent: PrivateFiles.exists(root + "/agent.json"),
+            hasCA: PrivateFiles.exists(root + "/pki/ca.crt"),
             restore: try marker().map {
                 ($0["request"].stringValue ?? "", $0["isFinished"] == true)
             })

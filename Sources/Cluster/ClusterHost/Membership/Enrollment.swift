@@ -21,7 +21,8 @@ struct Enrollment {
             target = isSuperseded ? .successor : .server
         }
         let startup: Startup = Startup(
-            try directory.inspect(), join: target, restore: settings.restore?.text)
+            try directory.inspect(), join: target, restore: settings.restore?.text,
+            isRehearsal: settings.restore?.isRehearsal == true)
         let replacement: StoreReplacement = StoreReplacement(settings: settings, log: log)
         switch startup {
         case .refuse(let refusal): throw LifecycleError(refusal.message(about: directory.root))
@@ -35,6 +36,8 @@ struct Enrollment {
                 ])
         case .restore, .finishRestore:
             if startup == .restore, let source = settings.restore {
+                // A location that cannot be listed fails the restore itself, with a better error.
+                settings.original = source.isRehearsal ? nil : try? await OriginalCluster(source)
                 try await HostCommand.offload { try replacement.replace(from: source, keys: keys) }
             }
             try replacement.resetMembership()

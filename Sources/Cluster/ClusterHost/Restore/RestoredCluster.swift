@@ -15,7 +15,7 @@ struct RestoredCluster {
     var settings: ServerSettings
     let client: any KeyValueClient
 
-    /// - Returns: whether this start has ended a restore.
+    /// - Returns: whether this start has ended a restore that other servers are to join.
     mutating func takeOver() async throws -> Bool {
         let directory: StoreDirectory = settings.storeDirectory
         let separation: Separation = Separation(storeID: try directory.clusterID(), client: client)
@@ -23,8 +23,9 @@ struct RestoredCluster {
             try await separation.run(marker: nil)
             return false
         }
+        let isRehearsal: Bool = marker["isRehearsal"] == true
         let servers: [JSON] = Array(try await client.records("/keelson/servers/").values)
-        try adoptAddress(among: servers)
+        if !isRehearsal { try adoptAddress(among: servers) }
         var names: Set<String> = Set(
             servers.compactMap { ($0["node"] ?? $0["name"]).stringValue })
         // A first server that was still alone has a Node and no record.
@@ -50,6 +51,7 @@ struct RestoredCluster {
         if var policy = try await client.document(BackupPolicy.key).value {
             var annotations: JSON = policy["metadata"]["annotations"] ?? .emptyObject
             annotations[BackupPolicy.restoredToAnnotation] = marker["restoredTo"]
+            annotations[BackupPolicy.rehearsalAnnotation] = isRehearsal ? "true" : nil
             policy["metadata"]["annotations"] = annotations
             policy["status"]["errors"] = nil
             operations.append(.put(BackupPolicy.key, policy))
@@ -59,9 +61,13 @@ struct RestoredCluster {
         }
         // Last, so that a repetition still finds the old servers.
         try await separation.run(marker: marker)
+        if isRehearsal {
+            try await RehearsalStore(client: client, settings: settings).isolate(
+                from: marker["location"].stringValue ?? "")
+        }
         marker["isFinished"] = true
         try directory.write(marker: marker)
-        return true
+        return !isRehearsal
     }
 
     /// Without `--api-listen`, serves where kubeconfigs and agents knew a server of this machine.

@@ -55,6 +55,7 @@ struct Separation {
         lineage.fork(
             as: JoinToken.randomHex(12), storeID: storeID,
             location: policy.map { BackupPolicy($0).location }, nowSeconds: now)
+        if marker != nil { lineage.isRehearsal = marker["isRehearsal"] == true }
         if let source = marker["location"].stringValue, await Self.has(lineage.nearest, at: source)
         {
             let name: String = "keelson-restore-" + lineage.id

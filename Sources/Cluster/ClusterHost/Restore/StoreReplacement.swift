@@ -12,6 +12,7 @@ internal import Storage
 /// A backup, and the moment of it that `--restore-from` asks for. All of its calls block.
 package protocol RestoreSource: Sendable {
     var location: String { get }
+    var isRehearsal: Bool { get }
     /// Tells one request from another.
     var text: String { get }
     /// The directory or prefix that it names, or that holds the snapshot that it names.
@@ -51,6 +52,7 @@ struct StoreReplacement: Sendable {
         try staged.write(marker: [
             "request": .string(source.text), "restoredTo": .string(ArchiveTime.text(moment)),
             "location": .string(try source.directory()),
+            "isRehearsal": .bool(source.isRehearsal),
             "time": .integer(max(now, (file?.restoreTime ?? 0) + 1)),
         ])
         try directory.moveAside(log)

@@ -7,6 +7,8 @@ package struct MachineSettings: Sendable {
     package var nodeName: String
     /// Whether `--node-name` gave it, rather than the host name or the data directory.
     package var hasNodeName: Bool = false
+    /// Known once the store is open.
+    var isRehearsal: Bool = false
     /// Its store's name among the members; servers of one machine differ in it.
     var memberName: String = "agent"
     package var roles: ServerRoles = .agent

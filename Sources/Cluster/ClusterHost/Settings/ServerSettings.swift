@@ -16,6 +16,9 @@ package struct ServerSettings: Sendable {
     package var overrides: (endpoints: [String]?, tls: ClientTLSFiles?) = (nil, nil)
     package var join: JoinClient?
     package var restore: (any RestoreSource)?
+    /// At the start that restores it.
+    var original: OriginalCluster?
+    package var allowsRehearsalEgress: Bool = false
     /// An `--encryption-key-file` that is only for `--restore-from`.
     package var restoreKeyFile: String?
     /// Whether flags configure the store's peers, instead of `PeerIdentity`.

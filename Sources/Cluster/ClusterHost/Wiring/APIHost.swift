@@ -1,4 +1,6 @@
 internal import APIServer
+internal import BackupPolicies
+internal import Backups
 internal import Console
 internal import Controllers
 internal import Encryption
@@ -13,6 +15,7 @@ internal import ModelPlanning
 internal import NIOCore
 internal import Planning
 internal import ResourceModel
+internal import Restoring
 internal import ServiceModel
 internal import Storage
 internal import StoreModel
@@ -24,7 +27,7 @@ struct APIHost: Sendable {
     let signals: TerminationSignals
     let log: Logger
     var hooks: ClusterHooks = ClusterHooks()
-    var onReady: @Sendable () -> Void = {}
+    var onReady: @Sendable (ServerSettings) -> Void = { _ in }
     var spaceProblem: @Sendable () -> String? = { nil }
     /// Whether no other process can run controllers on this store.
     var isAlone: @Sendable () -> Bool = { false }
@@ -61,12 +64,20 @@ struct APIHost: Sendable {
         }
         var hooks: ClusterHooks = hooks
         hooks.failingJobs = { FailingJobs.current() + overrides.problems }
+        if machine.isRehearsal {
+            let rehearsal: Rehearsal = Rehearsal(options)
+            hooks.rehearsal = (options.allowsRehearsalEgress, { rehearsal.refusal(ofPod: $0) })
+        }
         hooks.staleAddresses = { address.problems }
         if api.host == "0.0.0.0" { hooks.outerAddress = { addresses.outerAddress(address) } }
         hooks.volumes = { call, transport throws(APIFailure) in
             var service: VolumeService = VolumeService(store: store, transport: transport)
             service.obstacle = { NodeFit.obstacle(to: $0, on: $1) }
             return try await service.respond(to: call)
+        }
+        hooks.restore = { call, transport throws(APIFailure) in
+            try await RestoreService(store: store, transport: transport, addedKinds: ModelAPI.kinds)
+                .respond(to: call)
         }
         let port: ControlPlane.NodePort = ControlPlane.NodePort(hosts: {
             let own: IPv4Address = machine.runtime.usesContainerd ? address.current : .localhost
@@ -86,7 +97,7 @@ struct APIHost: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
                 guard let transport = await ready.first(where: { _ in true }) else { return }
-                onReady()
+                onReady(options)
                 async let sweeping: Void = VolumeService(store: store, transport: transport)
                     .sweepRegularly(log)
                 if wasRestored { await RestoredCluster.inviteServers(transport) }
@@ -127,6 +138,19 @@ struct APIHost: Sendable {
             node: try await NodeNaming(settings, log).inferred(from: store, hooks))
         if await StockKubernetes.ownsStore(store) { throw LifecycleError(StockKubernetes.problem) }
         let wasRestored: Bool = settings.external == nil ? try await cluster.takeOver() : false
+        let isRehearsal: Bool =
+            settings.external == nil
+            ? ClusterLineage(try await store.records(ClusterLineage.key)[""]).isRehearsal : false
+        guard isRehearsal || !settings.allowsRehearsalEgress else {
+            throw LifecycleError(
+                "--rehearsal-egress is for a cluster that was restored with --rehearsal")
+        }
+        cluster.settings.machine.isRehearsal = isRehearsal
+        if isRehearsal, settings.machine.runtime.usesContainerd {
+            try await HostCommand.offload {
+                try EgressFilter.set(isBlocking: !settings.allowsRehearsalEgress)
+            }
+        }
         return (cluster.settings, wasRestored)
     }
 

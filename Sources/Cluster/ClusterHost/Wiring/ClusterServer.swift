@@ -67,10 +67,12 @@ package enum ClusterServer {
             settings.store.listenPeerURLs.isEmpty && settings.store.listenClientURLs.isEmpty
         host.isAlone = { isPrivate && !administration.acceptsPeers }
         let (ready, isReady) = AsyncStream<Void>.makeStream()
-        host.onReady = { isReady.yield() }
+        host.onReady = { if !$0.machine.isRehearsal { isReady.yield() } }
         try await withThrowingTaskGroup(of: Void.self) { group in
             // By then the store has the CA and the system's objects, for the first snapshot.
+            // A rehearsal takes none.
             group.addTask { for await _ in ready { return await backups.run() } }
+            group.addTask { await settings.original?.warnIfRunning(log) }
             defer { group.cancelAll() }
             try await host.run(on: node.client)
             await backups.stop()
@@ -92,7 +94,8 @@ package enum ClusterServer {
         return BackupSupervisor(
             node, store: EncryptingClient(node.client, settings.security.encryption),
             storeID: { try settings.storeDirectory.clusterID() }, seed: seed, member: store.name,
-            formerMember: settings.isNamedForNode ? StoreSettings().name : nil, log: log
+            formerMember: settings.isNamedForNode ? StoreSettings().name : nil,
+            atRestKey: settings.security.encryption.writeKeyID, log: log
         ) { try await drill.run($0, location: $1, cluster: $2) }
     }
 }

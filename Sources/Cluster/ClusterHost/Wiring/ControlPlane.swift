@@ -107,6 +107,7 @@ final class ControlPlane: Sendable {
             "nodePort": .integer(Int64(port.number)),
             "logLevel": .string(log.logLevel.rawValue),
         ]
+        definition.settings["isRehearsal"] = .bool(machine.isRehearsal)
         definition.settings["cacheSecret"] = port.cacheSecret.map(JSON.string)
         definition.facts = { [address, isAlone, port] in
             func list(_ addresses: [IPv4Address]) -> JSON {

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
 internal import HostSystem
+internal import ObjectStorage
 internal import Primitives
 
 /// Runs `keelson snapshot drill` for the backup policy. It is a process of its own, so that neither
@@ -70,7 +71,9 @@ struct ScheduledDrill: Sendable {
     private func environment(_ secret: [String: String]) throws -> [String: String] {
         var variables: [String: String] = ProcessInfo.processInfo.environment
         guard !secret.isEmpty else { return variables }
-        variables = variables.filter { !$0.key.hasPrefix("AWS_") }.merging(secret) { $1 }
+        variables = variables.filter { name, _ in
+            !name.hasPrefix("AWS_") || S3Role.variables.contains { name.hasPrefix($0) }
+        }.merging(secret) { $1 }
         let style: String? = variables.removeValue(forKey: BackupSecret.addressingStyle)
         let config: String =
             "[default]\n" + (style.map { "s3 =\n  addressing_style = \($0)\n" } ?? "")

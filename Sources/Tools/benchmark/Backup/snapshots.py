@@ -1,4 +1,5 @@
-"""Times `keelson snapshot save` and `restore` beside etcdctl and etcdutl, on the same objects."""
+"""Times `keelson snapshot save` and `restore` beside etcdctl and etcdutl, on the same objects,
+and the restore of one namespace beside `snapshot verify`."""
 
 import argparse
 import json
@@ -150,7 +151,7 @@ class Store:
         self.process.wait()
 
 
-def fill(stores, megabytes, path):
+def fill(stores, messages, path):
     pending = []
 
     def finish():
@@ -158,7 +159,7 @@ def fill(stores, megabytes, path):
             if b"grpc-status: 0" not in (headers := request.communicate()[0]):
                 raise SystemExit(f"a transaction failed: {headers.decode()}")
 
-    for message in transactions(megabytes):
+    for message in messages:
         finish()
         with open(path, "wb") as file:
             file.write(message)
@@ -185,7 +186,7 @@ def compare(options, megabytes, root):
         for store in stores:
             store.wait()
         if not os.path.exists(root + "/filled"):
-            fill(stores, megabytes, root + "/message")
+            fill(stores, transactions(megabytes), root + "/message")
             os.rename(root + "/message", root + "/filled")
         for _ in range(options.rounds):
             for name, (saving, restoring) in rows.items():
@@ -208,17 +209,62 @@ def compare(options, megabytes, root):
               f"   file {size:5.0f} MB ({size / base[4]:.2f}x)", flush=True)
 
 
+def cluster(count):
+    """gRPC messages that put a Keelson cluster of pods, and the 100 objects of the namespace shop."""
+    def thing(kind, name, **metadata):
+        return json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": name, "uid": name, **metadata}})
+
+    owner = [{"apiVersion": "v1", "kind": "ConfigMap", "name": "c0", "uid": "c0"}]
+    objects = [("namespaces/shop", thing("Namespace", "shop"))]
+    objects += [(f"configmaps/shop/c{n}", thing("ConfigMap", f"c{n}", namespace="shop")) for n in range(50)]
+    objects += [(f"secrets/shop/s{n}", thing("Secret", f"s{n}", namespace="shop", ownerReferences=owner)) for n in range(49)]
+    rng = random.Random(1)
+    templates = [pod_template(rng) for _ in range(2000)]
+    for number in range(count - len(objects)):
+        key, value = rng.choice(templates)
+        own = {"name": number, "token": "abcde", "uid": number, "container": number, "node": number % 250,
+               "ip": "10.0.0.1", "time": "2026-01-31T12:00:00Z"}
+        objects.append((key.removeprefix("/registry/") % own, value % own))
+    for start in range(0, count, 1000):
+        message = b"".join(field(2, field(2, field(1, f"/registry/core/{key}".encode()) + field(2, value.encode())))
+                           for key, value in objects[start:start + 1000])
+        yield b"\0" + len(message).to_bytes(4, "big") + message
+
+
+def restore_namespace(options, root):
+    store, snapshot = Store([options.keelson, "store"], root + "/keelson"), root + "/snapshot"
+    command, endpoint = [options.keelson, "snapshot"], ["--endpoints", store.url]
+    runs = []
+    try:
+        store.wait()
+        fill([store], cluster(options.objects), root + "/message")
+        measure(command + ["save", snapshot, "--compression", "zstd"] + endpoint)
+        for _ in range(options.rounds):
+            for prefix in "namespaces/shop", "configmaps/shop/", "secrets/shop/":
+                measure([options.etcd + "/etcdctl", "del", "--prefix", "/registry/core/" + prefix] + endpoint)
+            runs.append((measure(command + ["apply", snapshot, "-n", "shop"] + endpoint)[0],
+                         measure(command + ["verify", snapshot])[0]))
+    finally:
+        store.stop()
+    restore, verify = map(statistics.median, zip(*runs))
+    print(f"one namespace of 100 objects out of {options.objects}: restore {restore:.2f} s,"
+          f" verify {verify:.2f} s ({restore / verify:.2f}x; the goal is 1.5)", flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--keelson", default=".build/release/keelson")
     parser.add_argument("--etcd", required=True, help="directory of etcd, etcdctl and etcdutl")
-    parser.add_argument("--megabytes", type=int, nargs="+", default=[200, 2000])
+    parser.add_argument("--megabytes", type=int, nargs="*", default=[200, 2000])
+    parser.add_argument("--objects", type=int, default=100_000, help="around the namespace that is restored")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--directory", default=".", help="a directory on the disk to measure")
     parser.add_argument("--keep", action="store_true", help="keep the stores for the next run")
     options = parser.parse_args()
     for program in options.keelson, options.etcd + "/etcd":
         print(subprocess.check_output([program, "--version"], text=True).splitlines()[0])
+    with tempfile.TemporaryDirectory(prefix=".benchmark-namespace-", dir=options.directory) as root:
+        restore_namespace(options, root)
     for megabytes in options.megabytes:
         root = f"{options.directory}/.benchmark-snapshots-{megabytes}"
         os.makedirs(root, exist_ok=True)

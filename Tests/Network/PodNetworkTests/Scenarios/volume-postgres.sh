@@ -1,4 +1,4 @@
-# PostgreSQL under writes outlives the deletion of its namespace, the loss of its node, and the loss of every disk.
+# PostgreSQL under writes is rehearsed, and outlives the deletion of its namespace, the loss of its node, and the loss of every disk.
 . "$(dirname "$0")/common.sh"
 . "$HERE/volume-helpers.sh"
 use_machines
@@ -52,7 +52,7 @@ spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
 END
 service=$(k get service db -n shop -o 'jsonpath={.spec.clusterIP}')
-client() { on s1 env PGHOST="$service" PGUSER=postgres PGCONNECT_TIMEOUT=5 "$BIN/$1" "${@:2}"; }
+client() { on "${MACHINE:-s1}" env PGHOST="$service" PGUSER=postgres PGCONNECT_TIMEOUT=5 "$BIN/$1" "${@:2}"; }
 sql() { client psql -qAtX -v ON_ERROR_STOP=1 -c "$1"; }
 eventually sql 'create table orders (id int primary key); create extension amcheck'
 must client pgbench -qi
@@ -78,14 +78,33 @@ has_rows() {
     must says '^0$' sql 'select sum(checksum_failures) from pg_stat_database'
 }
 
-step "the namespace is deleted"
+step "a rehearsal on a fifth machine"
 write
+last=$(committed)
+must k volume backup data-app-0 -n shop
+must k create configmap saved
+eventually with_s3 k snapshot apply s3://bucket/prod configmaps/saved --dry-run --encryption-key-file /run/key
+state() { k get pods,pvc,pv -A -o 'jsonpath={..uid} {..restartCount}'; k volume list data-app-0 -n shop | cut -d' ' -f1; }
+state > "$T/state"
+plug r1 2 1
+must nft -f - <<< 'table ip watch { chain c { type filter hook forward priority 0; ip saddr 10.9.2.1 counter; }; }'
+with_s3 start r1 server --api-listen 10.9.2.1:6443 --runtime containerd --restore-from s3://bucket/prod --rehearsal --encryption-key-file /run/key
+MACHINE=r1 has_rows "$last"
+KUBECONFIG=$T/r1/kubeconfig must k delete namespace shop
+KUBECONFIG=$T/r1/kubeconfig must k delete backuppolicy,nodes --all
+stop r1
+must says 'packets 0 ' nft list table ip watch
+must diff "$T/state" <(state)
+must with_s3 k snapshot verify s3://bucket/prod --encryption-key-file /run/key
+must test "$(committed)" -gt "$last"
+
+step "the namespace is deleted"
 must says frozen k volume backup data-app-0 -n shop
 cat "$T/heard"
 before=$(date -u +%FT%T.%3NZ)
 must k delete namespace shop
 last=$(committed)
-must with_s3 k snapshot apply s3://bucket/prod -n shop --to-time "$before" --encryption-key-file /run/key
+must k restore -n shop --to "$before" --yes
 grep -i volume "$T/said"
 has_rows "$last"
 

@@ -1,56 +1,47 @@
-internal import BackupArchive
-package import Environment
-internal import MVCC
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-extension BackupImage {
-    /// An image with the objects of one namespace, as copies that can live in another beside the
-    /// originals. Their UIDs derive from the old ones, so that applying twice changes nothing.
-    package func moving(
-        _ namespace: String, to target: String,
-        onFault: @escaping @Sendable (BackendError) -> Never
-    ) throws -> BackupImage {
+extension SavedObjects {
+    /// The objects of one namespace, as copies that can live in another beside the originals, and
+    /// the cluster-scoped objects that they need. The copies' UIDs derive from the old ones, so
+    /// that applying twice changes nothing.
+    package func moving(_ namespace: String, to target: String) throws -> ObjectList {
+        var selection: RestoreSelection = RestoreSelection()
+        (selection.namespace, selection.isCopy) = (namespace, true)
         var move: NamespaceMove = NamespaceMove(
             references: NamespaceReferences(source: namespace, target: target))
-        try forEachObject(in: namespace) { _, name, object in move.include(object, name) }
-        let backend: OverlayBackend = try OverlayBackend(over: nil, onFault: onFault)
-        var copy: StateMachine = try StateMachine(limits: StoreLimits(), backend: backend)
-        func apply(_ command: Command) throws {
-            _ = try copy.apply(command, at: copy.appliedIndex.next, term: Term(1)).result.get()
-            guard copy.uncommittedBytes >= 8 << 20, let batch = copy.takeBatch() else { return }
-            try backend.commit(batch)
-            copy.batchCommitted()
-        }
-        try forEachObject(in: namespace) { saved, name, object in
-            var name: ObjectName = name
-            if name.namespace == nil { name.name = target } else { name.namespace = target }
-            if let ttl = ttlSeconds(of: saved.lease), !copy.hasLease(saved.lease) {
-                try apply(.leaseGrant(saved.lease, ttlSeconds: ttl))
-            }
-            let value: Bytes = try move.copy(object, name).encoded
-            try apply(.put(PutRequest(key: Bytes(name.key.utf8), value: value, lease: saved.lease)))
-        }
-        return BackupImage(summary: summary, store: copy)
-    }
-
-    private func forEachObject(
-        in namespace: String, _ body: (KeyValue, ObjectName, JSON) throws -> Void
-    ) throws {
-        var selection: RestoreSelection = RestoreSelection()
-        selection.namespace = namespace
-        var reader: BackupReader = BackupReader(self, range: .prefix(ObjectName.root))
-        while let saved = reader.next() {
-            guard let name = ObjectName(key: saved.key), selection.wants(name) else { continue }
+        func parsed(_ saved: KeyValue, _ name: ObjectName) throws -> JSON {
             // The error of the parser would not name the object.
             guard let object = try? JSON(parsing: saved.value) else {
                 throw BackupError(
                     description: "\(name) cannot be copied: it is encrypted or not JSON")
             }
-            try body(saved, name, object)
+            return object
         }
+        try forEachObject(of: selection) { move.include(try parsed($1, $0), $0) }
+        var copies: [KeyValue] = ClusterDependencies(self, selection).required.compactMap(entry)
+        var ttls: [LeaseID: Int64] = [:]
+        try forEachObject(of: selection) { original, saved in
+            var name: ObjectName = original
+            if name.namespace == nil { name.name = target } else { name.namespace = target }
+            ttls[saved.lease] = ttlSeconds(of: saved.lease)
+            let copy: JSON = try move.copy(try parsed(saved, original), name)
+            copies.append(KeyValue(name, copy.encoded, lease: saved.lease))
+        }
+        return ObjectList(copies, ttls: ttls)
     }
+}
+
+/// The same UID for the same text.
+func derivedUID(_ text: String) -> String {
+    var digest: Digest = Digest()
+    digest.update(Bytes(text.utf8))
+    var rest: Substring = digest.text[...]
+    return [8, 4, 4, 4, 12].map { count in
+        defer { rest = rest.dropFirst(count) }
+        return String(rest.prefix(count))
+    }.joined(separator: "-")
 }
 
 private struct NamespaceMove {
@@ -71,13 +62,7 @@ private struct NamespaceMove {
         references.names.insert(name.name)
         if name.kind == "services" { references.services.insert(name.name) }
         guard let uid = object["metadata"]["uid"].stringValue else { return }
-        var digest: Digest = Digest()
-        digest.update(Bytes("\(uid)/\(target)".utf8))
-        var rest: Substring = digest.text[...]
-        uids[uid] = [8, 4, 4, 4, 12].map { count in
-            defer { rest = rest.dropFirst(count) }
-            return String(rest.prefix(count))
-        }.joined(separator: "-")
+        uids[uid] = derivedUID("\(uid)/\(target)")
     }
 
     /// - Parameter name: the new one.
@@ -118,7 +103,9 @@ private struct NamespaceMove {
                 }
                 object["metadata"]["annotations"] = .object(annotations)
             }
-            ClaimOrigin.set(ClaimOrigin.source, to: ClaimOrigin.name(of: original), in: &object)
+            let hasData: Bool = original["spec"]["volumeName"] != nil
+            ClaimOrigin.set(
+                ClaimOrigin.source, to: hasData ? ClaimOrigin.name(of: original) : nil, in: &object)
         case "pods":
             object["spec"]["nodeName"] = nil
             object["status"] = ["phase": "Pending"]

@@ -1,0 +1,131 @@
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+
+/// The cluster-scoped objects of a backup that go with a selection (docs/reference/RESTORE.md).
+package struct ClusterDependencies {
+    private static let definitions: String = "customresourcedefinitions.apiextensions.k8s.io"
+    private static let rbac: String = ".rbac.authorization.k8s.io"
+    private static let kindsByField: [String: String] = [
+        "storageClassName": "storageclasses.storage.k8s.io",
+        "priorityClassName": "priorityclasses.scheduling.k8s.io",
+        "runtimeClassName": "runtimeclasses.node.k8s.io",
+        "ingressClassName": "ingressclasses.networking.k8s.io",
+    ]
+
+    /// What the selected objects refer to.
+    package private(set) var required: [ObjectName] = []
+    /// The other parts of a namespace's applications. A copy has none: they serve the original.
+    package private(set) var related: [ObjectName] = []
+    private let isCopy: Bool
+    private var saved: [ObjectName: Bytes] = [:]
+    private var namesByUID: [String: ObjectName] = [:]
+    private var definitionNames: [ObjectName] = []
+    private var seen: Set<ObjectName> = []
+
+    package init(_ source: any SavedObjects, _ selection: RestoreSelection) {
+        isCopy = selection.isCopy
+        guard selection.namespace != nil || !selection.objects.isEmpty else { return }
+        var parts: [ObjectName] = []
+        let whole: String? = selection.objects.isEmpty && !isCopy ? selection.namespace : nil
+        source.forEachObject(in: "", includesClusterScoped: true) { name, entry in
+            // What is encrypted at rest or no object refers to nothing.
+            guard !["nodes", "namespaces"].contains(name.kind), !selection.wants(name),
+                let object = try? JSON(parsing: entry.value),
+                object["metadata"]["deletionTimestamp"] == nil
+            else { return }
+            saved[name] = entry.value
+            if let uid = object["metadata"]["uid"].stringValue { namesByUID[uid] = name }
+            if name.kind == Self.definitions { definitionNames.append(name) }
+            if let whole, Self.isPart(object, name, of: whole) { parts.append(name) }
+        }
+        guard !saved.isEmpty else { return }
+        var (needed, managed): ([ObjectName], [ObjectName]) = ([], [])
+        source.forEachObject(of: selection) { name, entry in
+            guard !selection.skips(entry.value, name), let object = try? JSON(parsing: entry.value)
+            else { return }
+            needed += references(of: object, name)
+            managed += definitions(managedBy: object, name)
+        }
+        required = closure(needed, followsRules: false)
+        if whole != nil { related = closure(parts + managed, followsRules: true) }
+    }
+
+    private mutating func closure(_ start: [ObjectName], followsRules: Bool) -> [ObjectName] {
+        var (found, open): ([ObjectName], [ObjectName]) = ([], start)
+        while let name = open.popLast() {
+            guard let value = saved[name], seen.insert(name).inserted,
+                let object = try? JSON(parsing: value)
+            else { continue }
+            found.append(name)
+            open += references(of: object, name)
+            if followsRules { open += definitions(managedBy: object, name) }
+        }
+        return found.sorted { $0.key < $1.key }
+    }
+
+    /// Whether Helm installed it with a release of the namespace, or it grants a role to one of the
+    /// namespace's service accounts.
+    private static func isPart(_ object: JSON, _ name: ObjectName, of namespace: String) -> Bool {
+        let release: JSON? = object["metadata"]["annotations"]["meta.helm.sh/release-namespace"]
+        let subjects: [JSON] =
+            name.kind == "clusterrolebindings" + rbac ? object["subjects"].arrayValue ?? [] : []
+        return release == .string(namespace)
+            || subjects.contains { $0["namespace"] == .string(namespace) }
+    }
+
+    private func references(of object: JSON, _ name: ObjectName) -> [ObjectName] {
+        var found: [ObjectName] = [ObjectName(kind: Self.definitions, name: name.kind)]
+        found += (object["metadata"]["ownerReferences"].arrayValue ?? []).compactMap {
+            $0["uid"].stringValue.flatMap { namesByUID[$0] }
+        }
+        if name.kind != Self.definitions { found += Self.classes(in: object["spec"]) }
+        if object["roleRef"]["kind"] == "ClusterRole",
+            let role = object["roleRef"]["name"].stringValue
+        {
+            found.append(ObjectName(kind: "clusterroles" + Self.rbac, name: role))
+        }
+        if name.kind == "persistentvolumeclaims", !isCopy,
+            let volume = object["spec"]["volumeName"].stringValue
+        {
+            let place: ObjectName = ObjectName(kind: "persistentvolumes", name: volume)
+            if let value = saved[place], Self.outlivesClaim(try? JSON(parsing: value)) {
+                found.append(place)
+            }
+        }
+        return found
+    }
+
+    /// A provisioner deletes the data of other volumes, and a node's directory follows its claim.
+    private static func outlivesClaim(_ volume: JSON?) -> Bool {
+        volume["spec"]["persistentVolumeReclaimPolicy"] == "Retain"
+            && volume["metadata"]["annotations"]["pv.kubernetes.io/provisioned-by"]
+                != .string(LocalStorage.provisioner)
+    }
+
+    private static func classes(in value: JSON?) -> [ObjectName] {
+        if let items = value.arrayValue { return items.flatMap { classes(in: $0) } }
+        return (value.objectValue?.members ?? []).flatMap { member -> [ObjectName] in
+            guard let kind = kindsByField[member.name], let name = member.value.stringValue else {
+                return classes(in: member.value)
+            }
+            return [ObjectName(kind: kind, name: name)]
+        }
+    }
+
+    /// An operator does not start without the kinds that its role names, even if they have no objects.
+    private func definitions(managedBy role: JSON, _ name: ObjectName) -> [ObjectName] {
+        guard name.kind.hasSuffix("roles" + Self.rbac), role["aggregationRule"] == nil else {
+            return []
+        }
+        return (role["rules"].arrayValue ?? []).flatMap { rule -> [ObjectName] in
+            let groups: [JSON] = rule["apiGroups"].arrayValue ?? []
+            let resources: [JSON] = rule["resources"].arrayValue ?? []
+            return definitionNames.filter {
+                let kind: ObjectName = ObjectName(kind: $0.name, name: "")
+                return groups.contains(.string(kind.group))
+                    && (resources.contains("*") || resources.contains(.string(kind.resource)))
+            }
+        }
+    }
+}

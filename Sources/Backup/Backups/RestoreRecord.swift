@@ -1,0 +1,83 @@
+package import ResourceModel
+
+/// What a restore does with one object, as every command prints it.
+package struct RestoreRecord: Sendable, Equatable {
+    package enum Action: String, Sendable {
+        case create, change, same, skip, delete
+    }
+
+    package var name: ObjectName
+    package var action: Action
+    package var note: String?
+    package var fields: [String] = []
+    /// Where the data of a claim comes from.
+    package var volume: String?
+    /// Why it was not done.
+    package var error: String?
+
+    package init(_ name: ObjectName, _ action: Action) { (self.name, self.action) = (name, action) }
+
+    package init(_ step: RestoreStep) {
+        self.init(step.name, .same)
+        note = step.note
+        switch step.action {
+        case .create: action = .create
+        case .change(let changes):
+            action = .change
+            fields = changes.isEmpty ? ["(the value is not JSON)"] : changes.map(\.description)
+        case .none, .tie: break
+        case .skip: action = .skip
+        }
+    }
+
+    package init(_ json: JSON) {
+        self.init(
+            ObjectName(
+                kind: json["resource"].stringValue ?? "", namespace: json["namespace"].stringValue,
+                name: json["name"].stringValue ?? ""),
+            Action(rawValue: json["action"].stringValue ?? "") ?? .change)
+        (note, volume) = (json["note"].stringValue, json["volume"].stringValue)
+        fields = (json["fields"].arrayValue ?? []).compactMap(\.stringValue)
+        error = json["error"].stringValue
+    }
+
+    package var json: JSON {
+        var json: JSON = .emptyObject
+        let texts: KeyValuePairs<String, String?> = [
+            "action": action.rawValue, "resource": name.kind, "namespace": name.namespace,
+            "name": name.name, "note": note, "volume": volume, "error": error,
+        ]
+        for (key, text) in texts { json[key] = text.map(JSON.string) }
+        if !fields.isEmpty { json["fields"] = .array(fields.map(JSON.string)) }
+        return json
+    }
+
+    /// As in `create configmaps default/a`, with details below. What is skipped is only counted.
+    package func lines(isDryRun: Bool) -> [String] {
+        guard action != .skip else { return [] }
+        let verb: String = action == .same ? "same  " : (isDryRun ? "would " : "") + action.rawValue
+        return ["\(verb) \(name)" + (note.map { " (\($0))" } ?? "")]
+            + (fields + [volume].compactMap(\.self)).map { "    " + $0 }
+    }
+
+    /// For a claim that does not get the data of then, which must not be overlooked.
+    package var warning: String? {
+        name.kind == "persistentvolumeclaims" ? note.map { "\(name): \($0)" } : nil
+    }
+}
+
+extension [RestoreRecord] {
+    package func summary(isDryRun: Bool) -> String {
+        func total(_ action: RestoreRecord.Action) -> Int {
+            count { $0.action == action && $0.error == nil }
+        }
+        let kinds: [String] = Dictionary(grouping: filter { $0.action == .skip }, by: \.name.kind)
+            .sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.count)" }
+        return "\(isDryRun ? "to create" : "created") \(total(.create)), "
+            + "\(isDryRun ? "to change" : "changed") \(total(.change)), "
+            + (total(.delete) == 0
+                ? "" : "\(isDryRun ? "to delete" : "deleted") \(total(.delete)), ")
+            + "same \(total(.same)), skipped \(total(.skip))"
+            + (kinds.isEmpty ? "" : " (\(kinds.joined(separator: ", ")))")
+    }
+}

@@ -1,0 +1,127 @@
+package import APIClient
+internal import BackupPolicies
+internal import Backups
+package import ObjectHistory
+internal import Primitives
+package import ResourceModel
+package import StoreModel
+internal import VolumeBackups
+
+/// The server's part of `keelson restore` (docs/reference/RESTORE.md). It keeps no state.
+package struct RestoreService: Sendable {
+    /// Well within the timeouts of clients and proxies.
+    private static let timeMax: Duration = .seconds(10)
+    private static let claims: String = "persistentvolumeclaims"
+
+    private let store: any KeyValueClient
+    private let api: ObjectClient
+    private let addedKinds: [KindDefinition]
+
+    /// - Parameters:
+    ///   - store: must decrypt what is encrypted at rest.
+    ///   - transport: has an administrator's permissions.
+    package init(
+        store: any KeyValueClient, transport: any APITransport, addedKinds: [KindDefinition]
+    ) {
+        (self.store, self.addedKinds) = (store, addedKinds)
+        api = ObjectClient(transport, manager: "keelson-restore")
+    }
+
+    package func respond(to call: RestoreCall) async throws(APIFailure) -> JSON {
+        do {
+            return try await restore(call)
+        } catch let failure as APIFailure {
+            throw failure
+        } catch let failure as KeyValueFailure {
+            throw .serviceUnavailable("\(failure)")
+        } catch {
+            // Not a 5xx: the server is well.
+            throw APIFailure(424, .unknown, "\(error)")
+        }
+    }
+
+    private func restore(_ call: RestoreCall) async throws -> JSON {
+        let options: RestoreOptions = call.options
+        var source: ObjectList = ObjectList(call.objects)
+        var selection: RestoreSelection = RestoreSelection()
+        (selection.namespace, selection.addedKinds) = (options.namespace, addedKinds)
+        selection.moment = Moment.time(milliseconds: options.milliseconds).description
+        selection.objects = try options.objects.map { (try source.customKind($0.kind), $0.name) }
+        if let namespace = options.namespace, let target = options.toNamespace, target != namespace
+        {
+            source = try source.moving(namespace, to: target)
+            (selection.namespace, selection.isCopy) = (target, true)
+        }
+        if !call.isAdministrator {
+            try await requireDependencies(source, selection)
+            source = Self.claims(in: source, selection)
+        }
+        var run: StoreRestoreRun = StoreRestoreRun(
+            source, selection, store: store, overwritesVolumes: options.overwritesVolumes,
+            isDryRun: options.isDryRun)
+        run.retries = { _ in true }
+        if !call.isAdministrator { run.review = { try await admit(&$0, call) } }
+        var records: [JSON] = []
+        let next: String? = try await run.run(after: options.after, until: .now + Self.timeMax) {
+            records.append($0.json)
+        }
+        var result: JSON = [
+            "isComplete": .bool(call.isAdministrator), "items": .array(records),
+            "volumes": .array(run.volumes.awaited),
+        ]
+        result["next"] = next.map(JSON.string)
+        return result
+    }
+
+    /// Only an administrator brings cluster-scoped objects back. Without its CRD a custom resource
+    /// is not even in a tenant's history.
+    private func requireDependencies(_ source: ObjectList, _ selection: RestoreSelection)
+        async throws
+    {
+        var missing: [String] = []
+        for name in ClusterDependencies(source, selection).required
+        where try await store.document(name.key).value == nil {
+            missing.append("\(name.kind)/\(name.name)")
+        }
+        guard !missing.isEmpty else { return }
+        throw BackupError(
+            description:
+                "nothing was changed: these cluster-scoped objects are needed and missing, and "
+                + "only an administrator can restore them: " + missing.joined(separator: " "))
+    }
+
+    /// A tenant's claims are written here, to keep the UIDs by which their volumes know them. The
+    /// client gives them their owners.
+    private static func claims(in source: ObjectList, _ selection: RestoreSelection) -> ObjectList {
+        var found: [KeyValue] = []
+        source.forEachObject(of: selection) { name, saved in
+            guard name.kind == claims, var claim = try? JSON(parsing: saved.value) else { return }
+            claim["metadata"]["ownerReferences"] = nil
+            // Any claim may name any volume, and this one never got it.
+            if claim["status"]["phase"] != "Bound" { claim["spec"]["volumeName"] = nil }
+            found.append(KeyValue(name, claim.encoded))
+        }
+        return ObjectList(found)
+    }
+
+    /// RBAC, quotas and admission hold for a tenant's claim. One that exists is not written here.
+    private func admit(_ step: inout RestoreStep, _ call: RestoreCall) async throws {
+        let namespace: String = step.name.namespace ?? ""
+        if call.options.overwritesVolumes {
+            try await call.authorize("update", Self.claims, step.name.name)
+            try await call.authorize("delete", "pods", "")
+        }
+        guard step.action == .create else {
+            step.action = .none
+            return
+        }
+        try await call.authorize("create", Self.claims, "")
+        let trial: RestoreStep = APIRestore.step(
+            try JSON(parsing: step.value), step.name, over: nil
+        ) { _ in nil }
+        _ = try await api.call(
+            APIRequest(
+                "POST", "/api/v1/namespaces/\(namespace)/\(Self.claims)?dryRun=All",
+                contentType: "application/json", body: trial.value))
+    }
+}

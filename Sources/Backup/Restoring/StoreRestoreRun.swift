@@ -1,0 +1,77 @@
+internal import BackupPolicies
+package import Backups
+internal import Primitives
+internal import ResourceModel
+package import StoreModel
+package import VolumeBackups
+
+/// Restores objects into a running store, and has the data of their claims follow.
+package struct StoreRestoreRun {
+    private struct Pause: Error {
+        let last: String
+    }
+
+    private static let attemptsMax: Int = 5
+
+    private let source: any SavedObjects
+    private var selection: RestoreSelection
+    private let store: any KeyValueClient
+    private let isDryRun: Bool
+    package var volumes: VolumeRestores
+    /// Whether an object that changes between its plan and its write is planned again.
+    package var retries: (ObjectName) -> Bool = \.isNamespaceDefault
+    /// Called before each step, also in a dry run. It may change the step, or refuse it by throwing.
+    var review: (inout RestoreStep) async throws -> Void = { _ in }
+
+    package init(
+        _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,
+        overwritesVolumes: Bool, isDryRun: Bool
+    ) {
+        (self.source, self.selection, self.store) = (source, selection, store)
+        self.isDryRun = isDryRun
+        volumes = VolumeRestores(
+            store: store, moment: selection.moment, overwrites: overwritesVolumes,
+            isDryRun: isDryRun)
+    }
+
+    /// - Parameter last: what an earlier run has returned.
+    /// - Returns: nil if all is done; otherwise it has paused at the deadline.
+    @discardableResult
+    package mutating func run(
+        after last: String? = nil, until deadline: ContinuousClock.Instant? = nil,
+        report: (RestoreRecord) -> Void
+    ) async throws -> String? {
+        selection.policySecret = try await store.document(BackupPolicy.key).value
+            .flatMap { BackupPolicy($0).secretName }
+        let plan: RestorePlan = RestorePlan(source, selection, client: store)
+        do {
+            try await plan.forEachStep(after: last) { planned in
+                var step: RestoreStep = planned
+                try await review(&step)
+                let volume: String? = try await volumes.prepare(
+                    &step, origin: plan.origin(of: step))
+                var isDone: Bool = isDryRun ? true : try await plan.perform(step)
+                for _ in 1..<Self.attemptsMax where !isDone && retries(step.name) {
+                    guard step.action != .tie, let again = try await plan.replanned(step) else {
+                        break
+                    }
+                    step = again
+                    try await review(&step)
+                    isDone = try await plan.perform(step)
+                }
+                var record: RestoreRecord = RestoreRecord(step)
+                record.volume = volume
+                if !isDone { record.error = "changed during the restore and was left as it is" }
+                guard step.action != .tie else { return isDone ? () : report(record) }
+                report(record)
+                // A dependency is not among the next run's objects.
+                if let deadline, .now > deadline, selection.wants(step.name) {
+                    throw Pause(last: step.name.key)
+                }
+            }
+            return nil
+        } catch let pause as Pause {
+            return pause.last
+        }
+    }
+}

@@ -1,0 +1,144 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import Printing
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// `keelson backup`.
+struct BackupCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "backup", abstract: "Inspect the cluster's backups.",
+        subcommands: [BackupStatusCommand.self])
+}
+
+struct BackupStatusCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "status",
+        abstract: "Show what a restore would bring back, and what it would not.",
+        discussion: """
+            Lists each namespace and claim with the age of its backup and of the last drill that \
+            covered it. Exits with 1 if there is a problem.
+
+            keelson backup status
+            """)
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard output == nil || output == "json" else {
+            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
+        }
+        let (namespaces, report): ([JSON], JSON) = try read(session)
+        let (policy, claims): (JSON?, [JSON]) = (report["policy"], report["items"].arrayValue ?? [])
+        let byNamespace: [String?: [JSON]] = Dictionary(grouping: claims) {
+            $0["namespace"].stringValue
+        }
+        let items: [JSON] = namespaces.flatMap { namespace in
+            [Self.objects(of: namespace, policy)]
+                + (byNamespace[namespace.objectName] ?? []).map { Self.volume($0, policy) }
+        }
+        var problems: [String] = (policy["problems"].arrayValue ?? []).compactMap(\.stringValue)
+        if policy == nil {
+            problems.append("the cluster has no backups: create backuppolicy/default")
+        }
+        problems += ClaimVolume.problems(in: claims)
+        var uncovered: [String] = [
+            "container images and model files", "the backups' key and S3 credentials",
+        ]
+        if policy["isRemote"] == false {
+            uncovered.append("the loss of the disk with the backup directory")
+        }
+        guard output == nil else {
+            var document: JSON = [
+                "items": .array(items), "notCovered": .array(uncovered.map(JSON.string)),
+                "problems": .array(problems.map(JSON.string)),
+            ]
+            document["location"] = policy["location"]
+            Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
+            if !problems.isEmpty { throw CommandFailure.told }
+            return
+        }
+        if let location = policy["location"].stringValue {
+            Standard.say(["Location " + PlainText.line(location), ""])
+        }
+        let names: [String] = ["NAMESPACE", "WHAT", "BACKUP", "DRILL", "COMES BACK"]
+        Standard.say(PrintedTable(names: names, rows: items.map(Self.row)).lines)
+        Standard.say(["", "Not covered: " + uncovered.joined(separator: "; ") + "."])
+        guard !problems.isEmpty else { return }
+        Standard.say([
+            "", Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"),
+        ])
+        Standard.say(problems.map { "  " + PlainText.line($0) })
+        throw CommandFailure.told
+    }
+
+    /// All namespaces, unless one is given or the user may see only its own.
+    private func read(_ session: Session) throws -> (namespaces: [JSON], report: JSON) {
+        func report(_ suffix: String) throws -> JSON {
+            try session.client.json(
+                ClusterClient.Request("GET", VolumeKeys.route + "/claims" + suffix))
+        }
+        let kind: ResourceKind = try session.directory.kind(named: "namespaces")
+        if !session.namespaceIsGiven {
+            do {
+                return (try session.list(kind, namespace: "").items, try report(""))
+            } catch let failure as APIFailure where failure.code == 403 {}
+        }
+        let namespace: JSON = try session.get(
+            ObjectPlace(kind, namespace: "", name: session.namespace))
+        return ([namespace], try report("/" + namespace.objectName))
+    }
+
+    private static func objects(of namespace: JSON, _ policy: JSON?) -> JSON {
+        var item: JSON = ["namespace": .string(namespace.objectName)]
+        let created: String = namespace["metadata"]["creationTimestamp"].stringValue ?? ""
+        let snapshot: String = policy["lastSnapshotTime"].stringValue ?? ""
+        let isCurrent: Bool =
+            policy["isContinuous"] == true && policy["problems"] == [] && !snapshot.isEmpty
+        guard isCurrent || snapshot >= created else {
+            item["restores"] =
+                policy == nil ? "nothing" : "nothing: it is newer than the last snapshot"
+            return item
+        }
+        item["restores"] = isCurrent ? "every change" : "the last snapshot"
+        item["backupTime"] = .string(
+            isCurrent ? Timestamp.text(seconds: Standard.nowSeconds) : snapshot)
+        if policy["provenTime"].stringValue ?? "" > created {
+            item["drillTime"] = policy["provenTime"]
+        }
+        return item
+    }
+
+    private static func volume(_ claim: JSON, _ policy: JSON?) -> JSON {
+        var item: JSON = ["namespace": claim["namespace"] ?? "", "claim": claim["name"] ?? ""]
+        let reason: String? = claim["exemption"].stringValue
+        guard let time = claim["lastBackup"] else {
+            item["restores"] = .string("no data: " + (reason ?? "no backup yet"))
+            return item
+        }
+        item["restores"] = .string(
+            VolumeKeys.size(claim["bytes"].integerValue ?? 0)
+                + (reason.map { "; no later backups: " + $0 } ?? ""))
+        item["backupTime"] = time
+        if reason == nil, let first = claim["firstBackup"].stringValue,
+            policy["provenTime"].stringValue ?? "" > first
+        {
+            item["drillTime"] = policy["provenTime"]
+        }
+        return item
+    }
+
+    private static func row(_ item: JSON) -> [String] {
+        func age(_ field: String) -> String {
+            item[field].stringValue.map {
+                HumanDuration.age($0, nowSeconds: Standard.nowSeconds) + " ago"
+            } ?? "<none>"
+        }
+        return [
+            item["namespace"].stringValue ?? "",
+            item["claim"].stringValue.map { "pvc/" + $0 } ?? "objects",
+            age("backupTime"), age("drillTime"), item["restores"].stringValue ?? "",
+        ].map { PlainText.line($0) }
+    }
+}

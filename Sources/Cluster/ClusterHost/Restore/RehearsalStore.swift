@@ -1,0 +1,83 @@
+internal import BackupPolicies
+internal import Backups
+internal import FoundationEssentials
+internal import ModelKinds
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+
+/// Makes a restored store that of a rehearsal, before its API serves. It can be repeated.
+struct RehearsalStore {
+    /// All other records are credentials or addresses of the original: its CAs, its key for service
+    /// account tokens, join tokens, machines, and the store of its Events.
+    private static let keptRecords: [String] = [
+        "/keelson/network", "/keelson/restore", ClusterLineage.key,
+    ]
+
+    let client: any KeyValueClient
+    let settings: ServerSettings
+
+    /// - Parameter location: the one that it was restored from.
+    func isolate(from location: String) async throws {
+        try await edit("/keelson/") { stored in
+            let key: String = String(decoding: stored.key, as: UTF8.self)
+            return Self.keptRecords.contains(key)
+                ? nil : .deleteRange(DeleteRangeRequest(KeyRange(key: stored.key)))
+        }
+        var rehearsal: Rehearsal = Rehearsal(settings)
+        for (name, volume) in try await client.records("/registry/core/persistentvolumes/")
+        where rehearsal.confined(volume, ObjectName(kind: "persistentvolumes", name: name)) != nil {
+            rehearsal.localVolumes.insert(name)
+        }
+        try await edit("/registry/") { stored in
+            // What is no object does nothing.
+            guard let name = ObjectName(key: stored.key),
+                let object = try? JSON(parsing: stored.value)
+            else { return nil }
+            guard let confined = rehearsal.confined(object, name) else { return .delete(name.key) }
+            return confined == object ? nil : .put(name.key, confined)
+        }
+        try await replaceCredentials(for: location)
+    }
+
+    /// The policy keeps its key, and gets the location and the S3 settings of this restore: those
+    /// of the original may write.
+    private func replaceCredentials(for location: String) async throws {
+        var policy: StoredDocument = try await client.document(BackupPolicy.key)
+        guard policy.value != nil else { return }
+        let name: String =
+            policy.value.flatMap { BackupPolicy($0).secretName } ?? BackupPolicy.seededSecretName
+        var secret: StoredDocument = try await client.document(BackupSecret.key(name))
+        let key: JSON? = secret.value["data"][BackupSecret.encryptionKey]
+        let own: JSON? = try BackupSecret.fromEnvironment(
+            name, for: location, unlessIn: nil, nowSeconds: Int64(Date().timeIntervalSince1970))
+        secret.value = secret.value ?? own
+        secret.value?["data"] = own["data"] ?? .emptyObject
+        secret.value?["data"][BackupSecret.encryptionKey] = key
+        policy.value["status"] = nil
+        policy.value["spec"]["location"] = .string(location)
+        policy.value["spec"]["secretName"] = secret.value.map { _ in .string(name) }
+        _ = try await client.save([policy, secret])
+    }
+
+    private func edit(_ prefix: String, _ change: (KeyValue) -> TransactionOperation?) async throws
+    {
+        var request: RangeRequest = RangeRequest(.prefix(prefix), limit: 100)
+        while true {
+            let page: RangeResponse = try await client.range(request, isSerializable: false).answer
+            for operation in page.keyValues.compactMap(change) {
+                _ = try await client.transaction(TransactionRequest(success: [operation]))
+            }
+            guard page.hasMore, let last = page.keyValues.last else { return }
+            request.range.key = last.key + [0]
+        }
+    }
+}
+
+extension Rehearsal {
+    init(_ settings: ServerSettings) {
+        self.init(
+            node: settings.machine.nodeName, allowsEgress: settings.allowsRehearsalEgress,
+            hasPodNetwork: settings.machine.runtime.usesContainerd, addedKinds: ModelAPI.kinds)
+    }
+}
