@@ -503,8 +503,8 @@ let backup: [Module] = [
     module(
         .backup, "Backups", .library,
         """
-        BackupArchive Environment Kinds MVCC Manifests Objects Primitives ResourceModel ServiceModel
-        Storage StoreModel Transport
+        BackupArchive Environment Kinds MVCC Manifests ObjectCoding Objects Primitives ResourceModel
+        ServiceModel Storage StoreModel Transport
         """),
     module(
         .backup, "BackupPolicies", .library,

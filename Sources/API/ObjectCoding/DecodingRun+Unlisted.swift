@@ -18,7 +18,10 @@ extension DecodingRun {
         guard let name = Self.unionNames[message.field],
             fields.contains(where: { $0.number == 0 && $0.name == name }),
             let schema = fields.first(where: { $0.name == "items" })?.schema
-        else { return try Self.skip(&message) }
+        else {
+            skipped.append("field \(message.field) of \(places.isEmpty ? "the object" : path)")
+            return try Self.skip(&message)
+        }
         places.append(name)
         let wrapper: ProtobufReader = try Self.message(&message)
         switch name {

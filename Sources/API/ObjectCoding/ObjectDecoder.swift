@@ -26,6 +26,13 @@ package struct ObjectDecoder: Sendable {
     package func object(
         in envelope: ObjectEnvelope, schema: ObjectSchema
     ) throws(ObjectCodingError) -> JSON {
+        try objectAndSkippedFields(in: envelope, schema: schema).object
+    }
+
+    /// The same with the fields that the schema lacks, as in `field 42 of spec`.
+    package func objectAndSkippedFields(
+        in envelope: ObjectEnvelope, schema: ObjectSchema
+    ) throws(ObjectCodingError) -> (object: JSON, skipped: [String]) {
         var run = DecodingRun(schemas: schemas)
         var object = JSONObject()
         object["apiVersion"] = .string(envelope.apiVersion)
@@ -35,7 +42,7 @@ package struct ObjectDecoder: Sendable {
         } catch {
             throw ObjectCodingError(error.problem, at: run.path)
         }
-        return .object(object)
+        return (.object(object), run.skipped)
     }
 }
 
@@ -51,6 +58,7 @@ struct DecodingRun {
     let schemas: [String: ObjectSchema]
     /// Names and indexes on the way to the value being read; left as they are after a failure.
     var places: [String] = []
+    var skipped: [String] = []
     private var valueCount = 0
 
     init(schemas: [String: ObjectSchema]) {

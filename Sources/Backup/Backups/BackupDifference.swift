@@ -30,7 +30,7 @@ package struct BackupDifference: Equatable, Sendable {
 
     /// Goes through two backups in the order of keys and reports what differs.
     package static func all(
-        from old: BackupImage, to new: BackupImage, in range: KeyRange = .everything,
+        from old: any SavedObjects, to new: any SavedObjects, in range: KeyRange = .everything,
         _ report: (BackupDifference) throws -> Void
     ) rethrows {
         var (olds, news) = (BackupReader(old, range: range), BackupReader(new, range: range))

@@ -56,16 +56,6 @@ package struct BackupImage: SavedObjects {
         }
     }
 
-    /// How many objects there are of each kind, and other keys, sorted by name.
-    package func counts() -> [(kind: String, count: Int)] {
-        var counts: [String: Int] = [:]
-        var reader = BackupReader(self, range: .everything, keysOnly: true)
-        while let next = reader.next() {
-            counts[ObjectName(key: next.key)?.kind ?? "(other keys)", default: 0] += 1
-        }
-        return counts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-    }
-
     /// For how long a lease was granted, in seconds; nil for none.
     package func ttlSeconds(of lease: LeaseID) -> Int64? {
         store.lease(lease, wantsKeys: false)?.grantedTTLSeconds

@@ -14,6 +14,16 @@ extension SavedObjects {
         page(KeyRange(key: Bytes(name.key.utf8)), limit: 1, keysOnly: false).first
     }
 
+    /// How many objects there are of each kind, and other keys, sorted by name.
+    package func counts() -> [(kind: String, count: Int)] {
+        var counts: [String: Int] = [:]
+        var reader = BackupReader(self, range: .everything, keysOnly: true)
+        while let next = reader.next() {
+            counts[ObjectName(key: next.key)?.kind ?? "(other keys)", default: 0] += 1
+        }
+        return counts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    }
+
     /// Visits objects in the order of keys, and skips the others unread.
     /// - Parameter namespace: nil for all namespaces, empty for none.
     package func forEachObject(

@@ -217,6 +217,15 @@ struct BackupOpener {
     }
 }
 
+extension BackupImage {
+    /// Its objects, also if kube-apiserver has stored them. Warns of what cannot be decoded.
+    func readableObjects() -> any SavedObjects {
+        guard let stock = StockObjects(self) else { return self }
+        for problem in stock.problems() { complain("Warning: not decoded: \(problem)") }
+        return stock
+    }
+}
+
 func counted(_ count: Int, _ noun: String) -> String {
     "\(count) \(noun)\(count == 1 ? "" : "s")"
 }

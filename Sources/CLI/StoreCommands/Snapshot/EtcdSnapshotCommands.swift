@@ -37,11 +37,12 @@ struct SnapshotExportCommand: ParsableCommand {
     }
 }
 
-/// Lets `snapshot restore`, `status` and `verify` read etcd's snapshots and data directories: each
+/// Lets the commands that take a snapshot read etcd's snapshots and data directories: each
 /// is converted into a private temporary directory, which is removed when the process exits.
 package enum EtcdSources {
     private static let switches: [String] = [
-        "--", "--skip-hash-check", "--mark-compacted", "--no-mark-compacted",
+        "--", "--skip-hash-check", "--mark-compacted", "--no-mark-compacted", "--name-only",
+        "--all", "--dry-run", "--include-owned", "--overwrite-volumes",
     ]
 
     private static let directory: String = {
@@ -56,7 +57,7 @@ package enum EtcdSources {
     /// The command line with converted files in the place of etcd's. Exits if one is unusable.
     package static func converted(_ arguments: [String]) -> [String] {
         guard arguments.count > 2, arguments[0] == "snapshot",
-            ["restore", "status", "verify"].contains(arguments[1])
+            ["restore", "status", "verify", "diff", "drill", "apply"].contains(arguments[1])
         else { return arguments }
         let restores: Bool = arguments[1] == "restore"
         let check: EtcdSnapshot.HashCheck =
@@ -75,7 +76,7 @@ package enum EtcdSources {
                 hasFailed = true
             }
         }
-        if hasFailed { exit(1) }
+        if hasFailed { exit(arguments[1] == "diff" ? 2 : 1) }
         // A move keeps its revisions, as with etcdutl.
         if restores, result != arguments,
             !arguments.contains(where: { $0.hasPrefix("--bump-revision") })

@@ -79,6 +79,11 @@ struct SnapshotApplyCommand: ParsableCommand {
         let (opener, target) = (BackupOpener(keys: try key.keys()), try moment.target())
         let local = try opener.snapshot(file, at: target, cluster: moment.cluster)
         var saved: any SavedObjects = try opener.image(of: local)
+        guard StockObjects(saved) == nil else {
+            throw CommandFailure(
+                message: "\(file) is a backup of a stock Kubernetes, whose objects apply cannot write: "
+                    + "snapshot status and diff read it, and snapshot restore restores all of it")
+        }
         named.moment = ArchiveTime.text(local.moment(asked: target))
         named.objects = try named.objects.map {
             (try builtInResource($0.kind) ?? saved.customKind($0.kind), $0.name)

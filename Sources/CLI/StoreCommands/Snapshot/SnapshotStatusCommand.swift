@@ -31,7 +31,7 @@ private struct BackupStatus {
 
     init(_ image: BackupImage) {
         self.image = image
-        counts = image.counts()
+        counts = image.readableObjects().counts()
         hash = image.historyHash()
     }
 
@@ -124,7 +124,7 @@ struct SnapshotDiffCommand: ParsableCommand {
             try opener.image(
                 new, at: movesOld ? .newest : target, cluster: isNewLocation ? moment.cluster : nil)
         )
-        BackupDifference.all(from: images.0, to: images.1) { difference in
+        BackupDifference.all(from: images.0.readableObjects(), to: images.1.readableObjects()) { difference in
             guard namespace == nil || difference.namespace == namespace else { return }
             isEqual = false
             switch difference.change {

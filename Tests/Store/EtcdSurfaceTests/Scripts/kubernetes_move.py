@@ -53,6 +53,17 @@ class Move(Case):
         store.stop()
         return objects, f"{self.root}/{name}.db"
 
+    def check_reading(self, before, after):
+        """etcd's snapshot and Keelson's have the objects under their names, with every field."""
+        code, text = run("sh", "-c", '"$0" snapshot status "$1" 2>&1', KEELSON, before)
+        self.assertEqual(code, 0)
+        for line in "deployments.apps 1", "services 1", "namespaces 4":
+            self.assertIn(line, text.splitlines())
+        self.assertNotIn("Warning", text)
+        self.assertIn("+ configmaps default/keelson", run(KEELSON, "snapshot", "diff", before, after, "-n", "default")[1])
+        self.assertEqual(run(KEELSON, "snapshot", "drill", before)[0], 0)
+        self.assertIn("stock Kubernetes", run(KEELSON, "snapshot", "apply", before, "--all")[1])
+
     def test_objects_and_resource_versions_stay(self):
         self.server = self.certificate("server")
         old, ours, back = Store(self, "old", program=ETCD), Store(self), Store(self, "back", program=ETCD)
@@ -67,6 +78,7 @@ class Move(Case):
         server = self.serve(ours.start())
         self.assertEqual(self.objects(), objects)
         objects, backup = self.leave(ours, server, "keelson")
+        self.check_reading(snapshot, backup)
         self.assertEqual(run(KEELSON, "snapshot", "export", "--format=etcd", backup, backup + ".etcd")[0], 0)
         self.assertEqual(run(ETCDUTL, "snapshot", "restore", backup + ".etcd", *back.identity())[0], 0)
         self.serve(back.start())
