@@ -204,7 +204,7 @@ let api: [Module] = [
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives"),
     module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectsTests", .tests, "Kinds Objects ResourceModel", exclude: ["Recorded"]),
-    module(.api, "ServiceModel", .vocabulary),
+    module(.api, "ServiceModel", .vocabulary, "ResourceModel"),
     module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
     module(
         .api, "ObjectHistory", .vocabulary,
@@ -317,8 +317,8 @@ let controllers: [Module] = [
     module(
         .controllers, "Controllers", .library,
         """
-        APIClient Authorization Kinds Logging Planning Reconciliation ResourceModel ServiceModel
-        ZoneDatabase
+        APIClient Authorization Kinds Logging Objects Planning Primitives Reconciliation ResourceModel
+        ServiceModel ZoneDatabase
         """,
         release: "-Osize"),
     module(
@@ -366,7 +366,7 @@ let controllers: [Module] = [
 ]
 
 let node: [Module] = [
-    module(.node, "PodModel", .pure, "Objects Primitives ResourceModel", release: "-Osize"),
+    module(.node, "PodModel", .pure, "Kinds Objects Primitives ResourceModel", release: "-Osize"),
     module(
         .node, "Runtimes", .library,
         """
@@ -418,9 +418,9 @@ let node: [Module] = [
     module(
         .node, "NodeAgent", .library,
         """
-        APIClient Environment HostNetwork HostSystem Logging MachineChecks MachineInspection
-        Mounting NetworkAgent NodeMetrics Objects Planning PodModel Primitives PrometheusText
-        Quarantine Reconciliation ResourceModel Runtimes ServiceModel VolumeData
+        APIClient Environment HostNetwork HostSystem Kinds Logging MachineChecks MachineInspection
+        Mounting NetworkAgent NodeMetrics Objects Planning PodModel Primitives PrometheusText Quarantine
+        Reconciliation ResourceModel Runtimes ServiceModel VolumeData
         """,
         release: "-Osize"),
     module(.node, "PodModelTests", .tests, "Objects PodModel Primitives ResourceModel"),

@@ -121,6 +121,6 @@ test-kserve-samples: test-deps tools $(if $(KEELSON),,keelson) ## Applies the sa
 
 CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndToEndTests/Python/conformance
 
-conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000)
+conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000 SEQUENCES=200)
 	$(CONFORMANCE)/conformance.py '$(PROGRAM)' $(if $(CORPUS),--corpus '$(CORPUS)') \
-	    $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
+	    $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT)) $(if $(SEQUENCES),--sequences $(SEQUENCES))

@@ -52,6 +52,7 @@ package enum PodAdditions {
         add(tolerations.filter { old["tolerations"].items.contains($0) }, to: &spec)
         if accountName(in: spec) == "default", old["serviceAccountName"] == "default" {
             spec["serviceAccountName"] = "default"
+            spec["serviceAccount"] = "default"
         }
         if spec["imagePullSecrets"].items.isEmpty,
             old["imagePullSecrets"] == account["imagePullSecrets"]
@@ -69,19 +70,6 @@ package enum PodAdditions {
                 }
             }
         }
-    }
-
-    /// An admitted PodSpec without the additions: no field manager owns them.
-    package static func removing(from admitted: JSON, given: JSON?) -> JSON {
-        var spec: JSON = admitted
-        for field in ["tolerations", "imagePullSecrets", "priority", "preemptionPolicy"]
-        where given[field] == nil {
-            spec[field] = nil
-        }
-        if TokenVolume.name(in: given) == nil, let name = TokenVolume.name(in: spec) {
-            TokenVolume.remove(name, from: &spec)
-        }
-        return spec
     }
 
     private static func add(_ defaults: [JSON], to spec: inout JSON) {

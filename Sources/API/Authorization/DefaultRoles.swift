@@ -177,6 +177,8 @@ extension DefaultRoles {
         let others = [
             PolicyRule(verbs: reading, apiGroups: [""], resources: ["secrets"] + ways),
             PolicyRule(verbs: writing, apiGroups: [""], resources: ways),
+            // `debug` gives no more than creating a pod and `exec` do.
+            PolicyRule(verbs: ["patch", "update"], apiGroups: [""], resources: ["pods/ephemeralcontainers"]),
             PolicyRule(
                 verbs: ["impersonate"], apiGroups: [""], resources: ["serviceaccounts"]),
             PolicyRule(

@@ -19,6 +19,8 @@ package struct Kubeconfig: Sendable {
     private var contexts: [String: JSON] = [:]
     /// The context that counts if none is asked for.
     package private(set) var currentContext = ""
+    /// The files that were merged, in order; none for a pod's service account.
+    package private(set) var files: [String] = []
 
     /// Knows no cluster.
     package init() {}
@@ -34,6 +36,7 @@ package struct Kubeconfig: Sendable {
         } catch {
             throw Failure(description: "error loading config file \"\(path)\": \(error)")
         }
+        if !path.hasSuffix("/") { files.append(path) }
         guard let document = documents.first?.value else { return }
         guard document.objectValue != nil else {
             throw Failure(description: "error loading config file \"\(path)\": it is not a YAML mapping")

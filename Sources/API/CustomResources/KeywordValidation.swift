@@ -193,6 +193,7 @@ struct KeywordValidation {
         var required: [String] = (node.json["required"].arrayValue ?? []).compactMap(\.stringValue)
         if node.json["x-kubernetes-embedded-resource"] == true {
             required += ["apiVersion", "kind"]
+            errors += EmbeddedObject.errors(of: .object(object), at: path.description)
         }
         for name in required where !object.contains(name) {
             errors.append(.required(ValuePath.field(path, name).field))

@@ -66,6 +66,10 @@ struct SchemaChecks {
                 "uniqueItems cannot be set to true since the runtime complexity becomes quadratic"
             errors.append(.forbidden("\(path).uniqueItems", detail))
         }
+        if node.json["items"].arrayValue != nil {
+            errors.append(
+                .forbidden("\(path).items", "items must be a schema object and not an array"))
+        }
         guard node.pattern == nil, let pattern = node.json["pattern"].stringValue else { return }
         do {
             _ = try RegularExpression(pattern)
@@ -87,7 +91,7 @@ struct SchemaChecks {
         } else if !node.type.isEmpty, !Self.types.contains(node.type) {
             errors.append(.notSupported("\(path).type", .string(node.type), Self.types))
         }
-        if node.type == "array", node.items == nil {
+        if node.type == "array", node.json["items"] == nil {
             errors.append(.required("\(path).items", "must be specified"))
         }
         if let values = node.json["additionalProperties"], values != true, !node.properties.isEmpty
@@ -97,15 +101,50 @@ struct SchemaChecks {
         }
         if node.json["x-kubernetes-embedded-resource"] == true {
             requireType("object", node, at: path, "x-kubernetes-embedded-resource is true")
+            if preserves != true, node.properties.isEmpty {
+                let detail: String =
+                    "must not be empty if x-kubernetes-embedded-resource is true without "
+                    + "x-kubernetes-preserve-unknown-fields"
+                errors.append(.required("\(path).properties", detail))
+            }
+        }
+        if node.isResource { resource(node, at: path) }
+        for keyword in ["x-kubernetes-embedded-resource", "x-kubernetes-preserve-unknown-fields"]
+        where node.isIntOrString && node.json[keyword] == true {
+            errors.append(
+                .invalid(
+                    "\(path).\(keyword)", true,
+                    "must be false if x-kubernetes-int-or-string is true"))
         }
         mergeKeywords(node, at: path)
         for branch in Self.branches(of: node, at: path) {
-            alternative(branch.node, at: branch.path, mayHaveType: node.isIntOrString)
+            alternative(branch.node, at: branch.path, exempt: Self.typedBranches(of: node))
         }
         for child in Self.children(of: node, at: path) {
             let things: String = child.node === node.items ? "array items" : "object fields"
             structure(child.node, at: child.path, role: "for specified \(things)")
         }
+    }
+
+    /// The root, or an embedded object.
+    private mutating func resource(_ node: SchemaNode, at path: String) {
+        if node.json["additionalProperties"] != nil {
+            let place: String =
+                node.json["x-kubernetes-embedded-resource"] == true
+                ? "if x-kubernetes-embedded-resource is set" : "at the root"
+            errors.append(.forbidden("\(path).additionalProperties", "must not be used \(place)"))
+        }
+        for (name, type) in [("apiVersion", "string"), ("kind", "string"), ("metadata", "object")] {
+            guard let given = node.property(name)?.type, given != type else { continue }
+            errors.append(
+                .invalid("\(path).properties[\(name)].type", .string(given), "must be \(type)"))
+        }
+    }
+
+    /// The only branches that may have a type: `anyOf: [integer, string]`, by itself or first in `allOf`.
+    private static func typedBranches(of node: SchemaNode) -> [SchemaNode] {
+        let both: JSON = [["type": "integer"], ["type": "string"]]
+        return ([node] + node.allOf.prefix(1)).filter { $0.json["anyOf"] == both }.flatMap(\.anyOf)
     }
 
     private mutating func requireType(
@@ -158,15 +197,18 @@ struct SchemaChecks {
     }
 
     /// Inside allOf, anyOf, oneOf and not, a schema may restrict values but not describe them.
-    private mutating func alternative(_ node: SchemaNode, at path: String, mayHaveType: Bool) {
+    private mutating func alternative(_ node: SchemaNode, at path: String, exempt: [SchemaNode]) {
+        if exempt.contains(where: { $0 === node }) { return }
         keywords(node, at: path)
         for member in node.json.objectValue?.members ?? [] {
             let wanted: String? =
                 switch member.name {
-                case "type": mayHaveType ? nil : "empty"
-                case "description", "title", "x-kubernetes-validations": "empty"
+                case "type", "description", "title", "x-kubernetes-validations": "empty"
                 case "default", "additionalProperties": "undefined"
-                case "nullable": "false"
+                case "nullable", "x-kubernetes-preserve-unknown-fields",
+                    "x-kubernetes-embedded-resource",
+                    "x-kubernetes-int-or-string":
+                    "false"
                 default: member.name.hasPrefix("x-kubernetes-") ? "undefined" : nil
                 }
             guard let wanted, member.name == "default" || ![false, "", []].contains(member.value)
@@ -177,10 +219,10 @@ struct SchemaChecks {
                 .forbidden("\(path).\(member.name)", "must be \(wanted) to be structural"))
         }
         for inner in Self.branches(of: node, at: path) {
-            alternative(inner.node, at: inner.path, mayHaveType: mayHaveType)
+            alternative(inner.node, at: inner.path, exempt: exempt)
         }
         for inner in Self.children(of: node, at: path) {
-            alternative(inner.node, at: inner.path, mayHaveType: inner.node.isIntOrString)
+            alternative(inner.node, at: inner.path, exempt: [])
         }
     }
 

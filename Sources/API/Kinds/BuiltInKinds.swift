@@ -48,6 +48,26 @@ package enum BuiltInKinds {
         return template
     }
 
+    /// Whether writing a status would leave an object as it is. The server stores a status with
+    /// the zeros that Kubernetes writes, and without those that it leaves out.
+    package static func isStored(_ status: JSON, in object: JSON) -> Bool {
+        let stored: JSON = object["status"] ?? .emptyObject
+        if status == stored { return true }
+        let name: String = "\(object["apiVersion"].stringValue ?? "") \(object["kind"].stringValue ?? "")"
+        guard let type = statusTypes[name] else { return false }
+        var normalized: JSON = status
+        type.normalize(&normalized)
+        return normalized == stored
+    }
+
+    /// By API version and kind.
+    private static let statusTypes: [String: SchemaType] = all.reduce(into: [:]) { types, kind in
+        guard kind.traits.strategyCoversSchema, case .object(let status)? = kind.schema.field("status")?.schema
+        else { return }
+        let name: String = status.name.split(separator: ".").suffix(3).joined(separator: ".")
+        types["\(kind.apiVersion) \(kind.kind)"] = SchemaCatalog.type(name)
+    }
+
     /// `schemas`, as what follows references wants them.
     package static let schemaTable = SchemaTable(schemas.mapValues { .object($0) })
 }

@@ -97,12 +97,10 @@ package struct ManagedFields: Sendable, Equatable {
     /// What anybody owns.
     package var all: FieldSet { entries.reduce(FieldSet()) { $0.union($1.fields) } }
 
-    /// Sets a manager's fields. Its time changes only with them.
-    mutating func set(_ manager: FieldOwner, _ fields: FieldSet, time: String) {
+    /// Sets a manager's fields, and its time if it has changed a value.
+    mutating func set(_ manager: FieldOwner, _ fields: FieldSet, time: String?) {
         if let index = entries.firstIndex(where: { $0.manager.isSame(as: manager) }) {
-            if entries[index].fields != fields || entries[index].manager != manager {
-                entries[index] = Entry(manager: manager, fields: fields, time: time)
-            }
+            entries[index] = Entry(manager: manager, fields: fields, time: time ?? entries[index].time)
         } else {
             entries.append(Entry(manager: manager, fields: fields, time: time))
         }

@@ -66,21 +66,18 @@ extension ObjectShape {
         _ old: JSON, _ new: JSON, _ schema: Schema
     ) -> (changed: FieldSet, removed: FieldSet) {
         var (changed, removed): ([FieldSet.Branch], [FieldSet.Branch]) = ([], [])
-        func compare(
-            _ element: PathElement, _ old: JSON?, _ new: JSON?, _ schema: Schema, isItem: Bool
-        ) {
-            if let old, let new, !isOwnedWhole(old, schema), !isOwnedWhole(new, schema) {
-                let inner = difference(old, new, schema)
+        func compare(_ element: PathElement, _ old: JSON?, _ new: JSON?, _ schema: Schema) {
+            if let old, let new, let inner = differenceInside(old, new, schema) {
                 changed.append(.init(element: element, isMember: false, below: inner.changed))
                 removed.append(.init(element: element, isMember: false, below: inner.removed))
                 return
             }
-            // One side is absent, a whole, an empty list or another type: all of it changes.
-            let added = new.map { whole(element, $0, schema, isItem: isItem) }
+            // One side is absent, a whole or of another type: all of it changes.
+            let added = new.map { whole(element, $0, schema) }
             if let added { changed.append(added) }
-            guard var gone = old.map({ whole(element, $0, schema, isItem: isItem) }) else { return }
+            guard var gone = old.map({ whole(element, $0, schema) }) else { return }
             if let added {
-                gone.isMember = gone.isMember && !added.isMember
+                gone.isMember = false
                 gone.below = gone.below.subtracting(added.below)
             }
             removed.append(gone)
@@ -91,8 +88,7 @@ extension ObjectShape {
             let after = new.objectValue ?? JSONObject()
             func compareMember(_ name: String, _ old: JSON?, _ new: JSON?) {
                 guard old != new else { return }
-                let inner = member(name, object, values: values)
-                compare(.field(name), old, new, inner.schema, isItem: !inner.isNamed)
+                compare(.field(name), old, new, member(name, object, values: values).schema)
             }
             for member in before.members {
                 compareMember(member.name, member.value, after[member.name])
@@ -105,20 +101,41 @@ extension ObjectShape {
                 uniqueKeysWithValues: items(old.arrayValue ?? [], list).map { ($0.element, $0.value) })
             for (element, item) in items(new.arrayValue ?? [], list) {
                 let earlier = before.isEmpty ? nil : before.removeValue(forKey: element)
-                if earlier != item { compare(element, earlier, item, list.items, isItem: true) }
+                if earlier != item { compare(element, earlier, item, list.items) }
             }
-            for (element, item) in before { compare(element, item, nil, list.items, isItem: true) }
+            for (element, item) in before { compare(element, item, nil, list.items) }
         default: break
         }
         return (FieldSet(changed), FieldSet(removed))
     }
 
+    /// Nil unless both values are owned part by part. Null stands for an empty map or list.
+    private func differenceInside(
+        _ old: JSON, _ new: JSON, _ schema: Schema
+    ) -> (changed: FieldSet, removed: FieldSet)? {
+        switch (node(old, schema), node(new, schema)) {
+        case (.members, .members), (.items, .items): difference(old, new, schema)
+        case (.leaf, .members) where old.isNull && new != [:]: difference([:], new, schema)
+        case (.leaf, .items) where old.isNull && new != []: difference([], new, schema)
+        default: nil
+        }
+    }
+
     /// A value with all that is below it.
-    private func whole(
-        _ element: PathElement, _ value: JSON, _ schema: Schema, isItem: Bool
-    ) -> FieldSet.Branch {
-        if isOwnedWhole(value, schema) { return FieldSet.Branch(element: element, isMember: true) }
-        return FieldSet.Branch(element: element, isMember: isItem, below: fields(of: value, schema))
+    private func whole(_ element: PathElement, _ value: JSON, _ schema: Schema) -> FieldSet.Branch {
+        var branch = FieldSet.Branch(element: element, isMember: true)
+        switch node(value, schema) {
+        case .leaf: break
+        case .members(let object, let values):
+            branch.below = FieldSet(
+                (value.objectValue?.members ?? []).map {
+                    whole(.field($0.name), $0.value, member($0.name, object, values: values).schema)
+                })
+        case .items(let list):
+            branch.below = FieldSet(
+                items(value.arrayValue ?? [], list).map { whole($0.element, $0.value, list.items) })
+        }
+        return branch
     }
 
     /// An object without the fields that were owned and are kept by nobody.

@@ -105,7 +105,7 @@ extension ObjectShape {
         }
     }
 
-    /// Whether a value is one field: a scalar, an atomic list or map, an empty one.
+    /// Whether a value is one field: a scalar, an atomic list or map, an empty map.
     func isOwnedWhole(_ value: JSON, _ schema: Schema) -> Bool {
         switch value {
         case .object, .array: break
@@ -114,8 +114,34 @@ extension ObjectShape {
         return switch node(value, schema) {
         case .leaf: true
         case .members: value.objectValue?.isEmpty ?? true
-        case .items: value.arrayValue?.isEmpty ?? true
+        case .items: false
         }
+    }
+
+    /// What a new object is compared with. Kubernetes starts from the Go type's zero value, whose
+    /// structs, and fields without `omitempty`, are there already: their creator does not own them.
+    func zero(like object: JSON) -> JSON {
+        guard case .object(let root) = schema, !root.name.isEmpty else { return ["metadata": [:]] }
+        return zero(like: object, root)
+    }
+
+    private func zero(like value: JSON, _ schema: ObjectSchema) -> JSON {
+        var members: [JSONObject.Member] = []
+        for member in value.objectValue?.members ?? [] {
+            guard let position = schema.position(of: member.name),
+                !schema.fields[position].keepsZero
+            else { continue }
+            switch (schema.fields[position].schema, member.value) {
+            case (.object(let inner), .object):
+                members.append(.init(member.name, zero(like: member.value, inner)))
+            case (.array, _), (.map, _):
+                if !schema.fields[position].dropsZero { members.append(.init(member.name, .null)) }
+            case (_, .string("")), (_, .integer(0)), (_, .bool(false)), (_, .null):
+                members.append(member)
+            default: break
+            }
+        }
+        return .object(JSONObject(uniqueMembers: members))
     }
 
     /// What is wrong with the first item of the applied lists that cannot be told from the others,

@@ -65,11 +65,11 @@ package struct Ownership: Sendable {
         var fields = managed ?? ManagedFields()
         // An object whose owners a client has deliberately forgotten stays without.
         if live == nil || !fields.entries.isEmpty {
-            let difference = shape.difference(from: live ?? .emptyObject, to: new)
+            let difference = shape.difference(from: live ?? shape.zero(like: new), to: new)
             yieldFields(&fields, difference, to: manager)
-            let mine = (fields[manager] ?? FieldSet()).union(difference.changed)
-                .subtracting(difference.removed)
-            fields.set(manager, ownable(mine), time: time)
+            let changed = ownable(difference.changed)
+            let mine = (fields[manager] ?? FieldSet()).subtracting(difference.removed).union(changed)
+            fields.set(manager, mine, time: changed.isEmpty ? nil : time)
             fields.tidy()
         }
         return with(fields, new)
@@ -94,7 +94,7 @@ package struct Ownership: Sendable {
         let before = live ?? .emptyObject
         var managed = ManagedFields(before["metadata"]["managedFields"]) ?? ManagedFields()
         if live != nil, managed.entries.isEmpty {
-            let all = ownable(shape.fields(of: before))
+            let all = ownable(shape.difference(from: shape.zero(like: before), to: before).changed)
             managed.set(
                 FieldOwner(Self.beforeFirstApply, .update, apiVersion: manager.apiVersion), all,
                 time: time)
@@ -112,8 +112,14 @@ package struct Ownership: Sendable {
             if !conflicts.isEmpty { throw .conflicts(conflicts) }
         }
         yieldFields(&managed, difference, to: manager)
-        managed.set(manager, mine, time: time)
+        managed.set(manager, mine, time: result == before ? nil : time)
         managed.tidy()
+        if manager.name == "kubectl", result["metadata"]["annotations"][Self.lastApplied] != nil {
+            // So that kubectl can go back to applying on the client's side.
+            var applied = configuration
+            applied["metadata"]?["annotations"]?[Self.lastApplied] = nil
+            result["metadata"]["annotations"][Self.lastApplied] = .string(applied.encodedText + "\n")
+        }
         return with(managed, result)
     }
 

@@ -47,6 +47,17 @@ package struct Spawn {
         return started.process
     }
 
+    /// Runs it in place of this program, with its descriptors. Returns only if that fails.
+    package func replaceThisProcess() -> HostFailure {
+        unsafe Self.withCStrings(arguments) { arguments in
+            unsafe Self.withCStrings(environment ?? []) { variables in
+                _ = unsafe execve(
+                    path, arguments, environment == nil ? UnsafePointer(environ) : variables)
+                return HostFailure("exec", path, errno)
+            }
+        }
+    }
+
     /// Lets a container runtime add namespaces, mounts and limits before it makes the call.
     package func start(_ launch: (inout keelson_process) -> keelson_start) -> keelson_start {
         unsafe Self.withCStrings(arguments) { arguments in

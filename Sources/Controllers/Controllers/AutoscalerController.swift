@@ -1,4 +1,5 @@
 internal import APIClient
+internal import Kinds
 internal import Logging
 internal import Planning
 internal import Reconciliation
@@ -119,7 +120,7 @@ actor AutoscalerController {
     private func report(_ status: JSON, _ notes: [EventNote], of autoscaler: Resource) async {
         guard mayWrite(), !Task.isCancelled else { return }
         for note in notes { await events.tell(note) }
-        guard status != autoscaler.json["status"] else { return }
+        guard !BuiltInKinds.isStored(status, in: autoscaler.json) else { return }
         do {
             _ = try await PlanPerformer(client).perform(
                 .updateStatus(

@@ -21,6 +21,8 @@ package struct ControllerService: Sendable {
     package var addedKinds: [KindDefinition] = []
     /// Runs beside the planners while this process leads.
     package var addedWork: @Sendable (_ mayWrite: @escaping @Sendable () -> Bool) async -> Void = { _ in }
+    /// Which controllers run, by name.
+    package var isSelected: @Sendable (String) -> Bool = { _ in true }
 
     /// Is given the loop when this process begins to lead, and nil when it stops.
     package var onLoop: @Sendable (ControllerLoop?) -> Void = { _ in }
@@ -50,7 +52,7 @@ package struct ControllerService: Sendable {
             let client: ObjectClient = client.knowing(
                 Dictionary(uniqueKeysWithValues: addedKinds.map { ($0.groupVersionKind, $0.resource) }))
             let loop = ControllerLoop(
-                Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? []),
+                allPlanners.filter { isSelected(type(of: $0).name) },
                 watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
             onLoop(loop)
@@ -61,11 +63,19 @@ package struct ControllerService: Sendable {
                 client, instance: instance, clockwork: clockwork, log: log,
                 mayWrite: { leadership.isHeld })
             await withDiscardingTaskGroup { group in
-                group.addTask { await autoscaler.run() }
+                if isSelected(AutoscalerStep.component) { group.addTask { await autoscaler.run() } }
+                if cluster != nil, isSelected(TokenSecretController.name) {
+                    let tokens = TokenSecretController(client: client, clockwork: clockwork, log: log)
+                    group.addTask { await tokens.run { leadership.isHeld } }
+                }
                 group.addTask { await addedWork { leadership.isHeld } }
                 await loop.run()
             }
         }
+    }
+
+    private var allPlanners: [any Planner] {
+        Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? [])
     }
 
     static let planners: [any Planner] = [

@@ -32,14 +32,9 @@ struct KubernetesServicePlanner: Planner {
         let port: JSON = .integer(Int64(cluster.apiPort))
         guard let service = observed[.service][Self.key] else {
             plan.append(
-                .create([
-                    "apiVersion": "v1", "kind": "Service",
-                    "metadata": Self.metadata(["component": "apiserver", "provider": "kubernetes"]),
-                    "spec": [
-                        "clusterIP": clusterIP,
-                        "ports": [["name": "https", "port": 443, "targetPort": port]],
-                    ],
-                ]))
+                .create(
+                    KubernetesService.object(in: cluster.network, targetPort: Int(cluster.apiPort)))
+            )
             return plan
         }
         // A user's own Service of this name, from before the name was taken.

@@ -1,3 +1,4 @@
+internal import Kinds
 package import ResourceModel
 
 /// What is to be done about one object: the answer of a planner. Actions are in the order in
@@ -56,7 +57,7 @@ extension Plan {
 
     /// Sets an object's status, if that changes it.
     package mutating func updateStatus(of object: some ObjectView, to status: JSON) {
-        guard object.json["status"] ?? .emptyObject != status else { return }
+        guard !BuiltInKinds.isStored(status, in: object.json) else { return }
         append(
             .updateStatus(
                 object.reference, status: status, resourceVersion: object.resourceVersion))

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostSystem
+internal import Kinds
 internal import Logging
 internal import NodeMetrics
 internal import Planning
@@ -112,7 +113,7 @@ struct NodeHeart {
         where name.contains("/") && !devices.contains(name) {
             status["allocatable"][name] = status["capacity"][name]
         }
-        guard status != node["status"] else { return }
+        guard !BuiltInKinds.isStored(status, in: node) else { return }
         node["status"] = status
         var statusAddress = address
         statusAddress.subresource = "status"

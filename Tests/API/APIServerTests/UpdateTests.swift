@@ -260,7 +260,9 @@ import Testing
                 "PATCH", "/api/v1/nodes/n/status", ["status": ["nodeInfo": info]],
                 type: "application/merge-patch+json")
             #expect(answer.status == 200, "\(answer.text)")
-            #expect(answer.json["status"]["nodeInfo"] == info)
+            let stored = answer.json["status"]["nodeInfo"]
+            #expect(stored["kubeletVersion"] == "v1" && stored["kubeProxyVersion"] == "")
+            #expect(stored["machineID"] == "")
         }
     }
 

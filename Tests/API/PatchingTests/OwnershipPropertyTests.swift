@@ -47,7 +47,7 @@ import Testing
             shape.difference(from: object, to: shape.merged(configuration, over: object))
                 .changed.isEmpty)
         // Whatever somebody is said to own is there.
-        let present = shape.fields(of: object)
+        let present = shape.difference(from: [:], to: object).changed
         for entry in managed.entries {
             #expect(entry.fields.subtracting(present).isEmpty, "\(entry.manager.name)")
         }

@@ -300,6 +300,7 @@ import Testing
         let managed = try #require(ManagedFields(object["metadata"]["managedFields"]))
         #expect(managed.entries.count == 10)
         #expect(managed.entries.contains { $0.manager.name == "ancient-changes" })
-        #expect(managed.all.paths.count == 15)
+        // The labels, and their map.
+        #expect(managed.all.paths.count == 16)
     }
 }

@@ -252,10 +252,14 @@ import Testing
         #expect(plan.description == "requeue 1s")
     }
 
-    @Test func `pods of a node that is no more go without waiting for it`() throws {
+    @Test func `pods of a node that is no more go once they are 40 seconds old`() throws {
         var loop = try loop()
         loop.cluster.delete(node, .background)
         loop.cluster.needsBinding = true
+        #expect(loop.run() != nil)
+        // The node of a new pod may be about to register.
+        #expect(loop.log == [])
+        loop.cluster.now = loop.cluster.now.adding(seconds: 40)
         #expect(loop.run() != nil)
         #expect(loop.log == ["remove Pod a/p"])
         #expect(loop.cluster[.pod, "a", "p"] == nil)

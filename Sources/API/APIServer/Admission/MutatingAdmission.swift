@@ -8,6 +8,7 @@ internal import StoreModel
 struct MutatingAdmission: Sendable {
     let external: AdmissionHooks
     let added: KindExtension
+    let admitsServiceAccounts: Bool
 
     /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
     func mutated(
@@ -26,9 +27,6 @@ struct MutatingAdmission: Sendable {
         let ranges: [JSON] =
             isPod && old == nil
             ? external.admission.objects(.limitRanges, in: call.address.namespace ?? "") : []
-        if !webhooks.isEmpty || !ranges.isEmpty {
-            ObjectAdmission.setDefaults(&object, call.resource)
-        }
         var request: AdmissionRequest = try await external.request(
             old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
         if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
@@ -43,7 +41,9 @@ struct MutatingAdmission: Sendable {
         }
         // Containers that a webhook has added get their defaults too.
         if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
-        return request.object ?? given
+        object = request.object ?? given
+        // A webhook cannot give a new object a status either.
+        return old == nil ? ObjectAdmission.defaulted(new: object, call.resource) : object
     }
 
     /// Of several default classes the newest counts.
@@ -102,7 +102,7 @@ struct MutatingAdmission: Sendable {
         }
         let metadata: JSON? = request.object["metadata"]
         // A kubelet's static pod has no credentials.
-        if metadata["annotations"]["kubernetes.io/config.mirror"] == nil {
+        if admitsServiceAccounts, metadata["annotations"]["kubernetes.io/config.mirror"] == nil {
             var account: JSON? = try await serviceAccount(name, in: request.namespace, call)
             // A controller is about to create it, with no settings.
             if account == nil, name == "default" { account = JSON.emptyObject }
@@ -111,19 +111,6 @@ struct MutatingAdmission: Sendable {
         }
         PodAdditions.addTolerations(to: &spec)
         request.object?["spec"] = spec
-    }
-
-    /// The new object with its managed fields, which `record` sets.
-    func recording(
-        _ object: JSON, given: JSON, _ call: ResourceCall,
-        _ record: (JSON) throws(APIFailure) -> JSON
-    ) throws(APIFailure) -> JSON {
-        guard call.isOfPods, let spec = object["spec"] else { return try record(object) }
-        var own: JSON = object
-        own["spec"] = PodAdditions.removing(from: spec, given: given["spec"])
-        own = try record(own)
-        own["spec"] = spec
-        return own
     }
 
     /// A controller tries again, so it is refused as in Kubernetes. A pod of a manifest may come

@@ -16,6 +16,9 @@ extension ObjectAdmission.Part {
             if resource.kind.hasStatus { whole["status"] = old["status"] }
         case .status:
             whole["status"] = given["status"]
+            if resource.kind.traits.podSpecPath == "spec", whole["status"]["qosClass"] == nil {
+                whole["status"]["qosClass"] = old["status"]["qosClass"]
+            }
             for field in resource.metadataWithStatus {
                 whole["metadata"][field] = given["metadata"][field]
             }

@@ -20,16 +20,14 @@ enum ObjectAdmission {
     /// - Throws: 422 with all that is wrong.
     static func admitted(
         _ given: JSON, old: JSON?, _ resource: ServedResource, _ part: Part,
-        warnings: ResponseWarnings? = nil
+        hasDefaults: Bool = false, warnings: ResponseWarnings? = nil
     ) throws(APIFailure) -> JSON {
         var object = given
         let kind = resource.kind
-        // A node registers with its status.
-        let isNode = kind.group.isEmpty && kind.kind == "Node"
-        if old == nil, kind.hasStatus, !isNode { object["status"] = nil }
+        if !hasDefaults {
+            if old == nil { object = defaulted(new: object, resource) } else { setDefaults(&object, resource) }
+        }
         let usesRules = !kind.traits.strategyCoversSchema
-        if usesRules { resource.rules.setDefaults(&object) }
-        kind.strategy.setDefaults(&object)
         if let old {
             if part == .main { kind.strategy.prepareForUpdate(&object, old) }
         } else {
@@ -48,9 +46,26 @@ enum ObjectAdmission {
         return object
     }
 
-    /// Webhooks see objects with their defaults.
+    /// An object that is to be created, with its defaults and without a status of its client's.
+    static func defaulted(new given: JSON, _ resource: ServedResource) -> JSON {
+        var object = given
+        let kind = resource.kind
+        // A node registers with its status.
+        let isNode = kind.group.isEmpty && kind.kind == "Node"
+        if kind.hasStatus, !isNode { object["status"] = nil }
+        setDefaults(&object, resource)
+        return object
+    }
+
     static func setDefaults(_ object: inout JSON, _ resource: ServedResource) {
-        resource.rules.setDefaults(&object)
+        if !resource.kind.traits.strategyCoversSchema {
+            resource.rules.setDefaults(&object)
+            // Metadata is a Go type in every kind, which leaves out what is empty.
+            for field in ["labels", "annotations", "finalizers", "ownerReferences"]
+            where object["metadata"][field] == [] || object["metadata"][field] == [:] {
+                object["metadata"][field] = nil
+            }
+        }
         resource.kind.strategy.setDefaults(&object)
     }
 

@@ -121,6 +121,8 @@ enum ObjectMetadata {
             }
             return rest
         }
+        // Kubernetes gives it the first generation, and no other.
+        if kind.group == "scheduling.k8s.io" { return }
         guard kind.countsGenerations, content(object) != content(old) else { return }
         let generation = old["metadata"]["generation"].integerValue ?? 0
         object["metadata", default: .emptyObject]["generation"] = .integer(generation + 1)

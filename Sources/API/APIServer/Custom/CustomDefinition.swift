@@ -104,7 +104,7 @@ struct CustomDefinition {
     private static func schema(
         _ json: JSON, at path: String, _ metadata: Schema
     ) -> (ObjectSchema, [FieldError]) {
-        var reader = StructuralSchema()
+        var reader = StructuralSchema(metadata: metadata)
         var errors: [FieldError] = []
         if json["type"].stringValue != "object" {
             errors.append(

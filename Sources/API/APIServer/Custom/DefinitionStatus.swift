@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// What the server says in the status of a CustomResourceDefinition. Pure.
@@ -6,58 +7,83 @@ enum DefinitionStatus {
     /// served as long: who holds one with a finalizer must be able to let go of it.
     static let cleanupFinalizer = "customresourcecleanup.apiextensions.k8s.io"
 
-    /// The definition as it is to be stored: names and conditions accepted, versions recorded.
-    static func accepted(_ definition: JSON, nowSeconds: Int64) -> JSON {
-        var definition = definition
-        let spec = definition["spec"]
-        var names = spec["names"] ?? .emptyObject
-        let kind = names["kind"].stringValue ?? ""
-        if names["singular"] == nil { names["singular"] = .string(kind.lowercased()) }
-        if names["listKind"] == nil { names["listKind"] = .string(kind + "List") }
-        definition["spec", default: .emptyObject]["names"] = names
-        if definition["spec"]["conversion"] == nil {
-            definition["spec", default: .emptyObject]["conversion"] = ["strategy": "None"]
-        }
+    static let approvalAnnotation = "api-approved.kubernetes.io"
+
+    /// The definition as it is to be stored: names accepted unless they are taken, conditions set,
+    /// versions recorded.
+    /// - Parameter others: the accepted names of the other definitions of its group.
+    static func accepted(_ given: JSON, beside others: [JSON], nowSeconds: Int64) -> JSON {
+        var definition = given
+        let spec = given["spec"]
         let storage = (spec["versions"].arrayValue ?? []).first { $0["storage"] == .bool(true) }
-        var stored = definition["status"]["storedVersions"].arrayValue ?? []
+        var stored = given["status"]["storedVersions"].arrayValue ?? []
         if let name = storage?["name"], !stored.contains(name) { stored.append(name) }
-        let conditions = definition["status"]["conditions"].arrayValue ?? []
-        var status: JSON = ["acceptedNames": names, "storedVersions": .array(stored)]
-        let time = Timestamp.text(seconds: nowSeconds)
-        status["conditions"] = .array(
-            set(
-                "Established", "InitialNamesAccepted", "the initial names have been accepted",
-                in: set("NamesAccepted", "NoConflicts", "no conflicts found", in: conditions, time),
-                time))
-        definition["status"] = status
+        let (names, conflict) = acceptedNames(given, beside: others)
+        var conditions = Conditions(of: given)
+        let now = WallTime(seconds: nowSeconds)
+        if let conflict {
+            conditions.set("NamesAccepted", "False", conflict.reason, conflict.message, at: now)
+        } else {
+            conditions.set("NamesAccepted", "True", "NoConflicts", "no conflicts found", at: now)
+        }
+        if conflict == nil || conditions.isTrue("Established") {
+            let message = "the initial names have been accepted"
+            conditions.set("Established", "True", "InitialNamesAccepted", message, at: now)
+        } else {
+            conditions.set("Established", "False", "NotAccepted", "not all names are accepted", at: now)
+        }
+        if isProtected(spec["group"]), let note = given["metadata"]["annotations"][approvalAnnotation].stringValue {
+            let isApproved = !note.hasPrefix("unapproved")
+            conditions.set(
+                "KubernetesAPIApprovalPolicyConformant", isApproved ? "True" : "False",
+                isApproved ? "ApprovedAnnotation" : "UnapprovedAnnotation",
+                isApproved ? "approved in \(note)" : "not approved: \(GoText.quoted(note))", at: now)
+        }
+        definition["status"] = [
+            "acceptedNames": names, "storedVersions": .array(stored), "conditions": conditions.json,
+        ]
         return definition
+    }
+
+    /// Whether a group belongs to the Kubernetes project.
+    static func isProtected(_ group: JSON?) -> Bool {
+        [".k8s.io", ".kubernetes.io"].contains { ".\(group.stringValue ?? "")".hasSuffix($0) }
+    }
+
+    /// A name that is taken stays as it was accepted before.
+    private static func acceptedNames(
+        _ definition: JSON, beside others: [JSON]
+    ) -> (names: JSON, conflict: (reason: String, message: String)?) {
+        func texts(_ names: JSON?, _ fields: [String]) -> [String] {
+            fields.flatMap { names[$0].arrayValue ?? [names[$0] ?? .null] }.compactMap(\.stringValue)
+        }
+        let before = definition["status"]["acceptedNames"]
+        var names = definition["spec"]["names"] ?? .emptyObject
+        var conflict: (reason: String, message: String)?
+        for fields in [["plural", "singular", "shortNames"], ["kind", "listKind"]] {
+            let taken = Set(others.flatMap { texts($0, fields) })
+            for field in fields {
+                let wanted = Set(texts(names, [field])).subtracting(texts(before, [field]))
+                guard let name = wanted.intersection(taken).min() else { continue }
+                names[field] = before[field] ?? (["plural", "kind"].contains(field) ? "" : nil)
+                conflict = (
+                    field.prefix(1).uppercased() + field.dropFirst() + "Conflict",
+                    "\(GoText.quoted(name)) is already in use"
+                )
+            }
+        }
+        return (names, conflict)
     }
 
     /// A definition that is to be deleted, with the condition by which Kubernetes says that none of
     /// its objects is left.
     static func emptied(_ definition: JSON, nowSeconds: Int64) -> JSON {
-        let conditions = definition["status"]["conditions"].arrayValue ?? []
+        var conditions = Conditions(of: definition)
+        conditions.set(
+            "Terminating", "False", "InstanceDeletionCompleted", "removed all instances",
+            at: WallTime(seconds: nowSeconds))
         var definition = definition
-        definition["status", default: .emptyObject]["conditions"] = .array(
-            set(
-                "Terminating", isTrue: false, "InstanceDeletionCompleted", "removed all instances",
-                in: conditions, Timestamp.text(seconds: nowSeconds)))
+        definition["status", default: .emptyObject]["conditions"] = conditions.json
         return definition
-    }
-
-    private static func set(
-        _ type: String, isTrue: Bool = true, _ reason: String, _ message: String,
-        in conditions: [JSON], _ time: String
-    ) -> [JSON] {
-        let status: JSON = isTrue ? "True" : "False"
-        if conditions.contains(where: { $0["type"] == .string(type) && $0["status"] == status }) {
-            return conditions
-        }
-        return conditions.filter { $0["type"] != .string(type) } + [
-            [
-                "type": .string(type), "status": status, "lastTransitionTime": .string(time),
-                "reason": .string(reason), "message": .string(message),
-            ]
-        ]
     }
 }

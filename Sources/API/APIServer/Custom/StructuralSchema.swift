@@ -13,7 +13,10 @@ struct StructuralSchema {
 
     private var propertyCount = 0
 
-    init() {}
+    /// The schema of the metadata of embedded objects.
+    private let metadata: Schema
+
+    init(metadata: Schema) { self.metadata = metadata }
 
     /// Reads the schema of a value at a path.
     mutating func schema(_ json: JSON, at path: String, depth: Int = 0) -> Schema {
@@ -29,11 +32,7 @@ struct StructuralSchema {
         if isIntegerOrString { return .integerOrString }
         let preserves = json["x-kubernetes-preserve-unknown-fields"].boolValue == true
         switch json["type"].stringValue {
-        case "object":
-            if json["x-kubernetes-embedded-resource"].boolValue == true, preserves {
-                return .any(preservesUnknown: true)
-            }
-            return objectSchema(json, path, preserves, depth)
+        case "object": return objectSchema(json, path, preserves, depth)
         case "array": return array(json, path, depth)
         case "string": return .string(string(json))
         case "integer": return .integer(integer(json, path))
@@ -70,7 +69,7 @@ struct StructuralSchema {
         }
         var fields = fields(of: json, at: path, depth: depth)
         if json["x-kubernetes-embedded-resource"].boolValue == true {
-            fields = Self.withTypeAndMetadata(fields)
+            fields = withTypeAndMetadata(fields)
         }
         return .object(
             ObjectSchema(
@@ -80,18 +79,18 @@ struct StructuralSchema {
 
     /// The fields of a whole object inside of another: its type and all of its metadata are known,
     /// whatever the schema says of them.
-    private static func withTypeAndMetadata(_ given: [Field]) -> [Field] {
+    private func withTypeAndMetadata(_ given: [Field]) -> [Field] {
         var fields = given
-        for name in ["apiVersion", "kind", "metadata"] {
-            guard let index = fields.firstIndex(where: { $0.name == name }) else {
-                fields.append(Field(0, name, .any(preservesUnknown: true), ""))
-                continue
-            }
-            if case .object(var object) = fields[index].schema {
-                object.preservesUnknown = true
-                fields[index].schema = .object(object)
-            }
+        for name in ["apiVersion", "kind", "metadata"] where !fields.contains(where: { $0.name == name }) {
+            fields.append(Field(0, name, .any(preservesUnknown: true), ""))
         }
+        guard case .object(var known) = metadata, let index = fields.firstIndex(where: { $0.name == "metadata" })
+        else { return fields }
+        if case .object(let own) = fields[index].schema {
+            // They may have defaults.
+            known.fields = known.fields.map { own.field($0.name) ?? $0 }
+        }
+        fields[index].schema = .object(known)
         return fields
     }
 

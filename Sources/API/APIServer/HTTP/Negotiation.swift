@@ -6,13 +6,16 @@ struct Negotiation {
         var parameters: [String: String]
     }
 
-    private let clauses: [Clause]
+    private var clauses: [Clause]
+
+    static let yaml = "application/yaml"
 
     /// Clauses that are looked at.
     static let clausesMax = 32
 
     init(_ header: String?) {
-        clauses = (header ?? "*/*").split(separator: ",").prefix(Self.clausesMax).map { text in
+        let given = header.flatMap { $0.isEmpty ? nil : $0 }
+        clauses = (given ?? "*/*").split(separator: ",").prefix(Self.clausesMax).map { text in
             let parts = text.split(separator: ";").map { part in
                 part.trimmingPrefix { $0 == " " }
             }
@@ -28,7 +31,7 @@ struct Negotiation {
 
     /// The form for objects: the first clause that can be satisfied. Nil if there is none.
     func form(includeObject: ObjectView.TableInclusion) -> ObjectView.Form? {
-        for clause in clauses where Self.isJSON(clause.type) {
+        for clause in clauses where Self.isJSON(clause.type) || clause.type == Self.yaml {
             let version = clause.parameters["v"] ?? "v1"
             let isKnown =
                 clause.parameters["g"] == "meta.k8s.io" && ["v1", "v1beta1"].contains(version)
@@ -42,6 +45,23 @@ struct Negotiation {
             }
         }
         return nil
+    }
+
+    /// Whether the client names YAML before JSON.
+    var prefersYAML: Bool {
+        clauses.first { Self.isJSON($0.type) || $0.type == Self.yaml }?.type == Self.yaml
+    }
+
+    /// Whether the client accepts only protobuf.
+    var acceptsOnlyProtobuf: Bool {
+        !clauses.isEmpty && clauses.allSatisfy { $0.type == "application/vnd.kubernetes.protobuf" }
+    }
+
+    /// The same clauses for JSON.
+    var asJSON: Negotiation {
+        var changed = self
+        for index in clauses.indices { changed.clauses[index].type = "application/json" }
+        return changed
     }
 
     /// Whether discovery should be answered in one document (apidiscovery.k8s.io/v2).

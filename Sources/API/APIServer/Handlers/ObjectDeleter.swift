@@ -18,13 +18,16 @@ struct ObjectDeleter: Sendable {
         let options = try deleteOptions(call)
         let view = try encoder.view(call)
         switch try await remove(call.resource, call.key, call.name, options, for: call) {
-        case .gone(let object):
+        case .gone(let object) where !call.resource.returnsDeletedObject:
             let name = call.kind.groupVersionResource.groupResource
             var details = APIFailure.Details(name, call.name)
             details.uid = view.parsed(object)["metadata"]["uid"].stringValue ?? ""
             return Answer(body: APIFailure.success(details).encoded + [UInt8(ascii: "\n")])
+        case .gone(let object): return Answer(body: view.bytes(of: object) + [UInt8(ascii: "\n")])
         case .marked(let object):
-            return Answer(body: view.bytes(of: object) + [UInt8(ascii: "\n")])
+            return Answer(
+                status: options.refusesOrphans ? 202 : 200,
+                body: view.bytes(of: object) + [UInt8(ascii: "\n")])
         }
     }
 
@@ -88,6 +91,12 @@ struct ObjectDeleter: Sendable {
             try check(options, present, kind, name)
             if let call {
                 try await external.admit(.delete, call, nil, old: present, isDryRun: options.isDryRun)
+            }
+            var options = options
+            if call != nil, options.propagation == nil, resource.orphansByDefault,
+                present["metadata"]["finalizers"].arrayValue?.contains("foregroundDeletion") != true
+            {
+                options.propagation = .orphan
             }
             let deletion = Deletion(
                 of: present, kind: kind, options: options, nowSeconds: surroundings.now())

@@ -7,11 +7,7 @@ extension ObjectWriter {
     func apply(
         _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) async throws(APIFailure) -> Answer {
-        let options = try WriteOptions(call.request, type: "PatchOptions")
-        guard options.hasManager else {
-            throw .invalidOptions(
-                "PatchOptions", [.required("fieldManager", "is required for apply patch")])
-        }
+        let options = try Self.applyOptions(call)
         let view = try encoder.view(call)
         let given = try self.configuration(call, options)
         let name = given.object["metadata"]["name"].stringValue ?? ""
@@ -20,12 +16,33 @@ extension ObjectWriter {
                 "the name of the object (\(name)) does not match the name on the URL "
                     + "(\(call.name))")
         }
-        let configuration = Self.written(given.object, part, call.kind)
+        let (object, isNew) = try await apply(given.object, call, options, part)
+        return Answer(
+            status: isNew ? 201 : 200, headers: given.warningHeaders,
+            body: view.bytes(of: object) + [UInt8(ascii: "\n")])
+    }
+
+    static func applyOptions(_ call: ResourceCall) throws(APIFailure) -> WriteOptions {
+        let options = try WriteOptions(call.request, type: "PatchOptions")
+        guard options.hasManager else {
+            throw .invalidOptions(
+                "PatchOptions", [.required("fieldManager", "is required for apply patch")])
+        }
+        return options
+    }
+
+    /// - Parameter check: may refuse the live object, which is nil if there is none.
+    func apply(
+        _ given: JSON, _ call: ResourceCall, _ options: WriteOptions, _ part: ObjectAdmission.Part,
+        check: (JSON?) throws(APIFailure) -> Void = { _ in }
+    ) async throws(APIFailure) -> (VersionedObject, isNew: Bool) {
+        let configuration = Self.written(given, part, call.resource)
         let ownership = ownership(call, part)
         let manager = manager(call, options, .apply)
         let time = Timestamp.text(seconds: surroundings.now())
-        let (object, isNew) = try await modify(call, options, part, isApply: true) {
+        return try await modify(call, options, part, isApply: true) {
             (present: JSON?) throws(APIFailure) in
+            try check(present)
             do throws(Ownership.Failure) {
                 return try ownership.applied(
                     configuration, to: present, by: manager, isForced: options.isForced,
@@ -34,9 +51,6 @@ extension ObjectWriter {
                 throw error.apiFailure
             }
         }
-        return Answer(
-            status: isNew ? 201 : 200, headers: given.warningHeaders,
-            body: view.bytes(of: object) + [UInt8(ascii: "\n")])
     }
 
     /// The body of an apply. Its unknown fields are refused in the words that clients look for.
@@ -60,15 +74,16 @@ extension ObjectWriter {
     /// What a configuration says of the part that is written. The rest, as in what was read and is
     /// applied again, changes nothing: it is not to be owned, nor to conflict with who owns it.
     private static func written(
-        _ configuration: JSON, _ part: ObjectAdmission.Part, _ kind: KindDefinition
+        _ configuration: JSON, _ part: ObjectAdmission.Part, _ resource: ServedResource
     ) -> JSON {
         var result = configuration
         switch part {
-        case .main, .ephemeralContainers, .resize: if kind.hasStatus { result["status"] = nil }
+        case .main, .ephemeralContainers, .resize: if resource.kind.hasStatus { result["status"] = nil }
         case .status, .approval:
             let parts = ["apiVersion", "kind", "metadata", "status"]
             result.withMembers { $0.removeAll { !parts.contains($0.name) } }
             let named = ["name", "namespace", "uid", "resourceVersion", "managedFields"]
+                + resource.metadataWithStatus
             result["metadata"]?.withMembers { $0.removeAll { !named.contains($0.name) } }
         // They are only replaced.
         case .finalizers: break
@@ -76,14 +91,19 @@ extension ObjectWriter {
         return result
     }
 
-    /// The object with its managers up to date after a write that is no apply.
+    /// The object with its managers up to date after a write that is no apply. It comes before
+    /// admission: what that adds has no owner.
     func recorded(
         _ call: ResourceCall, _ object: JSON, old: JSON?, _ options: WriteOptions,
         _ part: ObjectAdmission.Part
     ) -> JSON {
-        ownership(call, part).updated(
-            object, from: old, by: manager(call, options, .update),
-            time: Timestamp.text(seconds: surroundings.now()))
+        let written = old.map { part.merged(object, into: $0, call.resource) } ?? object
+        var object = object
+        object["metadata"]["managedFields"] =
+            ownership(call, part).updated(
+                written, from: old, by: manager(call, options, .update),
+                time: Timestamp.text(seconds: surroundings.now()))["metadata"]["managedFields"]
+        return object
     }
 
     private func ownership(_ call: ResourceCall, _ part: ObjectAdmission.Part) -> Ownership {

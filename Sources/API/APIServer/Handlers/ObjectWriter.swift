@@ -4,7 +4,8 @@ internal import ResourceModel
 internal import StoreModel
 
 /// Create, update, patch and apply. `createObject` and `modify` lead an object through the stages:
-/// mutate, default and check the schema, authorize its content, allocate, validate, store.
+/// default, record the managed fields, mutate, check the schema, authorize its content, allocate,
+/// validate, store.
 struct ObjectWriter: Sendable {
     let decoder: RequestDecoder
     let mutation: MutatingAdmission
@@ -23,10 +24,7 @@ struct ObjectWriter: Sendable {
         let options = try WriteOptions(call.request, type: "CreateOptions")
         let view = try encoder.view(call)
         let body = try decoder.object(of: call, options)
-        let object = try await createObject(call, body.object, options) {
-            (created: JSON) throws(APIFailure) in
-            recorded(call, created, old: nil, options, .main)
-        }
+        let object = try await createObject(call, body.object, options, isApply: false)
         return Answer(
             status: 201, headers: body.warningHeaders,
             body: view.bytes(of: object) + [UInt8(ascii: "\n")])
@@ -96,15 +94,16 @@ struct ObjectWriter: Sendable {
             body: view.bytes(of: object) + [UInt8(ascii: "\n")])
     }
 
-    /// Creates an object; `record` sets its managed fields.
-    func createObject(
-        _ call: ResourceCall, _ sent: JSON, _ options: WriteOptions,
-        record: (JSON) throws(APIFailure) -> JSON
+    /// Creates an object. An applied one has its managed fields already.
+    private func createObject(
+        _ call: ResourceCall, _ sent: JSON, _ options: WriteOptions, isApply: Bool
     ) async throws(APIFailure) -> VersionedObject {
         let namespace = call.address.namespace
         let kind = call.kind
         guard !call.resource.isEnding else { throw .definitionEnds(kind) }
-        let given = try await mutation.mutated(sent, old: nil, call, isDryRun: options.isDryRun)
+        var given = ObjectAdmission.defaulted(new: sent, call.resource)
+        if !isApply { given = recorded(call, given, old: nil, options, .main) }
+        given = try await mutation.mutated(given, old: nil, call, isDryRun: options.isDryRun)
         let prefix = given["metadata"]["generateName"].stringValue ?? ""
         let isGenerated =
             (given["metadata"]["name"].stringValue ?? "").isEmpty && !prefix.isEmpty
@@ -117,12 +116,12 @@ struct ObjectWriter: Sendable {
             }
             try ObjectMetadata.prepareForCreate(&object, kind, surroundings.birth(in: namespace))
             object = try ObjectAdmission.admitted(
-                object, old: nil, call.resource, .main, warnings: call.warnings)
+                object, old: nil, call.resource, .main, hasDefaults: true, warnings: call.warnings)
             let name = object["metadata"]["name"].stringValue ?? ""
             let trusts: Bool = attempt == 0 && !options.isDryRun
             let conditions = try await committer.checkNamespace(call, of: name, trusts: trusts)
             do throws(APIFailure) {
-                switch try await insert(object, sent, call, options, given: conditions, record) {
+                switch try await insert(object, call, options, given: conditions) {
                 case .created(let stored): return stored
                 case .outdated: continue
                 case .nameIsTaken: break
@@ -152,13 +151,11 @@ struct ObjectWriter: Sendable {
 
     /// The stages of a create that follow the check of its namespace.
     private func insert(
-        _ admitted: JSON, _ sent: JSON, _ call: ResourceCall, _ options: WriteOptions,
-        given: [Compare], _ record: (JSON) throws(APIFailure) -> JSON
+        _ admitted: JSON, _ call: ResourceCall, _ options: WriteOptions, given: [Compare]
     ) async throws(APIFailure) -> Insertion {
         var conditions = given + (try await committer.checkDefinition(of: call.resource))
         var object = try completed(admitted, old: nil, call.resource)
         object = try await access.authorized(object, old: nil, call)
-        object = try mutation.recording(object, given: sent, call, record)
         let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: nil, call, .main)
         defer { allocator.writeQueues.release(ticket) }
         conditions += try await allocator.giveAddress(to: &object, old: nil, call, .main)
@@ -197,13 +194,7 @@ struct ObjectWriter: Sendable {
                 let object = try change(nil)
                 try await access.authorizeCreation(call)
                 do throws(APIFailure) {
-                    let new = try await createObject(call, object, options) {
-                        (created: JSON) throws(APIFailure) in
-                        isApply
-                            ? created
-                            : recorded(call, created, old: nil, options, part)
-                    }
-                    return (new, true)
+                    return (try await createObject(call, object, options, isApply: isApply), true)
                 } catch where error.reason == .alreadyExists {
                     // Somebody else was faster: now there is something to change.
                     known = try await call.store.object(call.key)
@@ -220,11 +211,12 @@ struct ObjectWriter: Sendable {
             // An earlier release may have stored it with other zeros and defaults: that is no change.
             if kind.traits.strategyCoversSchema { kind.strategy.setDefaults(&old) }
             var object = try change(old)
+            ObjectAdmission.setDefaults(&object, call.resource)
+            if !isApply { object = recorded(call, object, old: old, options, part) }
             object = try await mutation.mutated(object, old: old, call, isDryRun: options.isDryRun)
             object = try prepared(object, old: old, call, part)
             object = try completed(object, old: old, call.resource)
             object = try await access.authorized(object, old: old, call)
-            if !isApply { object = recorded(call, object, old: old, options, part) }
             let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: old, call, part)
             defer { allocator.writeQueues.release(ticket) }
             let others = try await allocator.giveAddress(to: &object, old: old, call, part)
@@ -262,7 +254,7 @@ struct ObjectWriter: Sendable {
         try ObjectMetadata.prepareForUpdate(&object, old: old, kind, call.name)
         object = part.merged(object, into: old, call.resource)
         object = try ObjectAdmission.admitted(
-            object, old: old, call.resource, part, warnings: call.warnings)
+            object, old: old, call.resource, part, hasDefaults: true, warnings: call.warnings)
         if part == .main || part.writesPodSpec {
             ObjectMetadata.countGeneration(&object, old: old, kind)
         }
@@ -311,6 +303,7 @@ struct ObjectWriter: Sendable {
                     "spec.names.plural", .string(read.name.name), "is served by the server itself"))
         }
         guard errors.isEmpty else { throw .invalid(resource.kind, name, errors) }
-        return DefinitionStatus.accepted(object, nowSeconds: surroundings.now())
+        return DefinitionStatus.accepted(
+            object, beside: registry.acceptedNames(beside: name), nowSeconds: surroundings.now())
     }
 }

@@ -77,6 +77,8 @@ struct Subresources: Sendable {
             let options = try WriteOptions(call.request, type: "UpdateOptions")
             let body = try decoder.body(of: call.request).json
             return try await rescaled(call, options, paths) { (_: JSON) throws(APIFailure) in body }
+        case "patch" where call.request.contentType == RequestBody.applyType:
+            return try await applyScale(call, paths)
         case "patch":
             let options = try WriteOptions(call.request, type: "PatchOptions")
             let patch = try decoder.patcher(call, allowsStrategic: true)
@@ -85,6 +87,25 @@ struct Subresources: Sendable {
             }
         default: throw .methodNotAllowed(call.kind, verb)
         }
+    }
+
+    /// The applier of a Scale owns the replicas of the object itself, and conflicts with their owners.
+    private func applyScale(_ call: ResourceCall, _ paths: ScalePaths) async throws(APIFailure) -> Answer {
+        let options = try ObjectWriter.applyOptions(call)
+        let wanted = try decoder.body(of: call.request).json
+        var configuration: JSON = ["metadata": ["name": .string(call.name)]]
+        if let replicas = wanted["spec"]["replicas"] {
+            guard replicas.integerValue != nil else {
+                throw .badRequest("spec.replicas must be a whole number")
+            }
+            configuration.setValue(replicas, at: paths.specReplicas)
+        }
+        let (object, _) = try await writer.apply(configuration, call, options, .main) {
+            (present: JSON?) throws(APIFailure) in
+            guard let present else { throw .notFound(call.kind, call.name) }
+            try Self.check(wanted, of: present, call)
+        }
+        return scaleAnswer(try call.resource.parse(object), paths)
     }
 
     /// Changes what the Scale of an object shows, and with it the object.
@@ -139,9 +160,10 @@ struct Subresources: Sendable {
         if let path = paths.selector, let selector = object.value(at: path) {
             status["selector"] = .string(LabelSelectorText.text(of: selector))
         }
+        let replicas = object.value(at: paths.specReplicas) ?? 0
         return [
             "kind": "Scale", "apiVersion": "autoscaling/v1", "metadata": .object(metadata),
-            "spec": ["replicas": object.value(at: paths.specReplicas) ?? 0], "status": status,
+            "spec": replicas == 0 ? [:] : ["replicas": replicas], "status": status,
         ]
     }
 }

@@ -1,5 +1,6 @@
 internal import Primitives
 internal import ResourceModel
+internal import ServiceModel
 
 extension Bootstrap {
     /// Namespaces that are there from the beginning.
@@ -40,14 +41,22 @@ extension Bootstrap {
         try await prepare(Self.defaultStorageClass, registry.contents.stored(classes))
     }
 
+    /// Where no controller keeps it.
+    func prepareKubernetesService(port: Int) async throws(APIFailure) {
+        try await prepare(
+            KubernetesService.object(in: settledNetwork.network, targetPort: port),
+            registry.contents.stored(GroupName("services", group: "")))
+    }
+
     private func prepare(
         _ given: JSON, _ resource: ServedResource?
     ) async throws(APIFailure) {
         guard let resource, let name = given["metadata"]["name"].stringValue else { return }
-        let key = resource.keys.key(namespace: nil, name: name)
+        let namespace = given["metadata"]["namespace"].stringValue
+        let key = resource.keys.key(namespace: namespace, name: name)
         guard try await store.object(key) == nil else { return }
         var object = given
-        try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: nil))
+        try ObjectMetadata.prepareForCreate(&object, resource.kind, surroundings.birth(in: namespace))
         object = try ObjectAdmission.admitted(object, old: nil, resource, .main)
         // Another server may be faster: then it is there, which is all that is wanted.
         _ = try await store.write(VersionedObject(object), to: key, expecting: .zero)

@@ -30,7 +30,10 @@ struct Bootstrap: Sendable {
             // First: where it is there it need only be read, and without it no account is let in.
             try await tokens.prepareTokenKey()
             try await prepareRoles()
-            try await prepareStorageClass()
+            if facts.features.contains(.defaultStorageClass) { try await prepareStorageClass() }
+            if let settings = facts.cluster?.settings, settings.createsKubernetesService {
+                try await prepareKubernetesService(port: settings.port)
+            }
             try await migrateEvents()
             return true
         } catch {

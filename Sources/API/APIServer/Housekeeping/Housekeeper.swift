@@ -1,5 +1,6 @@
 internal import Logging
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -44,6 +45,7 @@ struct Housekeeper: Sendable {
         guard let resource = service.registry.definitions else { return true }
         var isDone = true
         var present: Set<String> = []
+        var conflicting: [(definition: JSON, revision: Revision)] = []
         let (found, revision) = try await all(resource)
         for object in found.map(ObjectStore.object) {
             guard let definition = readable(object, resource) else { continue }
@@ -52,11 +54,22 @@ struct Housekeeper: Sendable {
             await service.observer.serve(definition, at: object.revision)
             if definition["metadata"]["deletionTimestamp"] != nil {
                 isDone = try await clean(definition, name, object, resource) && isDone
+            } else if Conditions(of: definition)["NamesAccepted"]["status"] == "False" {
+                conflicting.append((definition, object.revision))
             }
         }
         for name in service.registry.customDefinitions.subtracting(present) {
             // Of one that was made since, more is known than this list says.
             await service.observer.unserve(name, at: revision)
+        }
+        for (definition, revision) in conflicting {
+            let name = Resource(definition).name
+            let next = DefinitionStatus.accepted(
+                definition, beside: service.registry.acceptedNames(beside: name),
+                nowSeconds: service.surroundings.now())
+            guard next != definition else { continue }
+            // One at a time, since two may wait for the same name. The write wakes the next step.
+            return try await replace(next, revision, resource, name) != nil && isDone
         }
         return isDone
     }
@@ -96,7 +109,9 @@ struct Housekeeper: Sendable {
     /// Empties namespaces that are to be deleted, and lets them go.
     func tendNamespaces() async throws(APIFailure) -> Bool {
         let name = GroupName("namespaces", group: "")
-        guard let resource = service.registry.contents.stored(name) else { return true }
+        guard let resource = service.registry.contents.stored(name),
+            service.facts.features.contains(.namespaceDeletion)
+        else { return true }
         var isDone = true
         for object in try await all(resource).found.map(ObjectStore.object) {
             guard let namespace = readable(object, resource) else { continue }

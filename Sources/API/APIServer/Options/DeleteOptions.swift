@@ -19,6 +19,8 @@ struct DeleteOptions: Sendable, Equatable {
     var resourceVersion: String?
     /// Everything is done but the writing.
     var isDryRun = false
+    /// The deprecated `orphanDependents: false`, whose clients expect 202 while the object waits.
+    var refusesOrphans = false
 
     init() {}
 
@@ -47,7 +49,7 @@ struct DeleteOptions: Sendable, Equatable {
                         "orphanDependents and deletionPropagation cannot be both set"))
             }
         } else if let orphans {
-            propagation = orphans ? .orphan : .background
+            (propagation, refusesOrphans) = (orphans ? .orphan : .background, !orphans)
         }
         uid = body?["preconditions"]["uid"].stringValue
         resourceVersion = body?["preconditions"]["resourceVersion"].stringValue

@@ -69,7 +69,9 @@ final class APIService: Sendable {
         external = AdmissionHooks(
             admission: admission, store: store, registry: registry, decoder: decoder,
             authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
-        let mutation: MutatingAdmission = MutatingAdmission(external: external, added: added)
+        let mutation: MutatingAdmission = MutatingAdmission(
+            external: external, added: added,
+            admitsServiceAccounts: facts.features.contains(.serviceAccountAdmission))
         let validation: ValidatingAdmission = ValidatingAdmission(
             external: external, settledNetwork: settledNetwork, added: added,
             podRefusal: facts.cluster?.hooks.rehearsal?.refusal)
@@ -149,7 +151,7 @@ final class APIService: Sendable {
             case .answer(let answer):
                 entry?.responded(status: answer.status, body: answer.body)
                 count(answer.status)
-                exchange.answer(answer)
+                exchange.answer(ResponseEncoder.negotiated(answer, for: request))
             case .stream:
                 exchange.seat?.release()
                 // A streamed list is complete by now.
@@ -168,7 +170,7 @@ final class APIService: Sendable {
             }
             entry?.responded(status: error.code, failure: error)
             count(error.code)
-            exchange.answer(Answer(error))
+            exchange.answer(ResponseEncoder.negotiated(Answer(error), for: request))
         }
     }
 
@@ -285,6 +287,9 @@ final class APIService: Sendable {
         case "get": return .answer(try await reader.get(call))
         case "list": return try await reader.list(call, exchange)
         case "watch":
+            guard !Negotiation(call.request.header("accept")).prefersYAML else {
+                throw .notAcceptable(["application/json"])
+            }
             try await reader.watch(call, exchange)
             return .stream
         case "create": return .answer(try await writer.create(call))

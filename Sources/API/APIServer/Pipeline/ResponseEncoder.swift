@@ -1,3 +1,5 @@
+internal import Manifests
+internal import Primitives
 internal import ResourceModel
 
 /// The last stage of a request: the form of its response, as `Accept` asks.
@@ -13,10 +15,27 @@ struct ResponseEncoder: Sendable {
                 "TableOptions",
                 [.notSupported("includeObject", .string(text), ["Metadata", "None", "Object"])])
         }
-        let negotiation = Negotiation(call.request.header("accept"))
+        var negotiation = Negotiation(call.request.header("accept"))
+        // Clients choose their decoder by the response's Content-Type.
+        if negotiation.acceptsOnlyProtobuf, !call.resource.isCustom {
+            negotiation = negotiation.asJSON
+        }
         guard let form = negotiation.form(includeObject: inclusion) else {
-            throw .notAcceptable(["application/json"])
+            throw .notAcceptable(["application/json", Negotiation.yaml])
         }
         return ObjectView(call.resource, form: form, now: surroundings.now)
+    }
+
+    /// A JSON response in YAML, for a client that prefers that. Streams stay JSON.
+    static func negotiated(_ answer: Answer, for request: HTTPRequest) -> Answer {
+        guard let accept = request.header("accept"), accept.utf8.contains(UInt8(ascii: "y")),
+            Negotiation(accept).prefersYAML, answer.contentType == "application/json",
+            // What is no JSON is left as it is.
+            let json = try? JSON(parsing: answer.body)
+        else { return answer }
+        var converted: Answer = answer
+        converted.contentType = Negotiation.yaml
+        converted.body = Bytes(Manifest.text(of: json).utf8)
+        return converted
     }
 }

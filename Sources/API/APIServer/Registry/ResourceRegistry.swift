@@ -185,6 +185,15 @@ final class ResourceRegistry: Sendable {
     /// A definition, as it is served.
     func definition(named name: String) -> JSON? { state.withLock { $0.custom[name]?.definition } }
 
+    /// The names that the other definitions of a definition's group have taken.
+    func acceptedNames(beside name: String) -> [JSON] {
+        let group = name.drop { $0 != "." }
+        return state.withLock { state in
+            state.custom.filter { $0.key != name && $0.key.drop { $0 != "." } == group }
+                .compactMap { $0.value.definition["names"] }
+        }
+    }
+
     /// The versions of a definition, as they are served.
     func customVersions(of name: String) -> [JSON] {
         definition(named: name)["spec"]["versions"].arrayValue ?? []

@@ -53,6 +53,20 @@ struct ServedResource: Sendable {
         kind.group == "apiextensions.k8s.io" && kind.resource == "customresourcedefinitions"
     }
 
+    /// Whether a DELETE answers with the object where other kinds have a Status.
+    var returnsDeletedObject: Bool {
+        guard !isCustom else { return false }
+        if kind.group == "storage.k8s.io" { return kind.kind != "CSIStorageCapacity" }
+        return kind.group == "resource.k8s.io"
+            || [
+                "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodTemplate",
+                "ResourceQuota", "Service", "ServiceAccount",
+            ].contains(kind.kind)
+    }
+
+    /// Whether a DELETE without a propagation policy leaves the object's pods.
+    var orphansByDefault: Bool { !isCustom && ["Job", "ReplicationController"].contains(kind.kind) }
+
     /// An object parsed, in the version in which it is served and with all its defaults.
     func parse(_ object: VersionedObject) throws(APIFailure) -> JSON {
         var json = try kind.parsed(object)

@@ -134,13 +134,16 @@ package struct APIServerNode: Sendable {
             address: "\(settings.host):\(settings.port)", keelsonVersion: keelsonVersion,
             nodeName: settings.nodeName)
         facts.networkRequest = settings.network
+        facts.features = settings.features
         facts.cluster = cluster
         let parts = try await APIServerParts.make(
             loop: loop, store: store, authentication: authentication, facts: facts,
             surroundings: surroundings, podStreams: podStreams, added: added, log: log)
+        let trusted: String = await cluster.certificates.trustFile
         let files = TLSFiles(
-            certificate: identity.serverStem + ".crt", key: identity.serverStem + ".key",
-            trustedAuthorities: await cluster.certificates.trustFile, acceptsClientCertificate: true)
+            certificate: settings.servingCertificate?.certificate ?? identity.serverStem + ".crt",
+            key: settings.servingCertificate?.key ?? identity.serverStem + ".key",
+            trustedAuthorities: settings.clientCAFile ?? trusted, acceptsClientCertificate: true)
         let listener = try await loop.submit {
             var limits = HTTP2Limits()
             limits.headerListBytesMax = RequestInlet.headBytesMax

@@ -74,7 +74,9 @@ struct APIServerParts: Sendable {
             for source in AdmissionState.Source.allCases {
                 group.addTask { await service.feed.follow(source) }
             }
-            group.addTask { await service.committer.maintainQuotas() }
+            if service.facts.features.contains(.quotaUsage) {
+                group.addTask { await service.committer.maintainQuotas() }
+            }
             group.addTask {
                 await service.aggregation.maintainAPIServices {
                     await service.facts.cluster?.certificates.clientAuthorities ?? clientCA
@@ -88,7 +90,7 @@ struct APIServerParts: Sendable {
                 admission: service.external.admission, store: service.store,
                 surroundings: service.surroundings, log: service.log)
             group.addTask { await flowSchemas.maintain() }
-            if let cluster = service.facts.cluster {
+            if let cluster = service.facts.cluster, service.facts.features.contains(.certificateSigning) {
                 let signer: CertificateSigner = CertificateSigner(
                     cluster: cluster, store: service.store, surroundings: service.surroundings,
                     log: service.log)

@@ -34,6 +34,22 @@ package struct APIServerSettings: Sendable {
     package var replacesClusterCA: Bool = false
     /// What the flags say about the cluster network.
     package var network: NetworkRequest = NetworkRequest()
+    package var features: Set<Feature> = Set(Feature.allCases)
+    /// Whether the server itself creates the Service `kubernetes`, since no controller will.
+    package var createsKubernetesService: Bool = false
+    /// Files in place of the server's own certificate.
+    package var servingCertificate: (certificate: String, key: String)?
+    /// A file in place of the cluster CA, for clients' certificates.
+    package var clientCAFile: String?
+
+    /// What this server does that kube-apiserver leaves to controllers, or can be told not to do.
+    package enum Feature: String, CaseIterable, Sendable {
+        case namespaceDeletion = "namespace"
+        case quotaUsage = "resourcequota"
+        case certificateSigning = "csrsigning"
+        case defaultStorageClass = "storageclass"
+        case serviceAccountAdmission = "serviceaccount-admission"
+    }
 
     /// The defaults.
     package init() {}

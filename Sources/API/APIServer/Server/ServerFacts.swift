@@ -11,6 +11,7 @@ package struct ServerFacts: Sendable {
     /// The node whose pods this server reaches by itself; nil for none.
     package var nodeName: String?
     var networkRequest: NetworkRequest = NetworkRequest()
+    var features: Set<APIServerSettings.Feature> = Set(APIServerSettings.Feature.allCases)
     /// Nil for a server without a port.
     var cluster: ClusterState?
 

@@ -47,9 +47,16 @@ struct WriteObserver: Sendable {
     func serve(_ definition: JSON, at revision: Revision) async {
         let name = definition["metadata"]["name"].stringValue ?? ""
         guard registry.lastingRevision(of: name) != revision else { return }
-        let read = CustomDefinition(definition, metadata: registry.metadataSchema)
+        // Its names belong to another definition.
+        guard Conditions(of: definition)["Established"]["status"] != "False" else { return }
+        var named: JSON = definition
+        if Conditions(of: definition)["NamesAccepted"]["status"] == "False" {
+            named["spec"]["names"] = definition["status"]["acceptedNames"]
+        }
+        let read = CustomDefinition(named, metadata: registry.metadataSchema)
         let source: JSON = [
             "spec": definition["spec"] ?? .null, "isEnding": .bool(read.isEnding),
+            "names": definition["status"]["acceptedNames"] ?? .null,
         ]
         let keys = registry.customKeys(of: name)
         let before = registry.customVersions(of: name)

@@ -49,7 +49,9 @@ struct FieldRules: Sendable {
         for word in words[3...] { read(word, type: type) }
         field.isRequired = isRequired
         for word in rules { read(word, type: type) }
-        let value: Schema = element.map { .object($0.schema) } ?? scalar(type)
+        var object: ObjectSchema? = element?.schema
+        if words.contains("granular") { object?.isAtomic = false }
+        let value: Schema = object.map(Schema.object) ?? scalar(type)
         switch container {
         case .single: field.schema = value
         case .list:
@@ -86,6 +88,7 @@ struct FieldRules: Sendable {
         case "merge": list.patchMergeKey = value
         case "retainKeys": field.retainsKeys = true
         case "atomic": isAtomicMap = true
+        case "granular": break
         case "min": minimum = Int64(value)
         case "max": maximum = Int64(value)
         case "port": (minimum, maximum) = (portRange.lowerBound, portRange.upperBound)

@@ -174,21 +174,21 @@ io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec
  matchConditions 6 [admissionregistration.v1.MatchCondition omitempty keys=name merge=name
  variables 7 [admissionregistration.v1.Variable omitempty keys=name merge=name
 io.k8s.apimachinery.pkg.apis.meta.v1.Condition
- type 1 string required
- status 2 string required
- observedGeneration 3 int64
- lastTransitionTime 4 time required
- reason 5 string required
- message 6 string required
+ type 1 string always required
+ status 2 string always required
+ observedGeneration 3 int64 omitempty
+ lastTransitionTime 4 time always required
+ reason 5 string always required
+ message 6 string always required
 io.k8s.api.admissionregistration.v1.ExpressionWarning
- fieldRef 2 string required
- warning 3 string required
+ fieldRef 2 string always required
+ warning 3 string always required
 io.k8s.api.admissionregistration.v1.TypeChecking
- expressionWarnings 1 [admissionregistration.v1.ExpressionWarning
+ expressionWarnings 1 [admissionregistration.v1.ExpressionWarning omitempty
 io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus
- observedGeneration 1 int64
+ observedGeneration 1 int64 omitempty
  typeChecking 2 admissionregistration.v1.TypeChecking pointer
- conditions 3 [meta.v1.Condition keys=type
+ conditions 3 [meta.v1.Condition omitempty keys=type
 io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -240,13 +240,13 @@ io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec
  groupPriorityMinimum 7 int32 always required
  versionPriority 8 int32 always required
 io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus
- conditions 1 [apiregistration.v1.APIServiceCondition keys=type merge=type
+ conditions 1 [apiregistration.v1.APIServiceCondition omitempty keys=type merge=type
 io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -856,22 +856,22 @@ io.k8s.api.apps.v1.DaemonSetSpec
  minReadySeconds 4 int32 omitempty
  revisionHistoryLimit 6 int32 pointer
 io.k8s.api.apps.v1.DaemonSetCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.apps.v1.DaemonSetStatus
- currentNumberScheduled 1 int32 required
- numberMisscheduled 2 int32 required
- desiredNumberScheduled 3 int32 required
- numberReady 4 int32 required
- observedGeneration 5 int64
- updatedNumberScheduled 6 int32
- numberAvailable 7 int32
- numberUnavailable 8 int32
+ currentNumberScheduled 1 int32 always required
+ numberMisscheduled 2 int32 always required
+ desiredNumberScheduled 3 int32 always required
+ numberReady 4 int32 always required
+ observedGeneration 5 int64 omitempty
+ updatedNumberScheduled 6 int32 omitempty
+ numberAvailable 7 int32 omitempty
+ numberUnavailable 8 int32 omitempty
  collisionCount 9 int32 pointer
- conditions 10 [apps.v1.DaemonSetCondition keys=type merge=type
+ conditions 10 [apps.v1.DaemonSetCondition omitempty keys=type merge=type
 io.k8s.api.apps.v1.DaemonSet
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -894,21 +894,21 @@ io.k8s.api.apps.v1.DeploymentSpec
  paused 7 boolean omitempty
  progressDeadlineSeconds 9 int32 pointer
 io.k8s.api.apps.v1.DeploymentCondition
- type 1 string required
- status 2 string required
- lastUpdateTime 6 time
- lastTransitionTime 7 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastUpdateTime 6 time omitempty
+ lastTransitionTime 7 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.apps.v1.DeploymentStatus
- observedGeneration 1 int64
- replicas 2 int32
- updatedReplicas 3 int32
- readyReplicas 7 int32
- availableReplicas 4 int32
- unavailableReplicas 5 int32
+ observedGeneration 1 int64 omitempty
+ replicas 2 int32 omitempty
+ updatedReplicas 3 int32 omitempty
+ readyReplicas 7 int32 omitempty
+ availableReplicas 4 int32 omitempty
+ unavailableReplicas 5 int32 omitempty
  terminatingReplicas 9 int32 pointer
- conditions 6 [apps.v1.DeploymentCondition keys=type merge=type
+ conditions 6 [apps.v1.DeploymentCondition omitempty keys=type merge=type
  collisionCount 8 int32 pointer
 io.k8s.api.apps.v1.Deployment
  apiVersion 0 string omitempty
@@ -922,19 +922,19 @@ io.k8s.api.apps.v1.ReplicaSetSpec
  selector 2 meta.v1.LabelSelector pointer required
  template 3 core.v1.PodTemplateSpec always
 io.k8s.api.apps.v1.ReplicaSetCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.apps.v1.ReplicaSetStatus
- replicas 1 int32 required
- fullyLabeledReplicas 2 int32
- readyReplicas 4 int32
- availableReplicas 5 int32
+ replicas 1 int32 always required
+ fullyLabeledReplicas 2 int32 omitempty
+ readyReplicas 4 int32 omitempty
+ availableReplicas 5 int32 omitempty
  terminatingReplicas 7 int32 pointer
- observedGeneration 3 int64
- conditions 6 [apps.v1.ReplicaSetCondition keys=type merge=type
+ observedGeneration 3 int64 omitempty
+ conditions 6 [apps.v1.ReplicaSetCondition omitempty keys=type merge=type
 io.k8s.api.apps.v1.ReplicaSet
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -953,22 +953,22 @@ io.k8s.api.apps.v1.StatefulSetUpdateStrategy
  type 1 string omitempty enum=OnDelete,RollingUpdate
  rollingUpdate 2 apps.v1.RollingUpdateStatefulSetStrategy pointer
 io.k8s.api.core.v1.PersistentVolumeClaimCondition
- type 1 string required
- status 2 string required
- lastProbeTime 3 time
- lastTransitionTime 4 time
- reason 5 string
- message 6 string
+ type 1 string always required
+ status 2 string always required
+ lastProbeTime 3 time omitempty
+ lastTransitionTime 4 time omitempty
+ reason 5 string omitempty
+ message 6 string omitempty
 io.k8s.api.core.v1.ModifyVolumeStatus
- targetVolumeAttributesClassName 1 string
- status 2 string required enum=InProgress,Infeasible,Pending
+ targetVolumeAttributesClassName 1 string omitempty
+ status 2 string always required enum=InProgress,Infeasible,Pending
 io.k8s.api.core.v1.PersistentVolumeClaimStatus
- phase 1 string enum=Bound,Lost,Pending
- accessModes 2 [string enum=ReadOnlyMany,ReadWriteMany,ReadWriteOnce,ReadWriteOncePod
- capacity 3 {quantity
- conditions 4 [core.v1.PersistentVolumeClaimCondition keys=type merge=type
- allocatedResources 5 {quantity
- allocatedResourceStatuses 7 {string
+ phase 1 string omitempty enum=Bound,Lost,Pending
+ accessModes 2 [string omitempty enum=ReadOnlyMany,ReadWriteMany,ReadWriteOnce,ReadWriteOncePod
+ capacity 3 {quantity omitempty
+ conditions 4 [core.v1.PersistentVolumeClaimCondition omitempty keys=type merge=type
+ allocatedResources 5 {quantity omitempty
+ allocatedResourceStatuses 7 {string omitempty
  currentVolumeAttributesClassName 8 string pointer
  modifyVolumeStatus 9 core.v1.ModifyVolumeStatus pointer
 io.k8s.api.core.v1.PersistentVolumeClaim
@@ -990,22 +990,22 @@ io.k8s.api.apps.v1.StatefulSetSpec
  persistentVolumeClaimRetentionPolicy 10 apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy pointer
  ordinals 11 apps.v1.StatefulSetOrdinals pointer
 io.k8s.api.apps.v1.StatefulSetCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.apps.v1.StatefulSetStatus
- observedGeneration 1 int64
- replicas 2 int32 required
- readyReplicas 3 int32
- currentReplicas 4 int32
- updatedReplicas 5 int32
- currentRevision 6 string
- updateRevision 7 string
+ observedGeneration 1 int64 omitempty
+ replicas 2 int32 always required
+ readyReplicas 3 int32 omitempty
+ currentReplicas 4 int32 omitempty
+ updatedReplicas 5 int32 omitempty
+ currentRevision 6 string omitempty
+ updateRevision 7 string omitempty
  collisionCount 9 int32 pointer
- conditions 10 [apps.v1.StatefulSetCondition keys=type merge=type
- availableReplicas 11 int32
+ conditions 10 [apps.v1.StatefulSetCondition omitempty keys=type merge=type
+ availableReplicas 11 int32 always
 io.k8s.api.apps.v1.StatefulSet
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1024,8 +1024,8 @@ io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec
 io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus
  observedGeneration 1 int64 pointer
  lastScaleTime 2 time pointer
- currentReplicas 3 int32 required
- desiredReplicas 4 int32 required
+ currentReplicas 3 int32 always required
+ desiredReplicas 4 int32 always required
  currentCPUUtilizationPercentage 5 int32 pointer
 io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler
  apiVersion 0 string omitempty
@@ -1088,34 +1088,34 @@ io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec
  metrics 4 [autoscaling.v2.MetricSpec omitempty
  behavior 5 autoscaling.v2.HorizontalPodAutoscalerBehavior pointer
 io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.autoscaling.v2.MetricValueStatus
  value 1 quantity pointer
  averageValue 2 quantity pointer
  averageUtilization 3 int32 pointer
 io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus
- name 1 string required
- current 2 autoscaling.v2.MetricValueStatus required
- container 3 string required
+ name 1 string always required
+ current 2 autoscaling.v2.MetricValueStatus always required
+ container 3 string always required
 io.k8s.api.autoscaling.v2.ExternalMetricStatus
- metric 1 autoscaling.v2.MetricIdentifier required
- current 2 autoscaling.v2.MetricValueStatus required
+ metric 1 autoscaling.v2.MetricIdentifier always required
+ current 2 autoscaling.v2.MetricValueStatus always required
 io.k8s.api.autoscaling.v2.ObjectMetricStatus
- metric 1 autoscaling.v2.MetricIdentifier required
- current 2 autoscaling.v2.MetricValueStatus required
- describedObject 3 autoscaling.v2.CrossVersionObjectReference required
+ metric 1 autoscaling.v2.MetricIdentifier always required
+ current 2 autoscaling.v2.MetricValueStatus always required
+ describedObject 3 autoscaling.v2.CrossVersionObjectReference always required
 io.k8s.api.autoscaling.v2.PodsMetricStatus
- metric 1 autoscaling.v2.MetricIdentifier required
- current 2 autoscaling.v2.MetricValueStatus required
+ metric 1 autoscaling.v2.MetricIdentifier always required
+ current 2 autoscaling.v2.MetricValueStatus always required
 io.k8s.api.autoscaling.v2.ResourceMetricStatus
- name 1 string required
- current 2 autoscaling.v2.MetricValueStatus required
+ name 1 string always required
+ current 2 autoscaling.v2.MetricValueStatus always required
 io.k8s.api.autoscaling.v2.MetricStatus
- type 1 string required
+ type 1 string always required
  object 2 autoscaling.v2.ObjectMetricStatus pointer
  pods 3 autoscaling.v2.PodsMetricStatus pointer
  resource 4 autoscaling.v2.ResourceMetricStatus pointer
@@ -1124,10 +1124,10 @@ io.k8s.api.autoscaling.v2.MetricStatus
 io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus
  observedGeneration 1 int64 pointer
  lastScaleTime 2 time pointer
- currentReplicas 3 int32
- desiredReplicas 4 int32 required
- currentMetrics 5 [autoscaling.v2.MetricStatus
- conditions 6 [autoscaling.v2.HorizontalPodAutoscalerCondition keys=type merge=type
+ currentReplicas 3 int32 omitempty
+ desiredReplicas 4 int32 always required
+ currentMetrics 5 [autoscaling.v2.MetricStatus always
+ conditions 6 [autoscaling.v2.HorizontalPodAutoscalerCondition omitempty keys=type merge=type
 io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1190,7 +1190,7 @@ io.k8s.api.core.v1.ObjectReference atomic
  resourceVersion 6 string omitempty
  fieldPath 7 string omitempty
 io.k8s.api.batch.v1.CronJobStatus
- active 1 [core.v1.ObjectReference
+ active 1 [core.v1.ObjectReference omitempty
  lastScheduleTime 4 time pointer
  lastSuccessfulTime 5 time pointer
 io.k8s.api.batch.v1.CronJob
@@ -1200,24 +1200,24 @@ io.k8s.api.batch.v1.CronJob
  spec 2 batch.v1.CronJobSpec always
  status 3 batch.v1.CronJobStatus always
 io.k8s.api.batch.v1.JobCondition
- type 1 string required
- status 2 string required
- lastProbeTime 3 time
- lastTransitionTime 4 time
- reason 5 string
- message 6 string
+ type 1 string always required
+ status 2 string always required
+ lastProbeTime 3 time omitempty
+ lastTransitionTime 4 time omitempty
+ reason 5 string omitempty
+ message 6 string omitempty
 io.k8s.api.batch.v1.UncountedTerminatedPods
- succeeded 1 [string set
- failed 2 [string set
+ succeeded 1 [string omitempty set
+ failed 2 [string omitempty set
 io.k8s.api.batch.v1.JobStatus
- conditions 1 [batch.v1.JobCondition merge=type
+ conditions 1 [batch.v1.JobCondition omitempty merge=type
  startTime 2 time pointer
  completionTime 3 time pointer
- active 4 int32
- succeeded 5 int32
- failed 6 int32
+ active 4 int32 omitempty
+ succeeded 5 int32 omitempty
+ failed 6 int32 omitempty
  terminating 11 int32 pointer
- completedIndexes 7 string
+ completedIndexes 7 string omitempty
  failedIndexes 10 string pointer
  uncountedTerminatedPods 8 batch.v1.UncountedTerminatedPods pointer
  ready 9 int32 pointer
@@ -1237,15 +1237,15 @@ io.k8s.api.certificates.v1.CertificateSigningRequestSpec
  groups 4 [string omitempty
  extra 6 {[string omitempty
 io.k8s.api.certificates.v1.CertificateSigningRequestCondition
- type 1 string required
- status 6 string required
- reason 2 string
- message 3 string
- lastUpdateTime 4 time
- lastTransitionTime 5 time
+ type 1 string always required
+ status 6 string always required
+ reason 2 string omitempty
+ message 3 string omitempty
+ lastUpdateTime 4 time omitempty
+ lastTransitionTime 5 time omitempty
 io.k8s.api.certificates.v1.CertificateSigningRequestStatus
- conditions 1 [certificates.v1.CertificateSigningRequestCondition keys=type
- certificate 2 bytes
+ conditions 1 [certificates.v1.CertificateSigningRequestCondition omitempty keys=type
+ certificate 2 bytes omitempty
 io.k8s.api.certificates.v1.CertificateSigningRequest
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1356,13 +1356,13 @@ io.k8s.api.flowcontrol.v1.FlowSchemaSpec
  distinguisherMethod 3 flowcontrol.v1.FlowDistinguisherMethod pointer
  rules 4 [flowcontrol.v1.PolicyRulesWithSubjects omitempty
 io.k8s.api.flowcontrol.v1.FlowSchemaCondition
- type 1 string
- status 2 string
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string omitempty
+ status 2 string omitempty
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.flowcontrol.v1.FlowSchemaStatus
- conditions 1 [flowcontrol.v1.FlowSchemaCondition keys=type merge=type
+ conditions 1 [flowcontrol.v1.FlowSchemaCondition omitempty keys=type merge=type
 io.k8s.api.flowcontrol.v1.FlowSchema
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1389,13 +1389,13 @@ io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec
  limited 2 flowcontrol.v1.LimitedPriorityLevelConfiguration pointer
  exempt 3 flowcontrol.v1.ExemptPriorityLevelConfiguration pointer
 io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition
- type 1 string
- status 2 string
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string omitempty
+ status 2 string omitempty
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus
- conditions 1 [flowcontrol.v1.PriorityLevelConfigurationCondition keys=type merge=type
+ conditions 1 [flowcontrol.v1.PriorityLevelConfigurationCondition omitempty keys=type merge=type
 io.k8s.api.flowcontrol.v1.PriorityLevelConfiguration
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1443,17 +1443,17 @@ io.k8s.api.networking.v1.IngressSpec
  tls 2 [networking.v1.IngressTLS omitempty
  rules 3 [networking.v1.IngressRule omitempty
 io.k8s.api.networking.v1.IngressPortStatus
- port 1 int32 required
- protocol 2 string required enum=SCTP,TCP,UDP
+ port 1 int32 always required
+ protocol 2 string always required enum=SCTP,TCP,UDP
  error 3 string pointer
 io.k8s.api.networking.v1.IngressLoadBalancerIngress
- ip 1 string
- hostname 2 string
- ports 4 [networking.v1.IngressPortStatus
+ ip 1 string omitempty
+ hostname 2 string omitempty
+ ports 4 [networking.v1.IngressPortStatus omitempty
 io.k8s.api.networking.v1.IngressLoadBalancerStatus
- ingress 1 [networking.v1.IngressLoadBalancerIngress
+ ingress 1 [networking.v1.IngressLoadBalancerIngress omitempty
 io.k8s.api.networking.v1.IngressStatus
- loadBalancer 1 networking.v1.IngressLoadBalancerStatus
+ loadBalancer 1 networking.v1.IngressLoadBalancerStatus always
 io.k8s.api.networking.v1.Ingress
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1502,7 +1502,7 @@ io.k8s.api.networking.v1.NetworkPolicy
 io.k8s.api.networking.v1.ServiceCIDRSpec
  cidrs 1 [string omitempty
 io.k8s.api.networking.v1.ServiceCIDRStatus
- conditions 1 [meta.v1.Condition keys=type merge=type
+ conditions 1 [meta.v1.Condition omitempty keys=type merge=type
 io.k8s.api.networking.v1.ServiceCIDR
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1527,13 +1527,13 @@ io.k8s.api.policy.v1.PodDisruptionBudgetSpec
  maxUnavailable 3 intOrString pointer
  unhealthyPodEvictionPolicy 4 string pointer enum=AlwaysAllow,IfHealthyBudget
 io.k8s.api.policy.v1.PodDisruptionBudgetStatus
- observedGeneration 1 int64
- disruptedPods 2 {time
- disruptionsAllowed 3 int32 required
- currentHealthy 4 int32 required
- desiredHealthy 5 int32 required
- expectedPods 6 int32 required
- conditions 7 [meta.v1.Condition keys=type merge=type
+ observedGeneration 1 int64 omitempty
+ disruptedPods 2 {time omitempty
+ disruptionsAllowed 3 int32 always required
+ currentHealthy 4 int32 always required
+ desiredHealthy 5 int32 always required
+ expectedPods 6 int32 always required
+ conditions 7 [meta.v1.Condition omitempty keys=type merge=type
 io.k8s.api.policy.v1.PodDisruptionBudget
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1640,48 +1640,48 @@ io.k8s.api.resource.v1.DeviceClaim
 io.k8s.api.resource.v1.ResourceClaimSpec
  devices 1 resource.v1.DeviceClaim always
 io.k8s.api.resource.v1.DeviceAllocationConfiguration
- source 1 string required
- requests 2 [string
+ source 1 string always required
+ requests 2 [string omitempty
  opaque 3.1 resource.v1.OpaqueDeviceConfiguration pointer
 io.k8s.api.resource.v1.DeviceRequestAllocationResult
- request 1 string required
- driver 2 string required
- pool 3 string required
- device 4 string required
+ request 1 string always required
+ driver 2 string always required
+ pool 3 string always required
+ device 4 string always required
  adminAccess 5 boolean pointer
- tolerations 6 [resource.v1.DeviceToleration
- bindingConditions 7 [string
- bindingFailureConditions 8 [string
+ tolerations 6 [resource.v1.DeviceToleration omitempty
+ bindingConditions 7 [string omitempty
+ bindingFailureConditions 8 [string omitempty
  shareID 9 string pointer
- consumedCapacity 10 {quantity
+ consumedCapacity 10 {quantity omitempty
 io.k8s.api.resource.v1.DeviceAllocationResult
- results 1 [resource.v1.DeviceRequestAllocationResult
- config 2 [resource.v1.DeviceAllocationConfiguration
+ results 1 [resource.v1.DeviceRequestAllocationResult omitempty
+ config 2 [resource.v1.DeviceAllocationConfiguration omitempty
 io.k8s.api.resource.v1.AllocationResult
- devices 1 resource.v1.DeviceAllocationResult
+ devices 1 resource.v1.DeviceAllocationResult always
  nodeSelector 3 core.v1.NodeSelector pointer
  allocationTimestamp 5 time pointer
 io.k8s.api.resource.v1.NetworkDeviceData
- interfaceName 1 string
- ips 2 [string
- hardwareAddress 3 string
+ interfaceName 1 string omitempty
+ ips 2 [string omitempty
+ hardwareAddress 3 string omitempty
 io.k8s.api.resource.v1.AllocatedDeviceStatus
- driver 1 string required
- pool 2 string required
- device 3 string required
+ driver 1 string always required
+ pool 2 string always required
+ device 3 string always required
  shareID 7 string pointer
- conditions 4 [meta.v1.Condition keys=type
+ conditions 4 [meta.v1.Condition always keys=type
  data 5 raw pointer
  networkData 6 resource.v1.NetworkDeviceData pointer
 io.k8s.api.resource.v1.ResourceClaimConsumerReference
- apiGroup 1 string
- resource 3 string required
- name 4 string required
- uid 5 string required
+ apiGroup 1 string omitempty
+ resource 3 string always required
+ name 4 string always required
+ uid 5 string always required
 io.k8s.api.resource.v1.ResourceClaimStatus
  allocation 1 resource.v1.AllocationResult pointer
- reservedFor 2 [resource.v1.ResourceClaimConsumerReference keys=uid merge=uid
- devices 4 [resource.v1.AllocatedDeviceStatus keys=driver,device,pool,shareID
+ reservedFor 2 [resource.v1.ResourceClaimConsumerReference omitempty keys=uid merge=uid
+ devices 4 [resource.v1.AllocatedDeviceStatus omitempty keys=driver,device,pool,shareID
 io.k8s.api.resource.v1.ResourceClaim
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1930,7 +1930,7 @@ io.k8s.api.core.v1.PersistentVolumeSpec
  storageos 2.21 core.v1.StorageOSPersistentVolumeSource pointer
  csi 2.22 core.v1.CSIPersistentVolumeSource pointer
  accessModes 3 [string omitempty enum=ReadOnlyMany,ReadWriteMany,ReadWriteOnce,ReadWriteOncePod
- claimRef 4 core.v1.ObjectReference pointer
+ claimRef 4 core.v1.ObjectReference pointer granular
  persistentVolumeReclaimPolicy 5 string omitempty enum=Delete,Recycle,Retain
  storageClassName 6 string omitempty
  mountOptions 7 [string omitempty
@@ -1945,12 +1945,12 @@ io.k8s.api.storage.v1.VolumeAttachmentSpec
  source 2 storage.v1.VolumeAttachmentSource always required
  nodeName 3 string always required
 io.k8s.api.storage.v1.VolumeError
- time 1 time
- message 2 string
+ time 1 time omitempty
+ message 2 string omitempty
  errorCode 3 int32 pointer
 io.k8s.api.storage.v1.VolumeAttachmentStatus
- attached 1 boolean required
- attachmentMetadata 2 {string
+ attached 1 boolean always required
+ attachmentMetadata 2 {string omitempty
  attachError 3 storage.v1.VolumeError pointer
  detachError 4 storage.v1.VolumeError pointer
 io.k8s.api.storage.v1.VolumeAttachment
@@ -2044,14 +2044,14 @@ io.k8s.api.core.v1.LimitRange
 io.k8s.api.core.v1.NamespaceSpec
  finalizers 1 [string omitempty
 io.k8s.api.core.v1.NamespaceCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 4 time
- reason 5 string
- message 6 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 4 time omitempty
+ reason 5 string omitempty
+ message 6 string omitempty
 io.k8s.api.core.v1.NamespaceStatus
- phase 1 string enum=Active,Terminating
- conditions 2 [core.v1.NamespaceCondition keys=type merge=type
+ phase 1 string omitempty enum=Active,Terminating
+ conditions 2 [core.v1.NamespaceCondition omitempty keys=type merge=type
 io.k8s.api.core.v1.Namespace
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -2080,65 +2080,65 @@ io.k8s.api.core.v1.NodeSpec
  configSource 6 core.v1.NodeConfigSource pointer
  externalID 2 string omitempty
 io.k8s.api.core.v1.NodeAddress
- type 1 string required
- address 2 string required
+ type 1 string always required
+ address 2 string always required
 io.k8s.api.core.v1.NodeCondition
- type 1 string required
- status 2 string required
- lastHeartbeatTime 3 time
- lastTransitionTime 4 time
- reason 5 string
- message 6 string
+ type 1 string always required
+ status 2 string always required
+ lastHeartbeatTime 3 time omitempty
+ lastTransitionTime 4 time omitempty
+ reason 5 string omitempty
+ message 6 string omitempty
 io.k8s.api.core.v1.NodeConfigStatus
  assigned 1 core.v1.NodeConfigSource pointer
  active 2 core.v1.NodeConfigSource pointer
  lastKnownGood 3 core.v1.NodeConfigSource pointer
- error 4 string
+ error 4 string omitempty
 io.k8s.api.core.v1.DaemonEndpoint
- Port 1 int32 required
+ Port 1 int32 always required
 io.k8s.api.core.v1.NodeDaemonEndpoints
- kubeletEndpoint 1 core.v1.DaemonEndpoint
+ kubeletEndpoint 1 core.v1.DaemonEndpoint always
 io.k8s.api.core.v1.NodeFeatures
  supplementalGroupsPolicy 1 boolean pointer
 io.k8s.api.core.v1.ContainerImage
- names 1 [string
- sizeBytes 2 int64
+ names 1 [string always
+ sizeBytes 2 int64 omitempty
 io.k8s.api.core.v1.NodeSwapStatus
  capacity 1 int64 pointer
 io.k8s.api.core.v1.NodeSystemInfo
- machineID 1 string required
- systemUUID 2 string required
- bootID 3 string required
- kernelVersion 4 string required
- osImage 5 string required
- containerRuntimeVersion 6 string required
- kubeletVersion 7 string required
- kubeProxyVersion 8 string required
- operatingSystem 9 string required
- architecture 10 string required
+ machineID 1 string always required
+ systemUUID 2 string always required
+ bootID 3 string always required
+ kernelVersion 4 string always required
+ osImage 5 string always required
+ containerRuntimeVersion 6 string always required
+ kubeletVersion 7 string always required
+ kubeProxyVersion 8 string always required
+ operatingSystem 9 string always required
+ architecture 10 string always required
  swap 11 core.v1.NodeSwapStatus pointer
 io.k8s.api.core.v1.NodeRuntimeHandlerFeatures
  recursiveReadOnlyMounts 1 boolean pointer
  userNamespaces 2 boolean pointer
 io.k8s.api.core.v1.NodeRuntimeHandler
- name 1 string
+ name 1 string always
  features 2 core.v1.NodeRuntimeHandlerFeatures pointer
 io.k8s.api.core.v1.AttachedVolume
- name 1 string required
- devicePath 2 string required
+ name 1 string always required
+ devicePath 2 string always required
 io.k8s.api.core.v1.NodeStatus
- capacity 1 {quantity
- allocatable 2 {quantity
- phase 3 string enum=Pending,Running,Terminated
- conditions 4 [core.v1.NodeCondition keys=type merge=type
- addresses 5 [core.v1.NodeAddress keys=type merge=type
- daemonEndpoints 6 core.v1.NodeDaemonEndpoints
- nodeInfo 7 core.v1.NodeSystemInfo
- images 8 [core.v1.ContainerImage
- volumesInUse 9 [string
- volumesAttached 10 [core.v1.AttachedVolume
+ capacity 1 {quantity omitempty
+ allocatable 2 {quantity omitempty
+ phase 3 string omitempty enum=Pending,Running,Terminated
+ conditions 4 [core.v1.NodeCondition omitempty keys=type merge=type
+ addresses 5 [core.v1.NodeAddress omitempty keys=type merge=type
+ daemonEndpoints 6 core.v1.NodeDaemonEndpoints always
+ nodeInfo 7 core.v1.NodeSystemInfo always
+ images 8 [core.v1.ContainerImage omitempty
+ volumesInUse 9 [string omitempty
+ volumesAttached 10 [core.v1.AttachedVolume omitempty
  config 11 core.v1.NodeConfigStatus pointer
- runtimeHandlers 12 [core.v1.NodeRuntimeHandler
+ runtimeHandlers 12 [core.v1.NodeRuntimeHandler omitempty
  features 13 core.v1.NodeFeatures pointer
 io.k8s.api.core.v1.Node
  apiVersion 0 string omitempty
@@ -2147,9 +2147,9 @@ io.k8s.api.core.v1.Node
  spec 2 core.v1.NodeSpec always
  status 3 core.v1.NodeStatus always
 io.k8s.api.core.v1.PersistentVolumeStatus
- phase 1 string enum=Available,Bound,Failed,Pending,Released
- message 2 string
- reason 3 string
+ phase 1 string omitempty enum=Available,Bound,Failed,Pending,Released
+ message 2 string omitempty
+ reason 3 string omitempty
  lastPhaseTransitionTime 4 time pointer
 io.k8s.api.core.v1.PersistentVolume
  apiVersion 0 string omitempty
@@ -2158,95 +2158,95 @@ io.k8s.api.core.v1.PersistentVolume
  spec 2 core.v1.PersistentVolumeSpec always
  status 3 core.v1.PersistentVolumeStatus always
 io.k8s.api.core.v1.PodCondition
- type 1 string required
- observedGeneration 7 int64
- status 2 string required
- lastProbeTime 3 time
- lastTransitionTime 4 time
- reason 5 string
- message 6 string
+ type 1 string always required
+ observedGeneration 7 int64 omitempty
+ status 2 string always required
+ lastProbeTime 3 time omitempty
+ lastTransitionTime 4 time omitempty
+ reason 5 string omitempty
+ message 6 string omitempty
 io.k8s.api.core.v1.ResourceHealth
- resourceID 1 string required
- health 2 string
+ resourceID 1 string always required
+ health 2 string omitempty
 io.k8s.api.core.v1.ResourceStatus
- name 1 string required
- resources 2 [core.v1.ResourceHealth keys=resourceID
+ name 1 string always required
+ resources 2 [core.v1.ResourceHealth omitempty keys=resourceID
 io.k8s.api.core.v1.ContainerStateRunning
- startedAt 1 time
+ startedAt 1 time omitempty
 io.k8s.api.core.v1.ContainerStateTerminated
- exitCode 1 int32 required
- signal 2 int32
- reason 3 string
- message 4 string
- startedAt 5 time
- finishedAt 6 time
- containerID 7 string
+ exitCode 1 int32 always required
+ signal 2 int32 omitempty
+ reason 3 string omitempty
+ message 4 string omitempty
+ startedAt 5 time omitempty
+ finishedAt 6 time omitempty
+ containerID 7 string omitempty
 io.k8s.api.core.v1.ContainerStateWaiting
- reason 1 string
- message 2 string
+ reason 1 string omitempty
+ message 2 string omitempty
 io.k8s.api.core.v1.ContainerState
  waiting 1 core.v1.ContainerStateWaiting pointer
  running 2 core.v1.ContainerStateRunning pointer
  terminated 3 core.v1.ContainerStateTerminated pointer
 io.k8s.api.core.v1.LinuxContainerUser
- uid 1 int64 required
- gid 2 int64 required
- supplementalGroups 3 [int64
+ uid 1 int64 always required
+ gid 2 int64 always required
+ supplementalGroups 3 [int64 omitempty
 io.k8s.api.core.v1.ContainerUser
  linux 1 core.v1.LinuxContainerUser pointer
 io.k8s.api.core.v1.VolumeMountStatus
- name 1 string required
- mountPath 2 string required
- readOnly 3 boolean
+ name 1 string always required
+ mountPath 2 string always required
+ readOnly 3 boolean omitempty
  recursiveReadOnly 4 string pointer
 io.k8s.api.core.v1.ContainerStatus
- name 1 string required
- state 2 core.v1.ContainerState
- lastState 3 core.v1.ContainerState
- ready 4 boolean required
- restartCount 5 int32 required
- image 6 string required
- imageID 7 string required
- containerID 8 string
+ name 1 string always required
+ state 2 core.v1.ContainerState always
+ lastState 3 core.v1.ContainerState always
+ ready 4 boolean always required
+ restartCount 5 int32 always required
+ image 6 string always required
+ imageID 7 string always required
+ containerID 8 string omitempty
  started 9 boolean pointer
- allocatedResources 10 {quantity
+ allocatedResources 10 {quantity omitempty
  resources 11 core.v1.ResourceRequirements pointer
- volumeMounts 12 [core.v1.VolumeMountStatus keys=mountPath merge=mountPath
+ volumeMounts 12 [core.v1.VolumeMountStatus omitempty keys=mountPath merge=mountPath
  user 13 core.v1.ContainerUser pointer
- allocatedResourcesStatus 14 [core.v1.ResourceStatus keys=name merge=name
+ allocatedResourcesStatus 14 [core.v1.ResourceStatus omitempty keys=name merge=name
  stopSignal 15 string pointer enum=SIGABRT,SIGALRM,SIGBUS,SIGCHLD,SIGCLD,SIGCONT,SIGFPE,SIGHUP,SIGILL,SIGINT,SIGIO,SIGIOT,SIGKILL,SIGPIPE,SIGPOLL,SIGPROF,SIGPWR,SIGQUIT,SIGRTMAX,SIGRTMAX-1,SIGRTMAX-10,SIGRTMAX-11,SIGRTMAX-12,SIGRTMAX-13,SIGRTMAX-14,SIGRTMAX-2,SIGRTMAX-3,SIGRTMAX-4,SIGRTMAX-5,SIGRTMAX-6,SIGRTMAX-7,SIGRTMAX-8,SIGRTMAX-9,SIGRTMIN,SIGRTMIN+1,SIGRTMIN+10,SIGRTMIN+11,SIGRTMIN+12,SIGRTMIN+13,SIGRTMIN+14,SIGRTMIN+15,SIGRTMIN+2,SIGRTMIN+3,SIGRTMIN+4,SIGRTMIN+5,SIGRTMIN+6,SIGRTMIN+7,SIGRTMIN+8,SIGRTMIN+9,SIGSEGV,SIGSTKFLT,SIGSTOP,SIGSYS,SIGTERM,SIGTRAP,SIGTSTP,SIGTTIN,SIGTTOU,SIGURG,SIGUSR1,SIGUSR2,SIGVTALRM,SIGWINCH,SIGXCPU,SIGXFSZ
 io.k8s.api.core.v1.ContainerExtendedResourceRequest
- containerName 1 string required
- resourceName 2 string required
- requestName 3 string required
+ containerName 1 string always required
+ resourceName 2 string always required
+ requestName 3 string always required
 io.k8s.api.core.v1.PodExtendedResourceClaimStatus
- requestMappings 1 [core.v1.ContainerExtendedResourceRequest required
- resourceClaimName 2 string required
+ requestMappings 1 [core.v1.ContainerExtendedResourceRequest always required
+ resourceClaimName 2 string always required
 io.k8s.api.core.v1.HostIP
- ip 1 string required
+ ip 1 string always required
 io.k8s.api.core.v1.PodIP
- ip 1 string required
+ ip 1 string always required
 io.k8s.api.core.v1.PodResourceClaimStatus
- name 1 string required
+ name 1 string always required
  resourceClaimName 2 string pointer
 io.k8s.api.core.v1.PodStatus
- observedGeneration 17 int64
- phase 1 string enum=Failed,Pending,Running,Succeeded,Unknown
- conditions 2 [core.v1.PodCondition keys=type merge=type
- message 3 string
- reason 4 string
- nominatedNodeName 11 string
- hostIP 5 string
- hostIPs 16 [core.v1.HostIP merge=ip
- podIP 6 string
- podIPs 12 [core.v1.PodIP keys=ip merge=ip
+ observedGeneration 17 int64 omitempty
+ phase 1 string omitempty enum=Failed,Pending,Running,Succeeded,Unknown
+ conditions 2 [core.v1.PodCondition omitempty keys=type merge=type
+ message 3 string omitempty
+ reason 4 string omitempty
+ nominatedNodeName 11 string omitempty
+ hostIP 5 string omitempty
+ hostIPs 16 [core.v1.HostIP omitempty merge=ip
+ podIP 6 string omitempty
+ podIPs 12 [core.v1.PodIP omitempty keys=ip merge=ip
  startTime 7 time pointer
- initContainerStatuses 10 [core.v1.ContainerStatus
- containerStatuses 8 [core.v1.ContainerStatus
- qosClass 9 string enum=BestEffort,Burstable,Guaranteed
- ephemeralContainerStatuses 13 [core.v1.ContainerStatus
- resize 14 string
- resourceClaimStatuses 15 [core.v1.PodResourceClaimStatus keys=name merge=name retainKeys
+ initContainerStatuses 10 [core.v1.ContainerStatus omitempty
+ containerStatuses 8 [core.v1.ContainerStatus omitempty
+ qosClass 9 string omitempty enum=BestEffort,Burstable,Guaranteed
+ ephemeralContainerStatuses 13 [core.v1.ContainerStatus omitempty
+ resize 14 string omitempty
+ resourceClaimStatuses 15 [core.v1.PodResourceClaimStatus omitempty keys=name merge=name retainKeys
  extendedResourceClaimStatus 18 core.v1.PodExtendedResourceClaimStatus pointer
 io.k8s.api.core.v1.Pod
  apiVersion 0 string omitempty
@@ -2265,18 +2265,18 @@ io.k8s.api.core.v1.ReplicationControllerSpec
  selector 2 {string omitempty atomic
  template 3 core.v1.PodTemplateSpec pointer
 io.k8s.api.core.v1.ReplicationControllerCondition
- type 1 string required
- status 2 string required
- lastTransitionTime 3 time
- reason 4 string
- message 5 string
+ type 1 string always required
+ status 2 string always required
+ lastTransitionTime 3 time omitempty
+ reason 4 string omitempty
+ message 5 string omitempty
 io.k8s.api.core.v1.ReplicationControllerStatus
- replicas 1 int32 required
- fullyLabeledReplicas 2 int32
- readyReplicas 4 int32
- availableReplicas 5 int32
- observedGeneration 3 int64
- conditions 6 [core.v1.ReplicationControllerCondition keys=type merge=type
+ replicas 1 int32 always required
+ fullyLabeledReplicas 2 int32 omitempty
+ readyReplicas 4 int32 omitempty
+ availableReplicas 5 int32 omitempty
+ observedGeneration 3 int64 omitempty
+ conditions 6 [core.v1.ReplicationControllerCondition omitempty keys=type merge=type
 io.k8s.api.core.v1.ReplicationController
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -2294,8 +2294,8 @@ io.k8s.api.core.v1.ResourceQuotaSpec
  scopes 2 [string omitempty enum=BestEffort,CrossNamespacePodAffinity,NotBestEffort,NotTerminating,PriorityClass,Terminating,VolumeAttributesClass
  scopeSelector 3 core.v1.ScopeSelector pointer
 io.k8s.api.core.v1.ResourceQuotaStatus
- hard 1 {quantity
- used 2 {quantity
+ hard 1 {quantity omitempty
+ used 2 {quantity omitempty
 io.k8s.api.core.v1.ResourceQuota
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -2350,19 +2350,19 @@ io.k8s.api.core.v1.ServiceSpec
  internalTrafficPolicy 22 string pointer enum=Cluster,Local
  trafficDistribution 23 string pointer
 io.k8s.api.core.v1.PortStatus
- port 1 int32 required
- protocol 2 string required enum=SCTP,TCP,UDP
+ port 1 int32 always required
+ protocol 2 string always required enum=SCTP,TCP,UDP
  error 3 string pointer
 io.k8s.api.core.v1.LoadBalancerIngress
- ip 1 string
- hostname 2 string
+ ip 1 string omitempty
+ hostname 2 string omitempty
  ipMode 3 string pointer
- ports 4 [core.v1.PortStatus
+ ports 4 [core.v1.PortStatus omitempty
 io.k8s.api.core.v1.LoadBalancerStatus
- ingress 1 [core.v1.LoadBalancerIngress
+ ingress 1 [core.v1.LoadBalancerIngress omitempty
 io.k8s.api.core.v1.ServiceStatus
- loadBalancer 1 core.v1.LoadBalancerStatus
- conditions 2 [meta.v1.Condition keys=type merge=type
+ loadBalancer 1 core.v1.LoadBalancerStatus always
+ conditions 2 [meta.v1.Condition omitempty keys=type merge=type
 io.k8s.api.core.v1.Service
  apiVersion 0 string omitempty
  kind 0 string omitempty

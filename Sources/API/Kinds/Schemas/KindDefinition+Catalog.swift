@@ -33,6 +33,7 @@ extension KindDefinition {
         }
         self.strategy.warnings = { [traits, kind] object, old in
             var warnings: [String] = strategy.warnings(object, old)
+            if old == nil { warnings += Self.hostnameWarnings(of: object, kind: kind) }
             if let path = traits.podSpecPath, object.value(at: path) != old?.value(at: path) {
                 warnings += podSpecWarnings(object.value(at: path), at: path)
             }
@@ -45,6 +46,21 @@ extension KindDefinition {
                     "\($0): Keelson stores this field but does not act on it"
                 }
         }
+    }
+
+    private static func hostnameWarnings(of object: JSON, kind: String) -> [String] {
+        let name: String = object["metadata"]["name"].stringValue ?? ""
+        let problems: [String] =
+            (name.utf8.count > 63 ? ["must be no more than 63 characters"] : [])
+            + (name.utf8.contains(UInt8(ascii: ".")) ? ["must not contain dots"] : [])
+        guard !problems.isEmpty,
+            ["Pod", "Deployment", "ReplicaSet", "ReplicationController", "Job", "CronJob"].contains(
+                kind)
+        else { return [] }
+        return [
+            "metadata.name: this is used in \(kind == "Pod" ? "the Pod's hostname" : "Pod names and hostnames"), which can "
+                + "result in surprising behavior; a DNS label is recommended: [\(problems.joined(separator: " "))]"
+        ]
     }
 
     private static func errors(

@@ -324,6 +324,7 @@ ResourceSliceSpec nodeName subdomain immutable
 ResourceSliceSpec . one=nodeName,nodeSelector,allNodes,perDeviceNodeSelection
 ResourceSliceSpec devices unique size=128
 ResourcePool generation min=0
+ResourcePool name immutable
 ResourcePool resourceSliceCount min=1
 
 flowcontrol.v1

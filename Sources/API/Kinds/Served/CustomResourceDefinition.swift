@@ -128,7 +128,7 @@ extension Findings {
             immutable(path, object.value(at: path), was: old.value(at: path))
         }
         let names = (object.value(at: "spec.versions").arrayValue ?? []).map { $0["name"] }
-        let stored = old.value(at: "status.storedVersions").arrayValue ?? []
+        let stored = object.value(at: "status.storedVersions").arrayValue ?? []
         for (index, name) in stored.enumerated() where !names.contains(name) {
             invalid(
                 "status.storedVersions[\(index)]", name,

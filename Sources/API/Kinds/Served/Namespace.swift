@@ -6,12 +6,10 @@ extension KindDefinition {
         "core.v1.Namespace",
         columns: [.text("Status", at: "status.phase", "Active or Terminating."), .age],
         strategy: Strategy(
-            setDefaults: { object in
-                // Selectors of namespaces rely on this label.
-                guard let name = object.value(at: "metadata.name") else { return }
-                object["metadata"]["labels"]["kubernetes.io/metadata.name"] = name
-            },
+            setDefaults: { $0.setNameLabel() },
             prepareForCreate: { object in
+                // A generated name is known only now.
+                object.setNameLabel()
                 object["status"] = ["phase": "Active"]
                 let finalizers = object.value(at: "spec.finalizers").arrayValue ?? []
                 if !finalizers.contains("kubernetes") {
@@ -24,4 +22,12 @@ extension KindDefinition {
                 [("status.phase", object.value(at: "status.phase").stringValue ?? "")]
             },
             nameIsLabel: true))
+}
+
+extension JSON {
+    /// Selectors of namespaces rely on this label.
+    fileprivate mutating func setNameLabel() {
+        guard let name = value(at: "metadata.name") else { return }
+        self["metadata"]["labels"]["kubernetes.io/metadata.name"] = name
+    }
 }

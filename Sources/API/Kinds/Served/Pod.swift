@@ -30,19 +30,23 @@ extension KindDefinition {
             setDefaults: { object in
                 object["spec"]?.setPodSpecDefaults()
                 object["spec"]?.setPodDefaults()
+                // Each stands for the other.
+                if let first = object["status"]["podIPs"][0]["ip"] {
+                    object.setDefault(first, at: "status.podIP")
+                } else if let address = object["status"]["podIP"] {
+                    object["status"]["podIPs"] = [["ip": address]]
+                }
             },
             prepareForCreate: { object in
                 // Not among the defaults, which would change a stored pod's spec in an update.
                 object["spec"]?.setPodLevelResourceDefaults()
                 let qosClass: String = Pod(object).spec.qosClass.rawValue
                 object["status"] = ["phase": "Pending", "qosClass": .string(qosClass)]
-                if object.value(at: "spec.serviceAccountName") == nil {
-                    object.setValue("default", at: "spec.serviceAccountName")
-                    object.setValue("default", at: "spec.serviceAccount")
-                }
+                object.copyAppArmorAnnotations()
             },
             validate: { object, old in
                 Findings.collect { findings in
+                    findings.appArmorAnnotations(object, old: old)
                     if let old { return findings.podUpdate(object, old) }
                     findings.podSpec("spec", object["spec"])
                 }

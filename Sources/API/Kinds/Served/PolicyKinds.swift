@@ -48,7 +48,7 @@ extension KindDefinition {
                     "disruptionsAllowed": 0, "currentHealthy": 0, "desiredHealthy": 0,
                     "expectedPods": 0,
                 ]
-            }, allowsUnconditionalUpdate: false))
+            }, allowsUnconditionalUpdate: false, nameIsPathSegment: true))
 
     package static let horizontalPodAutoscaler: KindDefinition = KindDefinition(
         "autoscaling.v2.HorizontalPodAutoscaler",

@@ -4,6 +4,8 @@ package import Primitives
 package enum SPDYEvent: Equatable, Sendable {
     /// It opens a stream; the last it says there if `ends`.
     case open(stream: UInt32, headers: [String: String], ends: Bool)
+    /// The server has accepted a stream. Its headers are not read.
+    case reply(stream: UInt32)
     /// A part of what it says on a stream.
     case data(stream: UInt32, Bytes, ends: Bool)
     /// It gives a stream up.
@@ -30,6 +32,7 @@ package struct SPDYDecoder {
 
     private enum Frame: UInt16 {
         case open = 1
+        case reply = 2
         case reset = 3
         case ping = 6
         case goAway = 7
@@ -115,6 +118,7 @@ package struct SPDYDecoder {
             // Behind the number: the stream it belongs to, its priority, its slot.
             let headers = try headers.read(body.dropFirst(10))
             return .open(stream: first & 0x7FFF_FFFF, headers: headers, ends: ends)
+        case .reply: return .reply(stream: first & 0x7FFF_FFFF)
         case .reset: return .reset(stream: first & 0x7FFF_FFFF)
         case .ping: return .ping(first)
         case .goAway: return .goAway
@@ -122,22 +126,34 @@ package struct SPDYDecoder {
     }
 }
 
-/// The frames of one server to one client.
+/// The frames of one end of a connection.
 package struct SPDYEncoder: Sendable {
-    private var hasReplied = false
+    private var hasSentHeaders = false
 
     /// Has said nothing yet.
     package init() {}
 
+    /// SYN_STREAM.
+    package mutating func open(_ stream: UInt32, headers: [(name: String, value: String)]) -> Bytes {
+        Self.control(1, Self.bytes(stream) + Self.bytes(0) + [0, 0] + block(headers))
+    }
+
     /// Accepts a stream, without headers.
     package mutating func reply(_ stream: UInt32) -> Bytes {
-        // The block is a count of none, in a stored block of zlib's, and an empty one that has
-        // readers look at it at once; the first begins the stream.
-        let block: Bytes =
-            (hasReplied ? [] : [0x78, 0x01])
-            + [0, 4, 0, 0xFB, 0xFF, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF]
-        hasReplied = true
-        return Self.control(2, Self.bytes(stream) + block)
+        Self.control(2, Self.bytes(stream) + block([]))
+    }
+
+    /// All header blocks are one zlib stream, here of stored blocks. An empty one behind each has
+    /// readers look at it at once.
+    private mutating func block(_ headers: [(name: String, value: String)]) -> Bytes {
+        var plain: Bytes = Self.bytes(UInt32(headers.count))
+        for text in headers.flatMap({ [$0.name, $0.value] }) {
+            plain += Self.bytes(UInt32(text.utf8.count)) + text.utf8
+        }
+        let length: Bytes = Self.bytes(UInt32(plain.count)).suffix(2).reversed()
+        let start: Bytes = hasSentHeaders ? [0] : [0x78, 0x01, 0]
+        hasSentHeaders = true
+        return start + length + length.map { ~$0 } + plain + [0, 0, 0, 0xFF, 0xFF]
     }
 
     /// Says something on a stream, perhaps the last.

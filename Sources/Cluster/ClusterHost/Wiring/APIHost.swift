@@ -51,7 +51,10 @@ struct APIHost: Sendable {
         let (options, wasRestored): (ServerSettings, Bool) = try await signals.interruptible {
             try await settle(on: store)
         }
-        let (api, machine): (APIServerSettings, MachineSettings) = (options.api, options.machine)
+        let machine: MachineSettings = options.machine
+        var own: APIServerSettings = options.api
+        own.createsKubernetesService = !machine.roles.contains(.controllers)
+        let api: APIServerSettings = own
         let addresses: ServerAddresses = ServerAddresses(options)
         let address: NodeAddress = addresses.nodeAddress(log)
         let overrides: StoreOverrides = try await signals.interruptible {

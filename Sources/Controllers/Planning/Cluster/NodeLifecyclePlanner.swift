@@ -56,7 +56,7 @@ package struct NodeLifecyclePlanner: Planner {
         var plan = Plan()
         let pods = observed[.pod].pods(on: reference.name)
         guard let node = observed.object(reference) else {
-            forgetPods(pods, ifGoneFrom: observed[.node], &plan)
+            forgetPods(pods, ifGoneFrom: observed[.node], at: now, &plan)
             return plan
         }
         judgeHeartbeat(of: node, in: observed, at: now, &plan)
@@ -74,7 +74,9 @@ package struct NodeLifecyclePlanner: Planner {
     }
 
     /// Pods of a node that does not exist go, as nobody else will say that they are gone.
-    private func forgetPods(_ pods: [Pod], ifGoneFrom nodes: ObjectCache, _ plan: inout Plan) {
+    private func forgetPods(
+        _ pods: [Pod], ifGoneFrom nodes: ObjectCache, at now: WallTime, _ plan: inout Plan
+    ) {
         // What the store holds and nobody can read is listed without a uid: it may be the node.
         let isUnreadable = nodes.object(uid: "") != nil
         for pod in pods {
@@ -82,7 +84,10 @@ package struct NodeLifecyclePlanner: Planner {
                 plan.append(.requeue(afterSeconds: 1))
                 continue
             }
-            plan.append(.remove(pod.reference, uid: pod.uid))
+            // A node may register after its pods; one that has reported on a pod was there.
+            let left = pod.creation.adding(seconds: gracePeriodSeconds).seconds(since: now)
+            let isAwaited = left > 0 && !pod.isTerminating && pod.json["status"]["startTime"] == nil
+            plan.append(isAwaited ? .requeue(afterSeconds: left) : .remove(pod.reference, uid: pod.uid))
         }
     }
 

@@ -62,22 +62,9 @@ actor RemoteCommand: ExecStream {
         var streams: [Stream] = hasInput ? [.error, .stdin, .stdout] : [.error, .stdout]
         streams.append(hasTerminal ? .resize : .stderr)
         if hasTerminal { ended = [.stderr] }
-        try await connection.write(streams.flatMap(Self.opening))
-    }
-
-    /// SYN_STREAM. All header blocks are one zlib stream, here of stored blocks.
-    private static func opening(_ stream: Stream) -> Bytes {
-        func word(_ number: Int) -> Bytes {
-            [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: number >> $0) }
-        }
-        var headers: Bytes = word(1)
-        for text in ["streamtype", "\(stream)"] { headers += word(text.utf8.count) + text.utf8 }
-        let count: UInt8 = UInt8(headers.count)
-        var body: Bytes = word(Int(stream.rawValue)) + word(0) + [0, 0]
-        if stream == .error { body += [0x78, 0x01] }
-        body += [0, count, 0, ~count, 0xFF] + headers
-        body += [0, 0, 0, 0xFF, 0xFF]
-        return [0x80, 3, 0, 1] + word(body.count) + body
+        var encoder: SPDYEncoder = SPDYEncoder()
+        try await connection.write(
+            streams.flatMap { encoder.open($0.rawValue, headers: [("streamtype", "\($0)")]) })
     }
 
     func read(_ output: ExecOutput) async throws -> [UInt8]? {
@@ -163,7 +150,7 @@ actor RemoteCommand: ExecStream {
                 if !payload.isEmpty { buffers[stream, default: []] += payload }
                 if ends { ended.insert(stream) }
             case .reset(let id): if let stream = Stream(rawValue: id) { ended.insert(stream) }
-            case .open, .ping, .goAway: break
+            case .open, .reply, .ping, .goAway: break
             }
         }
     }

@@ -1,3 +1,4 @@
+internal import Kinds
 internal import Objects
 package import ResourceModel
 
@@ -335,7 +336,7 @@ package struct PodLife: Sendable {
         var next: JSON = pod
         next["status"] = PodStatusReport.status(of: pod, observations(of: view), facts)
         sizes.report(in: &next, running: view.containers.filter(\.isRunning), at: time)
-        return next["status"] == pod["status"] ? nil : next
+        return BuiltInKinds.isStored(next["status"] ?? .emptyObject, in: pod) ? nil : next
     }
 
     func observations(of view: RuntimeView) -> [ContainerObservation] {

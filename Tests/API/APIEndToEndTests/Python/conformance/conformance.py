@@ -14,7 +14,9 @@ import sys
 import yaml
 
 import mutations
+import sequences
 import servers
+import steps
 
 # Chosen by the server.
 IGNORED_FIELDS = re.compile(r"""
@@ -32,6 +34,7 @@ GATED_FIELDS = re.compile(r"""(^|.*\.)(
     fileKeyRef|restartPolicyRules|hostnameOverride|stopSignal|podCertificate|clusterTrustBundle
   | volumes\.\d+\.image|tolerance|preferredHolder|dataSourceRef\.namespace|sharedCounters
   | consumesCounters|perDeviceNodeSelection|distinctAttribute|extendedResourceName
+  | terminatingReplicas|extendedResourceClaimStatus|allocatedResourcesStatus|errorCode
 )$""", re.VERBOSE)
 # Kubernetes' notes on deprecations and on legal but unusual values, and Keelson's own.
 IGNORED_WARNINGS = re.compile(
@@ -207,6 +210,14 @@ class Comparison:
             self.send("POST", paths[index], dict(object, metadata={"name": name}))
             self.compare(f"Event {name}", "Event", self.send("GET", f"{paths[1 - index]}/{name}"))
 
+    def names(self):
+        """Each kind has a rule of its own for names."""
+        for object in yaml.safe_load(pathlib.Path(__file__).with_name("seeds.yaml").read_text()):
+            for name in ("a.b", "1a", "mixedCase", "a:b", "a_b", "a" * 60, "a" * 64, "a" * 254):
+                named = dict(object, metadata={"name": name})
+                self.compare(f"{object['kind']} named {name[:9]} ({len(name)})", object["kind"],
+                             self.send("POST", self.path(named) + "?dryRun=All", named))
+
     def seeded(self, seed, count, kinds):
         schemas = mutations.Schemas(self.servers[0])
         cases = []
@@ -232,15 +243,8 @@ class Comparison:
                     first["spec"] = dict(object["spec"], automountServiceAccountToken=False)
                 self.send("POST", path, first)
             self.compare(f"{kind} update {text}", kind, self.send(
-                "PATCH", path + "/stored?dryRun=All", merge_patch(object, new),
+                "PATCH", path + "/stored?dryRun=All", steps.merge_patch(object, new),
                 "application/merge-patch+json"))
-
-
-def merge_patch(old, new):
-    if not isinstance(old, dict) or not isinstance(new, dict):
-        return new
-    return {key: merge_patch(old.get(key), new.get(key))
-            for key in old.keys() | new.keys() if old.get(key) != new.get(key)}
 
 
 class TextLoader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
@@ -257,6 +261,7 @@ def main():
     parser.add_argument("--corpus", help="a directory of manifests; without it, a seeded run")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=1000, help="changes to try")
+    parser.add_argument("--sequences", type=int, default=200, help="sequences of requests to try")
     parser.add_argument("--kinds", default=".*", help="a regular expression")
     options = parser.parse_args()
     with servers.kubernetes() as real, servers.keelson(options.keelson) as ours:
@@ -267,7 +272,10 @@ def main():
             comparison.discovery()
             comparison.accounts()
             comparison.events()
+            comparison.names()
             comparison.seeded(options.seed, options.count, options.kinds)
+            sequences.Sequences(comparison, GATED_FIELDS.match, NEVER_STORED).run(
+                options.seed, options.sequences, options.kinds)
     print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))
     differs = any("Keelson" in name or "differently" in name for name in comparison.counts)
     return 1 if differs or not comparison.counts["requests"] else 0

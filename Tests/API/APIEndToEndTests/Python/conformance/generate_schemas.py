@@ -67,16 +67,15 @@ class Generator:
                       for key in ("shortNames", "categories") if key in resource]
             yield " ".join(words)
 
-    def reachable(self, with_status):
+    def reachable(self):
         """The types of all kinds, each after those that it refers to."""
         found = {}
 
         def visit(name):
             if not name or name in found or name.split(".")[-1] in SCALARS:
                 return
-            for field, schema in self.components[name]["properties"].items():
-                if with_status or field != "status":
-                    visit(target(schema))
+            for schema in self.components[name]["properties"].values():
+                visit(target(schema))
             found[name] = True
 
         for version, resource in self.resources:
@@ -86,14 +85,13 @@ class Generator:
         return found
 
     def type_lines(self):
-        outside_status = self.reachable(with_status=False)
-        for name in self.reachable(with_status=True):
+        for name in self.reachable():
             schema = self.components[name]
             yield name + " atomic" * (schema.get("x-kubernetes-map-type") == "atomic")
             fields = list(self.go_fields(self.program.structs[name], []))
             assert {field[0] for field in fields} == set(schema["properties"]), name
             for field in fields:
-                yield " " + " ".join(self.words(schema, *field, name in outside_status))
+                yield " " + " ".join(self.words(schema, *field))
 
     def go_fields(self, struct, embedded):
         for field in self.program.fields(struct):
@@ -109,12 +107,12 @@ class Generator:
                 is_pointer = self.program.kind(field.type) == gotypes.POINTER
                 yield name, ".".join(embedded + [number]), is_pointer, "omitempty" in options
 
-    def words(self, owner, name, number, is_pointer, omits_empty, is_normalized):
+    def words(self, owner, name, number, is_pointer, omits_empty):
         schema = owner["properties"][name]
         yield from (name, number, type_word(schema))
         if is_pointer:
             yield "pointer"
-        elif is_normalized:
+        else:
             is_struct = re.match(r"\w+\.", type_word(schema))
             yield "omitempty" if omits_empty and not is_struct else "always"
         if name in owner.get("required", []):
@@ -127,8 +125,8 @@ class Generator:
             yield "set"
         if keys := schema.get("x-kubernetes-list-map-keys"):
             yield "keys=" + ",".join(keys)
-        if schema.get("x-kubernetes-map-type") == "atomic":
-            yield "atomic"
+        if map_type := schema.get("x-kubernetes-map-type"):
+            yield map_type
         strategy = schema.get("x-kubernetes-patch-strategy", "").split(",")
         if "merge" in strategy:
             yield "merge=" + schema.get("x-kubernetes-patch-merge-key", "")

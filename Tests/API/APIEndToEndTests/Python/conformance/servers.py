@@ -18,25 +18,31 @@ from harness import until as until
 ROOT = pathlib.Path(__file__).resolve().parents[5]
 TOOLS = pathlib.Path(os.environ.get("KEELSON_TOOLS_DIR", ROOT / ".build/tools"))
 KUBE_APISERVER = TOOLS / "kubernetes/bin/kube-apiserver"
+KUBECTL = TOOLS / "kubectl/bin/kubectl"
 TOKEN = "conformance"
 
 
 class Server:
-    def __init__(self, port):
+    def __init__(self, port, context=None):
+        """Without a TLS context that has a client certificate, the token names the user."""
         self.port = port
+        self.context = context or ssl._create_unverified_context()
+        self.credentials = {} if context else {"Authorization": f"Bearer {TOKEN}"}
         self.connection = None
         self.used_at = 0
         self.processes = []
         self.ready_seconds = None
 
+    def connect(self):
+        return http.client.HTTPSConnection("127.0.0.1", self.port, timeout=120, context=self.context)
+
     def request(self, method, path, body=None, content_type="application/json", accept=None):
         """Returns the status code, the decoded body and the warnings."""
         # kube-apiserver closes a connection that has been idle for 90 seconds.
         if self.connection is None or time.monotonic() - self.used_at > 30:
-            self.connection = http.client.HTTPSConnection(
-                "127.0.0.1", self.port, timeout=120, context=ssl._create_unverified_context())
+            self.connection = self.connect()
         self.used_at = time.monotonic()
-        headers = {"Authorization": f"Bearer {TOKEN}", "Content-Type": content_type,
+        headers = {**self.credentials, "Content-Type": content_type,
                    "Accept": accept or "application/json", "User-Agent": "conformance"}
         try:
             self.connection.request(
@@ -49,6 +55,12 @@ class Server:
         warnings = [json.loads(value[value.index('"'):])
                     for value in response.headers.get_all("Warning", [])]
         return response.status, json.loads(data) if data[:1] == b"{" else data, warnings
+
+    def watch(self, path):
+        """Yields the events of a watch, on a connection of its own."""
+        with contextlib.closing(self.connect()) as connection:
+            connection.request("GET", path, headers=self.credentials)
+            yield from map(json.loads, connection.getresponse())
 
     def get(self, path, accept=None):
         status, body, _ = self.request("GET", path, accept=accept)

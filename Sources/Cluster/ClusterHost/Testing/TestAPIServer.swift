@@ -1,0 +1,58 @@
+package import APIServer
+internal import Controllers
+package import EtcdClient
+internal import EtcdServer
+package import Logging
+internal import Planning
+internal import Storage
+internal import StoreModel
+
+/// An API server in kube-apiserver's place, for controller-runtime's envtest. Its controllers run in
+/// its own process: a test has nothing that must outlive their crash.
+package enum TestAPIServer {
+    /// Runs until a signal comes.
+    package static func run(
+        _ settings: APIServerSettings, store: RemoteSettings, _ choice: ControllerChoice,
+        until signals: TerminationSignals, _ log: Logger
+    ) async throws {
+        let client: RemoteClient = RemoteClient(store)
+        let server: APIServerNode = APIServerNode(
+            settings: settings, store: RetryingClient(client),
+            surroundings: ControlPlane.surroundings,
+            keelsonVersion: ServerVersion.keelson, log: log)
+        let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await server.run(disk: PosixDisk()) { isReady.yield($1) } }
+            group.addTask { _ = try await signals.next() }
+            if !choice.controllers.isEmpty {
+                group.addTask {
+                    for await transport in ready { await control(transport, choice, log) }
+                }
+            }
+            defer { group.cancelAll() }
+            try await group.next()
+        }
+        await client.close()
+    }
+
+    private static func control(
+        _ transport: LocalTransport, _ choice: ControllerChoice, _ log: Logger
+    ) async {
+        let server: ServerPresence = transport.server
+        var controllers: ControllerService = ControllerService(
+            transport.acting(as: .controllers), instance: "envtest",
+            cluster: ClusterFacts(
+                network: server.network, apiAddress: { server.host }, apiPort: server.port),
+            isAlone: { true }, clockwork: ControlPlane.clockwork, log: log)
+        controllers.addedPlanners = [IdleNodePlanner(count: choice.nodes)]
+        controllers.isSelected = { choice.controllers.contains($0) }
+        controllers.addedWork = { _ in
+            guard choice.controllers.contains("serviceaccount-controller") else { return }
+            await ServerCAPublisher(
+                transport, instance: "envtest", authorities: server.authorities,
+                clockwork: ControlPlane.clockwork, log: log
+            ).run()
+        }
+        await controllers.run()
+    }
+}

@@ -1,0 +1,107 @@
+internal import APIClient
+internal import Logging
+internal import Objects
+internal import Primitives
+internal import Reconciliation
+internal import ResourceModel
+internal import Synchronization
+
+/// Fills Secrets of type `kubernetes.io/service-account-token` with a token that lasts as long as
+/// the Secret and its account do. It is no planner, which would cache every Secret of the cluster.
+struct TokenSecretController: Sendable {
+    static let name: String = "serviceaccount-token-controller"
+    private static let kind: GroupVersionKind = GroupVersionKind(
+        group: "", version: "v1", kind: "Secret")
+    private static let annotation: String = "kubernetes.io/service-account."
+    /// How often the accounts of such Secrets are looked at. A cluster without them costs nothing.
+    private static let periodMilliseconds: Int64 = 10_000
+
+    let client: ObjectClient
+    let clockwork: Clockwork
+    let log: Logger
+
+    /// Runs until the task is cancelled.
+    func run(mayWrite: @escaping @Sendable () -> Bool) async {
+        let secrets: Mutex<[ObjectKey: Resource]> = Mutex([:])
+        let informer: Informer = Informer(
+            client, Self.kind, fieldSelector: "type=kubernetes.io/service-account-token",
+            clockwork: clockwork, log: log)
+        async let watching: Void = informer.run { news in
+            var changed: [Resource] = []
+            switch news {
+            case .list(let objects, _):
+                changed = objects.map(Resource.init)
+                secrets.withLock { $0 = [:] }
+            case .event(.added(let object)), .event(.modified(let object)):
+                changed = [Resource(object)]
+            case .event(.deleted(let object)): secrets.withLock { $0[Resource(object).key] = nil }
+            case .event(.bookmark): break
+            }
+            for secret in changed {
+                secrets.withLock { $0[secret.key] = secret }
+                if mayWrite() { await reconcile(secret) }
+            }
+        }
+        while !Task.isCancelled {
+            await clockwork.pause(milliseconds: Self.periodMilliseconds)
+            for secret in secrets.withLock({ Array($0.values) }) where mayWrite() {
+                await reconcile(secret)
+            }
+        }
+        await watching
+    }
+
+    private func reconcile(_ secret: Resource) async {
+        do throws(APIFailure) {
+            try await fill(secret)
+        } catch {
+            // The next period tries again.
+            guard ![.notFound, .conflict].contains(error.reason), !Task.isCancelled else { return }
+            log.warning(
+                "failed to fill a token Secret",
+                metadata: ["secret": "\(secret.key)", "reason": "\(error.message)"])
+        }
+    }
+
+    private func fill(_ secret: Resource) async throws(APIFailure) {
+        let place: ObjectClient.Address = ObjectClient.Address(
+            Self.kind, namespace: secret.namespace, name: secret.name)
+        var address: ObjectClient.Address = ObjectClient.Address(
+            CoreKinds.serviceAccount, namespace: secret.namespace,
+            name: secret.annotation(Self.annotation + "name") ?? "")
+        let uid: String? = secret.annotation(Self.annotation + "uid")
+        var account: Resource?
+        do throws(APIFailure) {
+            account = Resource(try await client.get(address))
+        } catch {
+            guard error.reason == .notFound else { throw error }
+        }
+        guard let account, uid == nil || uid == account.uid else {
+            // One that was never filled waits, since a manifest may have it before its account.
+            if uid != nil { _ = try await client.delete(place, uid: secret.uid) }
+            return
+        }
+        let authority: JSON = try await client.get(
+            ObjectClient.Address(
+                CoreKinds.configMap, namespace: secret.namespace, name: "kube-root-ca.crt"))
+        var data: JSON = secret.json["data"] ?? .emptyObject
+        data["ca.crt"] = .string(
+            Base64.encode(authority["data"]["ca.crt"].stringValue?.utf8 ?? "".utf8))
+        data["namespace"] = .string(Base64.encode(secret.namespace.utf8))
+        if data["token"].stringValue?.isEmpty ?? true {
+            address.subresource = "token"
+            let bound: JSON = [
+                "kind": "Secret", "name": .string(secret.name), "uid": .string(secret.uid),
+            ]
+            let issued: JSON = try await client.create(
+                ["spec": ["expirationSeconds": .integer(1 << 32), "boundObjectRef": bound]],
+                at: address)
+            data["token"] = .string(
+                Base64.encode(issued["status"]["token"].stringValue?.utf8 ?? "".utf8))
+        }
+        guard data != secret.json["data"] || uid == nil else { return }
+        var metadata: JSON = ["resourceVersion": .string(secret.resourceVersion)]
+        metadata["annotations"][Self.annotation + "uid"] = .string(account.uid)
+        _ = try await client.patch(place, ["metadata": metadata, "data": data])
+    }
+}
