@@ -625,9 +625,9 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console
-        Containerd Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging
-        MachineChecks MachineInspection Manifests ModelGateway NameServer OpenIDConnect PodModel
+        APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console Containerd
+        Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging MachineChecks
+        MachineInspection Manifests ModelGateway NameServer OpenIDConnect PodModel Primitives
         ResourceModel Runtimes ServiceModel StoreCommands Transport
         """,
         release: "-Onone"),
@@ -654,10 +654,11 @@ let cli: [Module] = [
         .cli, "Commands", .library,
         """
         APIClient ArgumentParser BackupPolicies Backups Certificates ClusterAccess Console Containerd
-        DashboardServer Describing Drafting EtcdAPI EtcdClient GatewayModel HTTPClient HostNetwork
-        HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds ModelPlanning
-        ModelRouting NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives Printing
-        ResourceModel Runtimes ServiceModel ServiceRules StoreModel Transport VolumeProtocol Wire
+        DashboardServer Describing Drafting EtcdAPI EtcdClient EtcdServer GatewayModel HTTPClient
+        HostNetwork HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds
+        ModelPlanning ModelRouting NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives
+        Printing ResourceModel Runtimes ServiceModel ServiceRules StoreModel Transport VolumeProtocol
+        Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

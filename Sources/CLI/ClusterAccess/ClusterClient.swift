@@ -15,6 +15,8 @@ package final class ClusterClient {
     package let requestTimeout: Duration?
     /// Told what the server warns of.
     package var onWarning: (String) -> Void
+    /// Told a line about each response. It has no headers or bodies, which may hold credentials.
+    package var onResponse: ((String) -> Void)?
 
     /// Nothing is sent yet.
     /// - Parameter onWarning: told what the server warns of.
@@ -90,9 +92,14 @@ package final class ClusterClient {
             var status: Int { head?.status ?? 0 }
             var isOpen: Bool { (200..<300).contains(status) }
             var lost: HTTPFailure?
+            let start: ContinuousClock.Instant = .now
             do throws(HTTPFailure) {
                 try connection(for: attempt.identity).perform(attempt.request) {
                     head = $0
+                    let url: RedactedURL = RedactedURL(attempt.request.address)
+                    let target: String = url.scheme + url.authority + url.path + (url.query.map { "?" + $0 } ?? "")
+                    let milliseconds: Int = Int((.now - start) / .milliseconds(1))
+                    self.onResponse?("\(request.method) \(target) \($0.status) in \(milliseconds) ms")
                     if isOpen { onOpen() }
                 } onPiece: { piece in
                     if isOpen { return onPiece(piece) }

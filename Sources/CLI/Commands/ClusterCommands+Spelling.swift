@@ -5,6 +5,7 @@ extension ClusterCommands {
     /// Flags that count if nothing is said.
     private static let flagsThatAreSet: [String: Set<String>] = [
         "delete": ["--wait"], "rollout": ["--watch"], "describe": ["--show-events"],
+        "set": ["--overwrite"], "run": ["--attach"], "debug": ["--attach"],
     ]
 
     private static let flags: Set = [
@@ -13,7 +14,8 @@ extension ClusterCommands {
         "--now", "--output-watch-events", "--overwrite", "--prefix", "--previous", "--prune",
         "--quiet", "--recursive", "--save-config", "--server-side", "--show-events", "--show-kind",
         "--show-labels", "--show-managed-fields", "--stdin", "--timestamps", "--tty", "--wait",
-        "--watch", "--watch-only", "--read-only",
+        "--watch", "--watch-only", "--read-only", "--rm", "--attach", "--command", "--client",
+        "--ignore-daemonsets", "--delete-emptydir-data", "--disable-eviction",
     ]
 
     /// Options that may stand without a value, and their values; the first is meant then.
@@ -25,7 +27,7 @@ extension ClusterCommands {
     private static let commonOptions: Set = [
         "-n", "-s", "--as", "--as-group", "--certificate-authority", "--cluster", "--context",
         "--kubeconfig", "--namespace", "--request-timeout", "--server", "--token", "--user",
-        "--client-certificate", "--client-key", "--tls-server-name",
+        "--client-certificate", "--client-key", "--tls-server-name", "-v", "--v",
     ]
 
     /// Arguments with the words of one of the commands first, as of `-n shop get pods`.
@@ -51,6 +53,16 @@ extension ClusterCommands {
         // A verb that is none of them comes first too, to be refused as such.
         if words.isEmpty, let other = rest.popFirst() { words = [other] }
         return words + options + rest
+    }
+
+    static func withoutCommonOptions(_ arguments: [String]) -> [String] {
+        var (words, rest) = ([String](), arguments[...])
+        while let next = rest.popFirst() {
+            let name = String(next.hasPrefix("--") ? next.prefix { $0 != "=" } : next.prefix(2))
+            if commonOptions.contains(next) { rest = rest.dropFirst() }
+            if !commonOptions.contains(name), name != "--insecure-skip-tls-verify" { words.append(next) }
+        }
+        return words
     }
 
     /// The arguments of one of the commands as the parser takes them.
@@ -92,7 +104,7 @@ extension ClusterCommands {
         let withoutValue = verb == "logs" ? "fp" : "ARiqtw"
         let switches = argument.dropFirst().prefix { withoutValue.contains($0) }
         let rest = argument.dropFirst(1 + switches.count)
-        guard let option = rest.first, "Lcflnoprs".contains(option) else { return [argument] }
+        guard let option = rest.first, "Lceflnoprsv".contains(option) else { return [argument] }
         let value = rest.dropFirst()
         let words = switches.map { "-\($0)" } + ["-\(option)"]
         return value.isEmpty ? words : words + [String(value.dropFirst(value.first == "=" ? 1 : 0))]

@@ -14,7 +14,7 @@ package enum ServerCommands {
     package static var cluster: [any ParsableCommand.Type] {
         [
             UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self,
-            ImageCommand.self,
+            ImageCommand.self, EnvtestCommand.self,
         ]
     }
 
@@ -26,6 +26,7 @@ package enum ServerCommands {
         ContainerShim.runIfAsked(arguments)
         GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
+        KubeAPIServerMain.runIfAsked(arguments)
         guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else {
             return
         }

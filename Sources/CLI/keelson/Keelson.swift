@@ -32,6 +32,7 @@ struct Keelson: ParsableCommand {
         Distribution.prepareEnvironment()
         ServerCommands.runHelperIfAsked(CommandLine.arguments)
         TrialServer.runIfAsked(CommandLine.arguments)
+        KubectlHandover.runIfNeeded(Array(CommandLine.arguments.dropFirst()))
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(
             ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))

@@ -7,20 +7,29 @@ import Testing
 @Suite(.ownThreads) struct ConformanceTests {
     @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
     func `generated objects are treated as kube-apiserver treats them`() throws {
-        let script = Programs.root + "/Tests/API/APIEndToEndTests/Python/conformance/conformance.py"
-        let answer = try ChildProcess.run(
-            ["/usr/bin/python3", "-B", script, Programs.keelson, "--seed=1", "--count=200"],
-            variables: ["PYTHONPATH": Programs.pythonPackages, "PATH": "/usr/bin:/bin"],
-            within: .seconds(900))
-        #expect(answer.exitCode == 0, "\(answer.output)\(answer.errors)")
+        try run("conformance.py", ["--seed=1", "--count=200", "--sequences=100"])
     }
 
     @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
     func `the stock scheduler and controller manager run a Deployment`() throws {
-        let directory = Programs.root + "/Tests/API/APIEndToEndTests/Python/conformance"
+        try run("stock_controllers.py")
+    }
+
+    @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
+    func `everyday commands print what kubectl prints, on both servers`() throws {
+        try run("verbs.py")
+    }
+
+    @Test func `the programs of envtest behave as a suite expects`() throws {
+        try run("envtest.py")
+    }
+
+    private func run(_ script: String, _ flags: [String] = []) throws {
+        let directory = Programs.root + "/Tests/API/APIEndToEndTests/Python/conformance/"
         let answer = try ChildProcess.run(
-            ["/usr/bin/python3", "-B", directory + "/stock_controllers.py", Programs.keelson],
-            variables: ["PATH": "/usr/bin:/bin"], within: .seconds(1_200))
+            ["/usr/bin/python3", "-B", directory + script, Programs.keelson] + flags,
+            variables: ["PYTHONPATH": Programs.pythonPackages, "PATH": "/usr/bin:/bin"],
+            within: .seconds(1_200))
         #expect(answer.exitCode == 0, "\(answer.output)\(answer.errors)")
     }
 }

@@ -35,7 +35,7 @@ struct CreateCommand: ParsableCommand {
             CreateDeploymentCommand.self, CreateJobCommand.self, CreateCronJobCommand.self,
             CreateServiceCommand.self, CreateRoleCommand.self, CreateRoleBindingCommand.self,
             CreateClusterRoleCommand.self, CreateClusterRoleBindingCommand.self,
-            CreateTenantCommand.self, CreateKubeconfigCommand.self,
+            CreateTenantCommand.self, CreateKubeconfigCommand.self, CreateTokenCommand.self,
             CreateModelDeploymentCommand.self, CreateAPIKeyCommand.self,
         ],
         defaultSubcommand: CreateFilesCommand.self)

@@ -37,17 +37,27 @@ struct ExecCommand: ClusterCommand {
         }
         let name = try PodChoice.container(
             of: pod, named: ClusterOptions.plain(container), isQuiet: quiet)
-        let kind = try session.directory.kind(named: "pods")
-        let place = ObjectPlace(kind, namespace: pod.objectNamespace, name: pod.objectName)
-        // A terminal that nobody types at is none.
-        let terminal = tty && stdin ? Terminal() : nil
-        if tty, stdin, terminal == nil, !quiet {
-            Standard.complain(
-                "Unable to use a TTY - input is not a terminal or the right kind of file")
-        }
-        let remote = try RemoteCommand(session.client, path(place, name, terminal != nil))
-        let outcome = try CommandConversation(remote, terminal).run(passesInput: stdin)
-        switch outcome {
+        var process = ContainerProcess(pod: pod, container: name, command: command)
+        (process.input, process.wantsTerminal, process.isQuiet) = (stdin ? 0 : nil, tty, quiet)
+        try process.run(session)
+    }
+}
+
+/// A command in a container, or the container's own process.
+struct ContainerProcess {
+    let pod: JSON
+    let container: String
+    /// Empty to attach.
+    var command: [String] = []
+    /// The descriptor from which its input is read.
+    var input: Int32?
+    var output: ([UInt8]) throws -> Void = { Standard.write($0) }
+    var wantsTerminal = false
+    var isQuiet = false
+
+    /// - Throws: its exit code, unless that is 0.
+    func run(_ session: Session) throws {
+        switch try outcome(session) {
         case .exited(0): return
         case .exited(let code):
             Standard.complain("command terminated with exit code \(code)")
@@ -57,15 +67,26 @@ struct ExecCommand: ClusterCommand {
         }
     }
 
+    func outcome(_ session: Session) throws -> CommandChannels.Event {
+        let kind = try session.directory.kind(named: "pods")
+        let place = ObjectPlace(kind, namespace: pod.objectNamespace, name: pod.objectName)
+        // A terminal that nobody types at is none.
+        let terminal = wantsTerminal && input != nil ? Terminal() : nil
+        if wantsTerminal, input != nil, terminal == nil, !isQuiet {
+            Standard.complain(
+                "Unable to use a TTY - input is not a terminal or the right kind of file")
+        }
+        let remote = try RemoteCommand(session.client, path(place, terminal != nil))
+        return try CommandConversation(remote, terminal).run(input: input, output: output)
+    }
+
     /// The command's arguments may be empty: they are in the path.
-    private func path(
-        _ place: ObjectPlace, _ container: String, _ hasTerminal: Bool
-    ) throws -> String {
+    private func path(_ place: ObjectPlace, _ hasTerminal: Bool) throws -> String {
         var query = command.map { "command=" + ObjectClient.escaped($0) }
         query += ["container=" + ObjectClient.escaped(container), "stdout=true"]
-        if stdin { query.append("stdin=true") }
+        if input != nil { query.append("stdin=true") }
         query.append(hasTerminal ? "tty=true" : "stderr=true")
-        return try place.path("exec") + "?" + query.joined(separator: "&")
+        return try place.path(command.isEmpty ? "attach" : "exec") + "?" + query.joined(separator: "&")
     }
 }
 
@@ -80,15 +101,15 @@ struct CommandConversation {
     }
 
     /// Passes on what each says, until the command has ended.
-    func run(passesInput: Bool) throws -> CommandChannels.Event {
+    func run(input: Int32?, output: ([UInt8]) throws -> Void) throws -> CommandChannels.Event {
         terminal?.makeRaw()
         defer { terminal?.restore() }
         tellSize()
-        var listens = passesInput
+        var input = input
         while true {
             for event in try remote.exchange() {
                 switch event {
-                case .output(let bytes): Standard.write(bytes)
+                case .output(let bytes): try output(bytes)
                 case .errors(let bytes): Standard.complain(bytes)
                 case .exited, .failed: return event
                 }
@@ -96,12 +117,12 @@ struct CommandConversation {
             // Input is fetched only once all before it is sent.
             let ready = Descriptors.wait(
                 remote.descriptor, isFull: remote.hasUnsent,
-                input: listens && !remote.hasUnsent, signals: terminal?.signals)
+                input: remote.hasUnsent ? nil : input, signals: terminal?.signals)
             if ready.hasSignal, terminal?.takeSignal() == true { tellSize() }
-            if ready.hasInput {
-                let bytes = Descriptors.readInput()
-                listens = !bytes.isEmpty
-                if listens { remote.send(input: bytes) } else { remote.endInput() }
+            if ready.hasInput, let open = input {
+                let bytes = Descriptors.read(open)
+                if bytes.isEmpty { input = nil }
+                if input != nil { remote.send(input: bytes) } else { remote.endInput() }
             }
         }
     }

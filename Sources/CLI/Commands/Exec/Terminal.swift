@@ -75,22 +75,22 @@ enum Descriptors {
     /// Waits until the other side has said something or has room, or there is input or a signal.
     /// - Parameter isFull: whether room is waited for.
     static func wait(
-        _ remote: Int32, isFull: Bool, input: Bool, signals: Int32?
+        _ remote: Int32, isFull: Bool, input: Int32?, signals: Int32?
     ) -> (hasInput: Bool, hasSignal: Bool) {
         // The kernel passes over negative numbers.
         var list = [
             pollfd(fd: remote, events: Int16(POLLIN | (isFull ? POLLOUT : 0)), revents: 0),
-            pollfd(fd: input ? STDIN_FILENO : -1, events: Int16(POLLIN), revents: 0),
+            pollfd(fd: input ?? -1, events: Int16(POLLIN), revents: 0),
             pollfd(fd: signals ?? -1, events: Int16(POLLIN), revents: 0),
         ]
         guard unsafe poll(&list, nfds_t(list.count), -1) > 0 else { return (false, false) }
         return (list[1].revents != 0, list[2].revents != 0)
     }
 
-    /// Some of standard input; nothing at its end.
-    static func readInput() -> [UInt8] {
+    /// Some of an input; nothing at its end.
+    static func read(_ input: Int32) -> [UInt8] {
         unsafe [UInt8](unsafeUninitializedCapacity: 32 << 10) { buffer, count in
-            count = unsafe max(0, read(STDIN_FILENO, buffer.baseAddress, buffer.count))
+            count = unsafe max(0, Glibc.read(input, buffer.baseAddress, buffer.count))
         }
     }
 }

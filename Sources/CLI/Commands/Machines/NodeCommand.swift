@@ -72,11 +72,8 @@ struct NodeRemoveCommand: ClusterCommand {
             _ = try send(ClusterClient.Request("DELETE", nodePath), client)
             let lease: String = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/"
             _ = try send(ClusterClient.Request("DELETE", lease + name), client)
-            for pod in try pods(client) {
-                var request: ClusterClient.Request = ClusterClient.Request("DELETE", Self.path(pod))
-                request.query = [("gracePeriodSeconds", "0")]
-                _ = try send(request, client)
-            }
+            let pods: NodePods = NodePods(node: name, client: client)
+            for pod in try pods.list() { _ = try pods.evict(pod, graceSeconds: 0, deletes: true) }
         }
         Standard.say("node/\(name) removed")
     }
@@ -106,55 +103,25 @@ struct NodeRemoveCommand: ClusterCommand {
         cordon.body = Array(#"{"spec":{"unschedulable":true}}"#.utf8)
         _ = try client.json(cordon)
         Standard.say("node/\(name) cordoned")
+        let pods: NodePods = NodePods(node: name, client: client)
         while true {
-            let left: [JSON] = try pods(client).filter { pod in
-                let owners: [JSON] = pod["metadata"]["ownerReferences"].arrayValue ?? []
-                return !owners.contains { $0["kind"] == "DaemonSet" || $0["kind"] == "Node" }
-            }
+            let left: [Pod] = try pods.list().filter { !NodePods.stays($0) }
             // A node that is down will never confirm that its pods have ended.
             let node: JSON? = try send(ClusterClient.Request("GET", nodePath), client)
             let isUp: Bool = Node(node ?? .null).isReady
             guard isUp, !left.isEmpty else { return }
-            for pod in left where pod["metadata"]["deletionTimestamp"] == nil {
-                try evict(pod, client)
+            for pod in left where !pod.isTerminating {
+                if try pods.evict(pod) == nil { Standard.say("evicting pod \(pod.key)") }
             }
             if .now > deadline {
                 guard !force else { return }
                 throw CommandFailure(
                     "pods remain on \(name), which stays cordoned: "
-                        + left.prefix(5).map(Self.label).joined(separator: ", ")
+                        + left.prefix(5).map { "\($0.key)" }.joined(separator: ", ")
                         + ". Check their disruption budgets and finalizers, or add --force")
             }
             Standard.pause(.milliseconds(500))
         }
-    }
-
-    private func evict(_ pod: JSON, _ client: ClusterClient) throws {
-        var request: ClusterClient.Request = ClusterClient.Request(
-            "POST", Self.path(pod) + "/eviction")
-        let eviction: JSON = [
-            "apiVersion": "policy/v1", "kind": "Eviction",
-            "metadata": [
-                "name": pod["metadata"]["name"] ?? "",
-                "namespace": pod["metadata"]["namespace"] ?? "",
-            ],
-        ]
-        request.body = eviction.encoded
-        do {
-            _ = try client.json(request)
-        } catch let failure as APIFailure where [404, 405].contains(failure.code) {
-            _ = try send(ClusterClient.Request("DELETE", Self.path(pod)), client)
-        } catch let failure as APIFailure where failure.code == 429 {
-            // A disruption budget does not allow it yet.
-            return
-        }
-        Standard.say("evicting pod \(Self.label(pod))")
-    }
-
-    private func pods(_ client: ClusterClient) throws -> [JSON] {
-        var request: ClusterClient.Request = ClusterClient.Request("GET", "/api/v1/pods")
-        request.query = [("fieldSelector", "spec.nodeName=" + name)]
-        return try client.json(request)["items"].arrayValue ?? []
     }
 
     /// Nil if the object does not exist.
@@ -175,13 +142,5 @@ struct NodeRemoveCommand: ClusterCommand {
                 Standard.pause(.milliseconds(500))
             }
         }
-    }
-
-    private static func path(_ pod: JSON) -> String {
-        "/api/v1/namespaces/" + label(pod).replacing("/", with: "/pods/")
-    }
-
-    private static func label(_ pod: JSON) -> String {
-        ["namespace", "name"].map { pod["metadata"][$0].stringValue ?? "" }.joined(separator: "/")
     }
 }

@@ -9,8 +9,9 @@ internal import ResourceModel
 
 struct TopCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "top", abstract: "Show the traffic of models.",
-        subcommands: [TopModelsCommand.self])
+        commandName: "top",
+        abstract: "Show the usage of pods and nodes, and the traffic of models.",
+        subcommands: [TopPodsCommand.self, TopNodesCommand.self, TopModelsCommand.self])
 }
 
 struct TopModelsCommand: ClusterCommand {

@@ -40,6 +40,10 @@ struct ClusterOptions: ParsableArguments {
     @Option(name: .customLong("as"), help: "User to impersonate.") var impersonated: String?
     @Option(name: .customLong("as-group"), help: "Group to impersonate; repeatable.")
     var impersonatedGroups: [String] = []
+    @Option(
+        name: [.customShort("v", allowingJoined: true), .customLong("v")],
+        help: ArgumentHelp("Verbosity: from 6 on, each request is logged.", valueName: "level"))
+    var verbosity: Int?
 
     /// What the flags and files lead to.
     func session(warns: Bool = true) throws -> Session {
@@ -69,6 +73,7 @@ struct ClusterOptions: ParsableArguments {
         let client = ClusterClient(endpoint, requestTimeout: timeout) {
             Standard.complain("Warning: \($0)")
         }
+        if verbosity ?? 0 >= 6 { client.onResponse = { Standard.complain($0) } }
         return Session(client, namespaceIsGiven: overrides.namespace?.isEmpty == false)
     }
 

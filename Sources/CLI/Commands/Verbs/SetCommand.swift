@@ -7,8 +7,8 @@ internal import ResourceModel
 /// `keelson set`.
 struct SetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "set", abstract: "Change a workload's images or a model's alias.",
-        subcommands: [SetImageCommand.self, SetAliasCommand.self])
+        commandName: "set", abstract: "Change a workload's images or variables, or a model's alias.",
+        subcommands: [SetImageCommand.self, SetEnvCommand.self, SetAliasCommand.self])
 }
 
 /// `keelson set image`.

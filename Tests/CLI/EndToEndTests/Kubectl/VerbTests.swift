@@ -10,6 +10,7 @@ import Testing
     /// Verbs of which nothing is recorded, and why. Nothing else may be missing.
     private static let unrecorded = [
         "server": "serves until it is ended; every test here runs it",
+        "envtest": "prints a path; ConformanceTests run it",
         "store": "serves until it is ended; the stories run it",
         "agent": "serves until it is ended; ClusterScenarioTests run it",
         "token create": "prints random tokens; ClusterScenarioTests run it",
@@ -48,6 +49,14 @@ import Testing
         "model enable-kserve": "ModelServingTests run it",
         "set alias": "ModelServingTests move an alias back",
     ]
+    /// ConformanceTests compare these with kubectl on both servers, and the scenario `tenant` runs
+    /// those that need a node.
+    private static let compared = [
+        "auth can-i", "auth whoami", "cluster-info", "config current-context", "config delete-context",
+        "config get-contexts", "config rename-context", "config set-context", "config use-context", "cordon",
+        "cp", "create token", "debug", "drain", "edit", "expose", "port-forward", "replace", "run", "set env",
+        "top nodes", "top pods", "uncordon", "version",
+    ]
     /// Where verbs are recorded.
     private static let recordings = "Tests/CLI/EndToEndTests/Kubectl/Keelson/*.txt"
     private static let page = "docs/reference/compatibility/kubectl.md"
@@ -56,7 +65,7 @@ import Testing
     func `every verb is recorded on a pipe and on a terminal`(_ caller: String) throws {
         let recorded = try Self.recordedCommands(of: caller)
         let missing = try Program.verbs().filter { verb in
-            Self.unrecorded[verb] == nil
+            Self.unrecorded[verb] == nil && !Self.compared.contains(verb)
                 && !recorded.contains { ($0 + " ").hasPrefix("\(caller) \(verb) ") }
         }
         let list = missing.joined(separator: ", ")
@@ -65,7 +74,7 @@ import Testing
     }
 
     @Test func `what is excused from being recorded is there`() throws {
-        let gone = Set(Self.unrecorded.keys).subtracting(try Program.verbs())
+        let gone = Set(Self.unrecorded.keys + Self.compared).subtracting(try Program.verbs())
         #expect(gone.isEmpty, "remove from VerbTests.unrecorded: \(gone.sorted())")
     }
 
@@ -79,10 +88,10 @@ import Testing
     @Test func `the table of verbs is true`() throws {
         let own = Set(try Program.verbs() + Program.families())
         for row in try Row.all(of: Self.page) {
-            #expect(["yes", "partly", "no"].contains(row.state), "state of \(row.verbs)")
+            #expect(["yes", "partly", "kubectl"].contains(row.state), "state of \(row.verbs)")
             for verb in row.verbs {
                 #expect(
-                    own.contains(verb) == (row.state != "no"),
+                    own.contains(verb) == (row.state != "kubectl"),
                     "\(Self.page) says `\(row.state)` of `\(verb)`")
             }
         }

@@ -3,7 +3,8 @@
 . "$HERE/images.sh"
 neighbour
 layer
-ln -s busybox "$LAYER/bin/httpd"
+for applet in httpd tar test; do ln -sf busybox "$LAYER/bin/$applet"; done
+chmod 1777 "$LAYER/tmp"
 echo shop > "$LAYER/etc/page"
 push tools:1 sleep 1000
 must k up --runtime containerd $MIRROR
@@ -68,7 +69,34 @@ must not says stranger jane status
 must jane create service clusterip idle --tcp=80
 must fails_with 'service/idle in shop: no ready endpoints' jane status
 
+step "the commands that reach into its pods"
+POD=$(jane get pods -l app=web -o 'jsonpath={.items[0].metadata.name}')
+KUBECONFIG=$T/jane "$KEELSON" port-forward service/web :80 > "$T/forwarded" 2>&1 &
+FORWARDER=$!
+eventually says '^Forwarding from 127.0.0.1:[0-9]* -> 8080$' cat "$T/forwarded"
+must says '^shop$' $CURL "http://$(grep -om1 '127.0.0.1:[0-9]*' "$T/forwarded")/page"
+kill $FORWARDER
+mkdir -p "$T/up/inner" && head -c 3000000 /dev/urandom > "$T/up/inner/a b" && echo small > "$T/up/small"
+must jane cp "$T/up" "$POD:/tmp/renamed"
+must jane cp "$T/up/small" "$POD:/tmp/renamed/inner"
+must jane cp "$POD:/tmp/renamed" "$T/down"
+must cmp "$T/up/inner/a b" "$T/down/inner/a b"
+must jane cp "shop/$POD:/tmp/renamed/inner/small" "$T/copy"
+must cmp "$T/up/small" "$T/copy"
+must fails_with 'No such file' jane cp "$POD:/absent" "$T/absent"
+must says '^65534$' jane debug "$POD" --image tools:1 --attach -- busybox id -u
+eventually says "^$POD  *[0-9]*m  *[0-9]*Mi$" jane top pods
+eventually says '[0-9]m  *[0-9]*%  *[0-9]*Mi  *[0-9]*%$' k top nodes
+must says '^typed$' k run once --image tools:1 -iq --rm --restart Never --command -- busybox cat <<< typed
+must fails_with 'terminated \(Error\)' k run failing --image tools:1 --attach --rm --restart Never --command -- busybox false
+
 step "a pod of another namespace stays out"
 WEB=$(jane get service web -o 'jsonpath={.spec.clusterIP}')
 eventually says 'exit code 143' k exec deployment/stranger -- busybox timeout 3 wget -qO- "http://$WEB/page"
+
+step "a drain"
+must k run lone --image tools:1
+eventually says '^Running$' field pod/lone .status.phase
+must fails_with 'use --force' k drain "$(k get nodes -o name)" --dry-run=client --pod-selector run=lone
+must says '^pod/lone evicted$' k drain "$(k get nodes -o name)" --force --grace-period 0 --pod-selector run=lone
 passed

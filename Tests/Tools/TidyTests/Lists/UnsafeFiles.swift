@@ -61,6 +61,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Transport/TLSFiles.swift",
     "Sources/Base/Transport/UnixSocket.swift",
     "Sources/Base/Transport/WebSocket/WebSocketConnection.swift",
+    "Sources/CLI/Commands/Exec/LocalListener.swift",
     "Sources/CLI/Commands/Exec/Terminal.swift",
     "Sources/CLI/Server/BuildInfo.swift",
     "Sources/CLI/Server/Flags/SecurityFlags.swift",
