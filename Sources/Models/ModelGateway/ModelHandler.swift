@@ -103,12 +103,40 @@ final class ModelHandler: RouteHandler {
         var (request, bytes): (MessageHead, ByteBuffer?) = (client.request, body?.bytes)
         let key: APIKey? = settings.keys?.key(for: credential)
         guard key != nil || settings.keys == nil else { return client.refuseKey() }
-        guard key.map({ isWithinLimits($0, client) }) != false else { return }
+        if let key, body != nil, ledger.mustWait(key, in: namespace) {
+            // It is dropped if its client leaves meanwhile.
+            let later: Scheduled<Void> = route.loop.assumeIsolated().scheduleTask(
+                in: KeyLedger.newsDelay
+            ) {
+                self.begin(client, with: credential, port: port, body: body)
+            }
+            client.stream.onEvent = { event in
+                guard case .broken = event else { return }
+                later.cancel()
+                client.stream.onEvent = nil
+            }
+            return
+        }
+        let isCounted: Bool = request.method == "POST" && !request.isGRPC
+        let reserved: TokenMeter.Tokens? =
+            isCounted && key?.tokensPerMinute != nil
+            ? OpenAICall.estimate(request, body?.parsed) : nil
+        guard key.map({ isWithinLimits($0, client, reserving: reserved?.total ?? 0) }) != false
+        else { return }
         // A model of another protocol gets no CORS headers: pages of any origin could use it.
         let call: OpenAICall? =
             isPlain && settings.speaks == false ? nil : OpenAICall(client, key: key, of: self)
         let counts: Bool = settings.countsTokens || key?.tokensPerMinute != nil
-        if counts, request.method == "POST", !request.isGRPC { call?.promptBytes = 0 }
+        if counts, isCounted { call?.promptBytes = 0 }
+        call?.reserved = reserved
+        // `/v1/responses/ID` reads, cancels or deletes one.
+        let named: Substring? = request.path.firstRange(of: "/responses/").map {
+            request.path[$0.upperBound...].prefix { $0 != "/" }
+        }
+        call?.pinnedReplica = (body?.parsed.previousResponse ?? named.map(String.init)).flatMap {
+            ledger.replica(ofResponse: namespace + "/" + $0)
+        }
+        call?.storesResponse = request.method == "POST" && request.path.hasSuffix("/responses")
         if var parsed = body?.parsed {
             prepare(
                 &parsed, for: call, path: request.path,
@@ -131,8 +159,10 @@ final class ModelHandler: RouteHandler {
             .begin()
     }
 
-    private func isWithinLimits(_ key: APIKey, _ client: OpenAIClient) -> Bool {
-        guard let refusal = ledger.admit(key, in: namespace) else { return true }
+    private func isWithinLimits(_ key: APIKey, _ client: OpenAIClient, reserving tokens: Int)
+        -> Bool
+    {
+        guard let refusal = ledger.admit(key, in: namespace, reserving: tokens) else { return true }
         usage.keys[key.name, default: ModelUsage.Counts()].limited += 1
         client.refuse(
             429, "rate_limit_exceeded",
@@ -164,6 +194,14 @@ final class ModelHandler: RouteHandler {
         }
     }
 
+    func settle(_ tokens: Int, releasing held: Int, of key: APIKey) {
+        ledger.spend(tokens: tokens, releasing: held, of: key, in: namespace)
+    }
+
+    func announce(response id: String, at replica: String) {
+        ledger.announce(response: namespace + "/" + id, at: replica)
+    }
+
     /// - Parameter times: of a stream, the microseconds until its first event and from that to its last.
     func record(
         _ tokens: TokenMeter.Tokens, of key: APIKey?, at revision: String,
@@ -171,9 +209,6 @@ final class ModelHandler: RouteHandler {
     ) {
         usage.keys[key?.name ?? "", default: ModelUsage.Counts()].add(tokens)
         usage.revisions[revision, default: ModelUsage.Revision()].counts.add(tokens)
-        if let key {
-            ledger.spend(tokens: tokens.prompt + tokens.completion, of: key, in: namespace)
-        }
         guard let times else { return }
         usage.revisions[revision]?.firstToken.record(isError: false, microseconds: times.first)
         guard tokens.completion > 1 else { return }

@@ -90,7 +90,7 @@ final class PayloadLog: Sendable {
                 type: request.head["content-type"], at: now - Double(request.microseconds) / 1e6)
         }
         if settings["mode"] != "request", request.outcome == .success {
-            send("response", request.response, type: nil, at: now)
+            send("response", request.isResponseWhole ? request.response : nil, type: nil, at: now)
         }
     }
 

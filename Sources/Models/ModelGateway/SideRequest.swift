@@ -9,6 +9,8 @@ final class SideRequest {
         var outcome: FinishedRequest.Outcome = .serverError
         var status: Int = 0
         var body: [UInt8] = []
+        /// Otherwise `body` is its end.
+        var isWhole: Bool = true
         var isConnected: Bool = false
         var isComplete: Bool = false
         var microseconds: Int = 0
@@ -82,7 +84,7 @@ final class SideRequest {
             (result.status, result.outcome) = (head.status, FinishedRequest.Outcome(of: head))
             if endsWithHead { end(keepsOutcome: true) }
         case .body(let piece):
-            if result.body.count <= Exchange.keptBytesMax { result.body += piece.readableBytesView }
+            if Exchange.keep(piece, in: &result.body) { result.isWhole = false }
         case .end(let trailers):
             result.outcome.take(trailers: trailers)
             result.isComplete = true

@@ -95,7 +95,8 @@ final class TrialObserver: RouteObserver {
             ?? Self.patienceWithoutBaseline
     }
 
-    var wantsResponses: Bool { judge?.trial.shadows == true || payloads.wantsResponses }
+    /// Nothing is read while no revision is on trial.
+    var wantsResponses: Bool { judge != nil || payloads.wantsResponses }
 
     var findings: CodableJSON? { judge.map { CodableJSON($0.report.json) } }
 
@@ -116,28 +117,70 @@ final class TrialObserver: RouteObserver {
         {
             return
         }
-        let isFailure: Bool = request.outcome != .success
+        let failure: String? =
+            judge == nil
+            ? nil
+            : Self.failure(
+                of: request.head, request.outcome, request.status, request.response,
+                isWhole: request.isResponseWhole)
+        let isFailure: Bool = request.outcome != .success || failure != nil
         tracks[request.revision, default: Track()]
             .record(kind, isFailure: isFailure, microseconds: request.microseconds)
         // Requests pinned to a revision are a biased sample.
         guard let trial = judge?.trial, request.head[Self.revisionHeader] == nil else { return }
+        let path: String = RequestKind.route(method: request.head.method, path: request.head.path)
         if request.revision == trial.stable {
-            judge?.recordStable(kind, isFailure: isFailure, microseconds: request.microseconds)
-            return shadow(request, kind, trial)
+            judge?.recordStable(
+                kind, route: path, isFailure: isFailure, microseconds: request.microseconds)
+            return shadow(request, kind, path, stableFailed: isFailure, trial)
         }
         guard request.revision == trial.candidate else { return }
-        if request.hasEjected { judge?.forgive(kind) }
+        if request.hasEjected { judge?.forgive(kind, route: path) }
         guard !request.isOutlier else { return }
         let isRepeatable: Bool =
             request.body != nil && !request.head.isOpaque && request.head.upgrade == nil
         judge?.recordCandidate(
-            kind, isFailure: isFailure, microseconds: request.microseconds,
-            request: isRepeatable ? request : nil)
+            kind, route: path, isFailure: isFailure, microseconds: request.microseconds,
+            request: isRepeatable ? request.withoutResponse : nil, sample: failure)
         proceed()
     }
 
-    private func shadow(_ request: FinishedRequest, _ kind: RequestKind, _ trial: Trial) {
-        guard let route, let expected = request.response, let body = request.body,
+    /// What went wrong with a request, for a verdict; nil if nothing did.
+    private static func failure(
+        of request: MessageHead, _ outcome: FinishedRequest.Outcome, _ status: Int?,
+        _ body: [UInt8]?, isWhole: Bool
+    ) -> String? {
+        func told(_ text: String) -> String {
+            RequestKind.route(method: request.method, path: request.path) + " got " + text
+        }
+        guard let status, status > 0 else { return outcome == .success ? nil : told("no response") }
+        guard outcome == .success else {
+            let text: String =
+                isWhole && !request.isGRPC ? ModelAnswer.excerpt((body ?? [])[...]) : ""
+            return told(
+                status < 400 ? "a broken response" : "\(status)" + (text.isEmpty ? "" : ": " + text)
+            )
+        }
+        guard status == 200, let body,
+            ModelAnswer.isKnown(method: request.method, path: request.path)
+        else { return nil }
+        return ModelAnswer(body, isWhole: isWhole).defect(at: request.path).map {
+            told("200 with " + $0)
+        }
+    }
+
+    private static func failure(of request: MessageHead, _ result: SideRequest.Result) -> String? {
+        failure(
+            of: request, result.outcome, result.status, result.isComplete ? result.body : nil,
+            isWhole: result.isWhole)
+    }
+
+    private func shadow(
+        _ request: FinishedRequest, _ kind: RequestKind, _ path: String, stableFailed: Bool,
+        _ trial: Trial
+    ) {
+        guard let route, let expected = request.response, request.isResponseWhole,
+            let body = request.body,
             let status = request.status, status != 101, !request.head.isOpaque,
             judge?.wantsShadow(route.balancer) == true,
             let choice = route.balancer.choose(
@@ -147,11 +190,12 @@ final class TrialObserver: RouteObserver {
             guard self.judge?.trial.id == trial.id else { return }
             let agrees: Bool =
                 result.status == status
-                && JSONMembers.prediction(in: result.body) == JSONMembers.prediction(in: expected)
+                && ModelAnswer(result.body).agrees(with: ModelAnswer(expected))
+            let failure: String? = Self.failure(of: request.head, result)
             self.judge?.recordShadow(
-                kind, isFailure: result.outcome != .success,
-                stableFailed: request.outcome != .success,
-                agrees: result.isComplete ? agrees : nil, microseconds: result.microseconds)
+                kind, route: path, isFailure: failure != nil, stableFailed: stableFailed,
+                agrees: result.isComplete ? agrees : nil, microseconds: result.microseconds,
+                sample: failure)
             self.proceed()
         }.send(request.head, body: body, port: request.port)
     }
@@ -184,7 +228,9 @@ final class TrialObserver: RouteObserver {
             SideRequest(route, to: choice) { result in
                 guard self.judge?.trial.id == trial.id else { return }
                 self.judge?.finish(
-                    replay, stableFailed: result.isConnected ? result.outcome != .success : nil)
+                    replay,
+                    stableFailed: result.isConnected
+                        ? Self.failure(of: request.head, result) != nil : nil)
                 if result.isConnected { self.proceed() }
             }.send(
                 request.head, body: request.body ?? [], port: port,
@@ -195,5 +241,13 @@ final class TrialObserver: RouteObserver {
         told = state
         route.reportSoon()
         route.resume()
+    }
+}
+
+extension FinishedRequest {
+    fileprivate var withoutResponse: FinishedRequest {
+        var request: FinishedRequest = self
+        request.response = nil
+        return request
     }
 }

@@ -17,6 +17,15 @@ package enum RequestKind: Int, CaseIterable, Sendable {
         self = isRead ? .read : .write
     }
 
+    /// The route of a request, whose outcomes are also judged apart: method and path, without IDs.
+    package static func route(method: String, path: Substring) -> String {
+        let segments: [Substring] = path.utf8.prefix(120).split(separator: 0x2F).map { segment in
+            segment.count(where: { (0x30...0x39).contains($0) }) > 3
+                ? "*" : Substring(decoding: segment, as: UTF8.self)
+        }
+        return method.prefix(16) + " /" + segments.joined(separator: "/")
+    }
+
     private static let healthPages: Set<Substring> = [
         "health", "healthz", "live", "livez", "ready", "readyz", "ping", "metrics",
     ]
@@ -77,7 +86,25 @@ package struct Evidence: Equatable, Sendable {
     }
 
     package var json: JSON {
-        Self.fields.reduce(into: .emptyObject) { $0[$1.0] = JSON(count: self[keyPath: $1.1]) }
+        Self.fields.reduce(into: .emptyObject) { json, field in
+            if self[keyPath: field.1] > 0 { json[field.0] = JSON(count: self[keyPath: field.1]) }
+        }
+    }
+
+    /// A failure is pending until it is settled.
+    mutating func count(isFailure: Bool, times: Int = 1) {
+        requests += times
+        if isFailure { (failures, pending) = (failures + times, pending + times) }
+    }
+
+    /// Makes the settled outcomes weigh half. Rounding never adds blame.
+    mutating func halve() {
+        let (blame, successes): (Int, Int) = (
+            max(0, failures - excused - pending) / 2, (requests - failures + 1) / 2
+        )
+        (excused, confirmed, forgiven) = (excused / 2, confirmed / 2, (forgiven + 1) / 2)
+        failures = blame + excused + pending
+        requests = failures + successes
     }
 
     static func + (left: Evidence, right: Evidence) -> Evidence {

@@ -72,13 +72,6 @@ package enum JSONMembers {
         return index < bytes.endIndex ? index : nil
     }
 
-    /// The part of a response that two versions of a model should agree on. The rest holds IDs,
-    /// timestamps and the version itself.
-    package static func prediction(in body: [UInt8]) -> ArraySlice<UInt8> {
-        ["outputs", "predictions", "choices", "data"].lazy
-            .compactMap { value(of: $0, in: body) }.first ?? body[...]
-    }
-
     private static func trimmed(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         var rest: ArraySlice<UInt8> = bytes.drop { $0 <= 0x20 }
         while let last = rest.last, last <= 0x20 { rest = rest.dropLast() }

@@ -37,6 +37,18 @@ package struct OpenAIBody: Sendable {
         }
     }
 
+    /// The most tokens that it asks for, over all choices; nil if it names no limit.
+    package var completionTokensMax: Int? {
+        let names: [String] = [
+            "max_completion_tokens", "max_tokens", "max_output_tokens", "n_predict",
+        ]
+        guard let most = names.compactMap({ value(of: $0).integerValue }).filter({ $0 > 0 }).max()
+        else { return nil }
+        return Int(min(most, 1 << 30) * min(max(value(of: "n").integerValue ?? 1, 1), 128))
+    }
+
+    package var previousResponse: String? { value(of: "previous_response_id").stringValue }
+
     /// The client's own name for requests that share a prefix.
     package var cacheKey: ArraySlice<UInt8>? {
         range(of: "prompt_cache_key").map { bytes[$0] }.flatMap { $0.first == 0x22 ? $0 : nil }

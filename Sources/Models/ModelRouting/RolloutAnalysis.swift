@@ -34,9 +34,16 @@ package enum RolloutAnalysis {
 
     /// Why the candidate must be rolled back; nil if nothing speaks against it.
     package static func verdict(on trial: TrialReport, _ margins: RolloutMargins) -> String? {
-        if let evidence = trial.evidence.first(where: { condemns($0, margins) }) {
+        let all: [(key: String, value: Evidence)] =
+            trial.evidence.map { ("", $0) } + trial.parts.sorted { $0.key < $1.key }
+        if let (part, evidence) = all.first(where: { condemns($0.value, margins) }) {
+            let which: String =
+                part.isEmpty
+                ? "requests"
+                : part == TrialReport.recent ? "recent requests" : "requests to \(part)"
             return
-                "\(evidence.blamed) of \(evidence.telling) requests failed (\(baseline(evidence)))"
+                "\(evidence.blamed) of \(evidence.telling) \(which) failed (\(baseline(evidence)))"
+                + example(trial)
         }
         if let margin = margins.disagreementPercent, trial.disagreements >= errorsMin,
             bound(trial.disagreements, of: trial.compared, -deviations) > Double(margin) / 100
@@ -47,6 +54,10 @@ package enum RolloutAnalysis {
         return slowness(
             "latency", trial.candidate, trial.stable, margin: margins.latencyPercent,
             slack: slackMilliseconds)
+    }
+
+    static func example(_ trial: TrialReport) -> String {
+        trial.sample.map { "; for example \($0)" } ?? ""
     }
 
     /// The same by the speed of a revision's streams.
@@ -100,6 +111,9 @@ package enum RolloutAnalysis {
                     && (condemns($0.atWorst, margins)
                         || $0.pending >= errorsMin && !clears($0, margins))
             }
+            || trial.parts.values.contains {
+                $0.pending > 0 && (condemns($0.atWorst, margins) || isDoubtful($0, margins))
+            }
     }
 
     /// Whether enough has been seen to rule out that the candidate is much worse.
@@ -124,6 +138,13 @@ package enum RolloutAnalysis {
     /// Whether no failure stands against the candidate that its successes do not outweigh.
     package static func allowsNextStep(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
         trial.evidence.allSatisfy { $0.atWorst.blamed == 0 || clears($0, margins) }
+            && !trial.parts.values.contains { isDoubtful($0, margins) }
+    }
+
+    /// Whether most requests of a route fail. A rare route may never have enough to be cleared.
+    private static func isDoubtful(_ route: Evidence, _ margins: RolloutMargins) -> Bool {
+        let worst: Evidence = route.atWorst
+        return worst.blamed >= 2 && 2 * worst.blamed > worst.telling && !clears(route, margins)
     }
 
     package static func baseline(_ evidence: Evidence) -> String {

@@ -5,6 +5,7 @@ package struct TokenMeter: Sendable {
     package struct Tokens: Equatable, Sendable {
         package var prompt: Int
         package var completion: Int
+        package var total: Int { prompt + completion }
 
         package init(prompt: Int, completion: Int) {
             (self.prompt, self.completion) = (prompt, completion)

@@ -39,7 +39,14 @@ package struct TrialReport: Equatable, Sendable {
     package var needsStable: Bool = false
     package var checksPassed: Bool = false
     package var webhook: WebhookAnswer?
+    /// Parts of the evidence that could hide in the whole: that of each route, and under `recent`
+    /// that of the latest writes.
+    package var parts: [String: Evidence] = [:]
+    /// The last failure that was not excused: its route, status and the start of its body.
+    package var sample: String?
     private var byKind: [Evidence]?
+
+    package static let recent: String = "recent"
 
     /// By `RequestKind`. A gateway of an earlier release reports only `candidate` and `stable`.
     package var evidence: [Evidence] {
@@ -153,6 +160,10 @@ extension TrialReport {
         verdict = json["verdict"].stringValue
         (needsStable, checksPassed) = (json["needsStable"] == true, json["checksPassed"] == true)
         webhook = WebhookAnswer(json["webhook"])
+        sample = json["sample"].stringValue
+        for part in json["parts"].objectValue?.members ?? [] {
+            parts[part.name] = Evidence(part.value)
+        }
         byKind = json["evidence"].map { all in
             RequestKind.allCases.map { Evidence(all[$0.rawValue]) }
         }
@@ -165,6 +176,10 @@ extension TrialReport {
         ]
         json["verdict"] = verdict.map(JSON.string)
         json["evidence"] = byKind.map { .array($0.map(\.json)) }
+        json["sample"] = sample.map(JSON.string)
+        for (name, part) in parts.sorted(by: { $0.key < $1.key }) {
+            json["parts"][name] = part.json
+        }
         json["webhook"] = webhook?.json
         if needsStable { json["needsStable"] = true }
         if checksPassed { json["checksPassed"] = true }
@@ -174,6 +189,8 @@ extension TrialReport {
     /// Adds the report of another gateway.
     package mutating func add(_ other: TrialReport) {
         byKind = zip(evidence, other.evidence).map(+)
+        parts.merge(other.parts, uniquingKeysWith: +)
+        sample = sample ?? other.sample
         needsStable = needsStable || other.needsStable
         checksPassed = checksPassed || other.checksPassed
         // The webhook's pod may have moved, and left an earlier answer on a lost node.

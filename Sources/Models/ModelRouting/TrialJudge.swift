@@ -29,6 +29,8 @@ package struct TrialJudge<Request> {
     package struct Replay {
         package var request: Request
         fileprivate var kind: RequestKind
+        fileprivate var route: String?
+        fileprivate var sample: String?
         fileprivate var streak: Int
         /// The requests of its kind before it.
         fileprivate var position: Int
@@ -47,6 +49,9 @@ package struct TrialJudge<Request> {
     /// a broken revision can fail before its verdict, however many clients there are.
     package static var unprovenInFlightMax: Int { 10 }
     private static var waitingMax: Int { 20 }
+    private static var routesMax: Int { 32 }
+    /// The recent evidence is halved when it has so many requests.
+    private static var recentMax: Int { 400 }
     private static var replaysInFlightMax: Int { 4 }
     private static var replaysPerSecond: Int { 20 }
     /// How long requests wait for a stable revision that must be started to clear a doubt.
@@ -57,6 +62,8 @@ package struct TrialJudge<Request> {
     private let before: Track
     private var stable: Track = Track()
     private var evidence: [Evidence] = RequestKind.allCases.map { _ in Evidence() }
+    private var routes: [String: Evidence] = [:]
+    private var recent: Evidence = Evidence()
     private var streaks: [Streak] = RequestKind.allCases.map { _ in Streak() }
     private var waiting: [Replay] = []
     private var replaysInFlight: Int = 0
@@ -111,13 +118,41 @@ package struct TrialJudge<Request> {
         if !hasStable, hasDoubtfulStreak { heldSeconds += 1 }
     }
 
-    package mutating func recordStable(_ kind: RequestKind, isFailure: Bool, microseconds: Int) {
+    /// Changes the evidence of a kind, and the parts of it that a request belongs to.
+    private mutating func note(
+        _ kind: RequestKind, _ route: String?, _ change: (inout Evidence) -> Void
+    ) {
+        change(&evidence[kind.rawValue])
+        if kind == .write { change(&recent) }
+        if recent.requests - recent.pending >= Self.recentMax { recent.halve() }
+        if let route { change(&routes[route, default: Evidence()]) }
+    }
+
+    /// The route if there is room for it. One that nothing speaks against makes room.
+    private mutating func admitted(_ route: String?) -> String? {
+        guard let route, routes[route] == nil, routes.count >= Self.routesMax else { return route }
+        let harmless: [String: Evidence] = routes.filter { $0.value.failures == $0.value.excused }
+        guard
+            let least = harmless.min(by: { ($0.value.telling, $0.key) < ($1.value.telling, $1.key) }
+            )
+        else { return nil }
+        routes[least.key] = nil
+        return route
+    }
+
+    package mutating func recordStable(
+        _ kind: RequestKind, route: String? = nil, isFailure: Bool, microseconds: Int
+    ) {
         stable.record(kind, isFailure: isFailure, microseconds: microseconds)
+        guard let route = admitted(route) else { return }
+        routes[route, default: Evidence()].stableRequests += 1
+        if isFailure { routes[route]?.stableFailures += 1 }
     }
 
     /// - Parameter request: for a replay of a failure; nil if there can be none.
     package mutating func recordCandidate(
-        _ kind: RequestKind, isFailure: Bool, microseconds: Int, request: Request? = nil
+        _ kind: RequestKind, route given: String? = nil, isFailure: Bool, microseconds: Int,
+        request: Request? = nil, sample: String? = nil
     ) {
         let index: Int = kind.rawValue
         if !isFailure { (isProven, streaks[index]) = (true, Streak(id: streaks[index].id + 1)) }
@@ -127,17 +162,17 @@ package struct TrialJudge<Request> {
             if isFailure { discard(waiting.removeFirst()) }
         }
         counts.candidate.record(isError: isFailure, microseconds: microseconds)
-        evidence[index].requests += 1
+        let route: String? = admitted(given)
+        note(kind, route) { $0.count(isFailure: isFailure) }
         if isFailure {
-            evidence[index].failures += 1
-            evidence[index].pending += 1
             streaks[index].pending += 1
             guard let request, trial.replays else {
-                return settle(kind, streaks[index].id, stableFailed: nil)
+                return settle(kind, route, sample, streaks[index].id, stableFailed: nil)
             }
             waiting.append(
                 Replay(
-                    request: request, kind: kind, streak: streaks[index].id,
+                    request: request, kind: kind, route: route, sample: sample,
+                    streak: streaks[index].id,
                     position: evidence[index].requests - 1))
             if !hasStable, waiting.count >= Self.waitingMax { isBackedUp = hasUnusualBacklog }
         } else if trial.margins.latencyPercent != nil, counts.candidate.requests % 4 == 0 {
@@ -163,35 +198,34 @@ package struct TrialJudge<Request> {
 
     private mutating func discard(_ replay: Replay) {
         let index: Int = replay.kind.rawValue
-        evidence[index].requests -= 1
-        evidence[index].failures -= 1
-        evidence[index].pending -= 1
+        note(replay.kind, replay.route) { $0.count(isFailure: true, times: -1) }
         if replay.streak == streaks[index].id { streaks[index].pending -= 1 }
     }
 
     /// The candidate's outcome for a copy of a request that the stable revision has answered.
     package mutating func recordShadow(
-        _ kind: RequestKind, isFailure: Bool, stableFailed: Bool, agrees: Bool?, microseconds: Int
+        _ kind: RequestKind, route: String? = nil, isFailure: Bool, stableFailed: Bool,
+        agrees: Bool?,
+        microseconds: Int, sample: String? = nil
     ) {
         if let agrees {
             counts.compared += 1
             counts.disagreements += agrees ? 0 : 1
         }
         guard isFailure else {
-            recordCandidate(kind, isFailure: false, microseconds: microseconds)
+            recordCandidate(kind, route: route, isFailure: false, microseconds: microseconds)
             counts.verdict = verdict ?? RolloutAnalysis.verdict(on: report, trial.margins)
             return
         }
         counts.candidate.record(isError: true, microseconds: microseconds)
-        evidence[kind.rawValue].requests += 1
-        evidence[kind.rawValue].failures += 1
-        evidence[kind.rawValue].pending += 1
-        settle(kind, nil, stableFailed: stableFailed)
+        let route: String? = admitted(route)
+        note(kind, route) { $0.count(isFailure: true) }
+        settle(kind, route, sample, nil, stableFailed: stableFailed)
     }
 
     /// A replica of the candidate was ejected, which is the end of its failures.
-    package mutating func forgive(_ kind: RequestKind) {
-        evidence[kind.rawValue].forgiven += OutlierDetector.consecutiveErrors - 1
+    package mutating func forgive(_ kind: RequestKind, route: String? = nil) {
+        note(kind, admitted(route)) { $0.forgiven += OutlierDetector.consecutiveErrors - 1 }
     }
 
     /// - Parameter failure: nil if all have passed.
@@ -210,7 +244,9 @@ package struct TrialJudge<Request> {
     package mutating func skipReplay() {
         guard !waiting.isEmpty else { return }
         let replay: Replay = waiting.removeFirst()
-        settle(replay.kind, replay.streak, stableFailed: replay.isControl ? false : nil)
+        settle(
+            replay.kind, replay.route, replay.sample, replay.streak,
+            stableFailed: replay.isControl ? false : nil)
     }
 
     /// Whether `nextReplay` has one.
@@ -235,8 +271,11 @@ package struct TrialJudge<Request> {
         isBackedUp = false
         let index: Int = replay.kind.rawValue
         if replay.isControl {
-            evidence[index].controls += 1
-            evidence[index].controlFailures += stableFailed ? 1 : 0
+            note(replay.kind, replay.route) {
+                ($0.controls, $0.controlFailures) = (
+                    $0.controls + 1, $0.controlFailures + (stableFailed ? 1 : 0)
+                )
+            }
         } else if !stableFailed,
             evidence[index].excused + before[replay.kind].errors + stable[replay.kind].errors > 0
                 || evidence[index].confirmed >= RolloutAnalysis.streakMax
@@ -247,14 +286,22 @@ package struct TrialJudge<Request> {
             control.isControl = true
             return waiting.insert(control, at: 0)
         }
-        settle(replay.kind, replay.streak, stableFailed: stableFailed && !replay.isControl)
+        settle(
+            replay.kind, replay.route, replay.sample, replay.streak,
+            stableFailed: stableFailed && !replay.isControl)
     }
 
-    private mutating func settle(_ kind: RequestKind, _ streak: Int?, stableFailed: Bool?) {
+    private mutating func settle(
+        _ kind: RequestKind, _ route: String?, _ sample: String?, _ streak: Int?,
+        stableFailed: Bool?
+    ) {
         let index: Int = kind.rawValue
-        evidence[index].pending -= 1
-        if stableFailed == true { evidence[index].excused += 1 }
-        if stableFailed == false { evidence[index].confirmed += 1 }
+        note(kind, route) {
+            $0.pending -= 1
+            if stableFailed == true { $0.excused += 1 }
+            if stableFailed == false { $0.confirmed += 1 }
+        }
+        if stableFailed != true { counts.sample = sample ?? counts.sample }
         if streak == streaks[index].id {
             streaks[index].pending -= 1
             if stableFailed != true { streaks[index].blamed += 1 }
@@ -264,7 +311,8 @@ package struct TrialJudge<Request> {
         counts.verdict =
             RolloutAnalysis.verdict(on: seen, trial.margins)
             ?? RolloutAnalysis.verdict(
-                onStreak: streaks[index].blamed, seen.evidence[index], trial.margins)
+                onStreak: streaks[index].blamed, seen.evidence[index], trial.margins
+            ).map { $0 + RolloutAnalysis.example(seen) }
     }
 
     /// While the stable revision has had few requests during the trial, those before it are part
@@ -284,6 +332,13 @@ package struct TrialJudge<Request> {
             report.stable.add(baseline)
         }
         report.evidence = all
+        report.parts = routes
+        let writes: Evidence = all[RequestKind.write.rawValue]
+        var latest: Evidence = recent
+        (latest.stableRequests, latest.stableFailures) = (
+            writes.stableRequests, writes.stableFailures
+        )
+        if latest.requests > 0 { report.parts[TrialReport.recent] = latest }
         report.needsStable = hasDoubtfulStreak || isBackedUp
         return report
     }

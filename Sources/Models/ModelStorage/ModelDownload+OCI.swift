@@ -23,11 +23,17 @@ extension ModelDownload {
             else { throw ModelFailure.invalid("the image index lists no image") }
             manifest = try await self.manifest(digest, of: image, &headers)
         }
-        let layers: [JSON] = manifest["layers"].arrayValue ?? []
-        let isImage: Bool = [
-            "application/vnd.oci.image.config.v1+json",
-            "application/vnd.docker.container.image.v1+json",
-        ].contains(manifest["config"]["mediaType"].stringValue)
+        // Of Ollama's layers only the weights are a model server's.
+        let all: [JSON] = manifest["layers"].arrayValue ?? []
+        let weights: [JSON] = all.filter { $0["mediaType"] == "application/vnd.ollama.image.model" }
+        let layers: [JSON] = weights.isEmpty ? all : Array(weights.prefix(1))
+        let isImage: Bool =
+            weights.isEmpty
+            && [
+                "application/vnd.oci.image.config.v1+json",
+                "application/vnd.docker.container.image.v1+json",
+            ]
+            .contains(manifest["config"]["mediaType"].stringValue)
         try await cache.expect(
             layers.reduce(0) { $0 + min(max(0, $1["size"].integerValue ?? 0), 1 << 40) },
             for: volume)
@@ -38,13 +44,19 @@ extension ModelDownload {
             let title: String? =
                 (notes["org.opencontainers.image.title"] ?? notes["org.cncf.model.filepath"])
                 .stringValue
+            // On an image's layer a title is only a label.
             let isPacked: Bool =
-                title == nil || notes["io.deis.oras.content.unpack"] == "true"
+                isImage || title == nil && weights.isEmpty
+                || notes["io.deis.oras.content.unpack"] == "true"
                 || (notes["org.cncf.model.filepath"] != nil
                     && layer["mediaType"].stringValue?.contains(".tar") == true)
             // No file of a model has an absolute name.
-            let name: String = isPacked ? "/layer" : try ModelFiles.relativePath(title ?? "")
-            guard !name.isEmpty else { throw ModelFailure.invalid("a layer has an empty title") }
+            let name: String =
+                isPacked
+                ? "/layer" : weights.isEmpty ? try ModelFiles.relativePath(title ?? "") : ""
+            guard !name.isEmpty || !weights.isEmpty else {
+                throw ModelFailure.invalid("a layer has an empty title")
+            }
             let address: String = image.address + "/blobs/" + Self.escapedDigest(digest)
             do {
                 try await download(address, headers: headers, to: name, pin: digest)

@@ -41,6 +41,7 @@ package final class Exchange {
     private var timer: Scheduled<Void>?
     /// The response's body, while it is wanted for a comparison.
     private var response: [UInt8]?
+    private var isResponseWhole: Bool = true
 
     /// Scraping a replica's metrics is not load on it.
     private let counts: Bool
@@ -79,7 +80,11 @@ package final class Exchange {
     func takeReplica() -> Bool {
         var steering: RouteBalancer.Steering =
             route.observer?.steering(for: request) ?? RouteBalancer.Steering()
-        if let filter { steering.ranking = filter.rank(route.balancer.route.replicas) }
+        if let filter {
+            (steering.ranking, steering.pinned) = (
+                filter.rank(route.balancer.route.replicas), filter.pinnedReplica
+            )
+        }
         let denied: [String] =
             request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
         guard let next = route.balancer.choose(port: port, avoiding: avoided + denied, steering)
@@ -261,8 +266,10 @@ package final class Exchange {
             client.send(head: head)
         case .body(let piece):
             if request.isOpaque { (status, outcome) = (200, .success) }
-            response?.append(contentsOf: piece.readableBytesView)
-            if response?.count ?? 0 > Self.keptBytesMax { response = nil }
+            if var body = response.take() {
+                if Self.keep(piece, in: &body) { isResponseWhole = false }
+                response = body
+            }
             client.send(body: filter?.pass(piece) ?? piece)
             if !client.isWritable { upstream?.setReading(false) }
         case .end(let trailers):
@@ -284,6 +291,15 @@ package final class Exchange {
                 fail(502, message)
             }
         }
+    }
+
+    /// Of a large response only the end is kept, where a stream says how it ended.
+    /// - Returns: whether the start was dropped.
+    package static func keep(_ piece: ByteBuffer, in body: inout [UInt8]) -> Bool {
+        body.append(contentsOf: piece.readableBytesView)
+        guard body.count > keptBytesMax else { return false }
+        body = Array(body.suffix(waitingBytesMax))
+        return true
     }
 
     private func fail(_ code: Int, _ message: String) {
@@ -326,6 +342,8 @@ package final class Exchange {
         let wasOutlier: Bool = route.balancer.outliers.isEjected(choice.address)
         if outcome != .overdue, outcome != .abandoned {
             route.balancer.record(choice, isError: outcome == .serverError, microseconds: elapsed)
+        } else if outcome == .abandoned {
+            route.balancer.noteUnanswered(choice, microseconds: elapsed)
         }
         guard !isReported, let observer = route.observer else { return }
         isReported = true
@@ -333,7 +351,8 @@ package final class Exchange {
             head: request, port: port, revision: choice.revision,
             body: requestTrailers == nil ? nil : kept, status: status,
             response: outcome == .overdue ? nil : response, outcome: outcome, microseconds: elapsed)
-        if outcome == .serverError {
+        finished.isResponseWhole = isResponseWhole
+        if outcome == .serverError || outcome == .abandoned {
             finished.isOutlier = route.balancer.outliers.isEjected(choice.address)
             finished.hasEjected = finished.isOutlier && !wasOutlier
         }

@@ -32,6 +32,8 @@ package protocol RouteHandler: AnyObject {
 package protocol ExchangeFilter: AnyObject {
     /// See `RouteBalancer.Steering.ranking`.
     func rank(_ replicas: [Replica]) -> [String]
+    /// See `RouteBalancer.Steering.pinned`.
+    var pinnedReplica: String? { get }
     /// Called again after a retry.
     func sent(to choice: RouteBalancer.Choice)
     func edit(response: inout MessageHead)
@@ -82,8 +84,10 @@ package struct FinishedRequest {
     package var body: [ByteBuffer]?
     /// What the client got; nil if nothing.
     package var status: Int?
-    /// Nil unless it was wanted, is complete and was small enough to keep.
+    /// Nil unless it was wanted and is complete.
     package var response: [UInt8]?
+    /// Otherwise it was too large, and `response` is its end.
+    package var isResponseWhole: Bool = true
     package var outcome: Outcome
     package var microseconds: Int
     /// Its replica is ejected.

@@ -30,6 +30,9 @@ package final class Peers {
         }
     }
 
+    /// The gateways of the cluster, with this one.
+    package var count: Int { 1 + (network?.others.count ?? 0) }
+
     var addresses: [String] { network.map { $0.others.keys + [$0.address] } ?? [] }
 
     func isGateway(_ address: String) -> Bool {

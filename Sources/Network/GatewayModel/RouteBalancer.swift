@@ -21,6 +21,8 @@ package struct RouteBalancer: Sendable {
         package var fallback: String?
         /// Gets this request if it has a replica, whatever its share.
         package var preferred: String?
+        /// The replica that has the request's state. It gets it whatever its load or revision.
+        package var pinned: String?
         /// Within the revision, the first of these addresses that is not overloaded gets it.
         package var ranking: [String] = []
 
@@ -65,6 +67,14 @@ package struct RouteBalancer: Sendable {
     package mutating func choose(
         port: String, avoiding: [String] = [], _ steering: Steering = Steering()
     ) -> Choice? {
+        if let address = steering.pinned, !avoiding.contains(address),
+            let index = groups.firstIndex(where: {
+                $0.revision != steering.heldBack && $0.replicas.contains { $0.address == address }
+            })
+        {
+            let others: [String] = groups[index].replicas.map(\.address).filter { $0 != address }
+            return take(in: index, port: port, avoiding: others, ranking: [])
+        }
         if groups.count == 1, groups[0].weight > 0, steering.heldBack == nil {
             return take(in: 0, port: port, avoiding: avoiding, ranking: steering.ranking)
         }
@@ -116,7 +126,18 @@ package struct RouteBalancer: Sendable {
     package mutating func record(_ choice: Choice, isError: Bool, microseconds: Int) {
         revisions[choice.revision, default: RequestCounts()]
             .record(isError: isError, microseconds: microseconds)
-        guard isError else { return outliers.succeeded(choice.address) }
+        if isError { noteFailure(choice) } else { outliers.succeeded(choice.address) }
+    }
+
+    /// A client has given up. The replica hangs if the revision usually answers in a third of that time.
+    package mutating func noteUnanswered(_ choice: Choice, microseconds: Int) {
+        guard let usual = revisions[choice.revision]?.milliseconds(atQuantile: 0.9),
+            Double(microseconds) > 1_000 * max(500, 3 * usual)
+        else { return }
+        noteFailure(choice)
+    }
+
+    private mutating func noteFailure(_ choice: Choice) {
         let group: [Replica] = groups.first { $0.revision == choice.revision }?.replicas ?? []
         outliers.failed(choice.address, peers: group.map(\.address).filter { $0 != choice.address })
     }

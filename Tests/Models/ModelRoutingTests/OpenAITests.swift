@@ -146,6 +146,32 @@ private func text(_ bytes: [UInt8]?) -> String? {
         #expect(refused == [false, true, false])
     }
 
+    @Test(arguments: [1, 3, 5]) func `parallel requests overspend by at most one for each node`(
+        _ count: Int
+    ) {
+        var nodes = Array(repeating: RateLimiter(), count: count)
+        let key = key(tokens: 10_000)
+        var admitted = 0
+        for _ in 0..<20 {
+            for index in nodes.indices {
+                while !nodes[index].mustWait(key, in: "a", gateways: count, at: 0),
+                    nodes[index].admit(key, in: "a", reserving: 364, at: 0) == nil
+                { admitted += 1 }
+            }
+            for index in nodes.indices {
+                _ = nodes[index].takeNews()
+                let reserved = nodes[index].ownReservations
+                for other in nodes.indices where other != index {
+                    nodes[other].learn(reservations: reserved, of: Int64(index), at: 0)
+                }
+            }
+        }
+        #expect((10_000...10_000 + count * 364).contains(admitted * 364))
+        // Those of a lost gateway end, and so do those that are settled.
+        nodes[0].spend(tokens: 1, releasing: 364, of: key, in: "a", at: 11)
+        #expect(nodes[0].admit(key, in: "a", at: 11) == nil)
+    }
+
     /// Each of five nodes gets 100 requests a second, and tells the others every tenth of a second.
     @Test func `no minute exceeds a limit by more than the other nodes admit before the news`() {
         var nodes = Array(repeating: RateLimiter(), count: 5)

@@ -93,14 +93,15 @@ struct SeededRollout {
 
     private mutating func serve(share: Double, hasStable: Bool) {
         let (index, isBad) = (Int.random(in: nodes.indices, using: &random), isBadInput())
+        let route = chance(0.04) ? "POST /explain" : "POST /infer"
         if chance(share), !nodes[index].judge.holdsBack {
             let fails = isBad || chance(flaky + worse / (1 - noise))
             if fails, !isBad { failedRequests += 1 }
             nodes[index].judge.recordCandidate(
-                .write, isFailure: fails, microseconds: 1, request: isBad)
+                .write, route: route, isFailure: fails, microseconds: 1, request: isBad)
         } else if hasStable {
             let fails = isBad || chance(flaky)
-            nodes[index].judge.recordStable(.write, isFailure: fails, microseconds: 1)
+            nodes[index].judge.recordStable(.write, route: route, isFailure: fails, microseconds: 1)
         }
         while hasStable, let replay = nodes[index].judge.nextReplay() {
             let fails = replay.request || chance(flaky)
