@@ -329,7 +329,7 @@ let controllers: [Module] = [
         """),
     module(
         .controllers, "Operators", .library,
-        "APIClient Logging Planning Primitives Reconciliation ResourceModel"),
+        "APIClient Logging Objects Planning Primitives Reconciliation ResourceModel"),
     module(
         .controllers, "KeelsonOperator", .library,
         """
@@ -338,10 +338,13 @@ let controllers: [Module] = [
         """,
         release: "-Osize"),
     module(
+        .controllers, "KeelsonOperatorWebhooks", .library,
+        "ArgumentParser Certificates KeelsonOperator NIOCore NIOHTTP1 NIOPosix Primitives Transport"),
+    module(
         .controllers, "KeelsonOperatorTesting", .library,
         """
-        APIClient Environment Kinds Logging Operators Patching Planning Primitives Reconciliation
-        ResourceModel
+        APIClient Admission CustomResources Environment Kinds Logging Operators Patching Planning
+        Primitives Reconciliation ResourceModel
         """),
     module(
         .controllers, "PlanningSupport", .testSupport,
@@ -361,7 +364,7 @@ let controllers: [Module] = [
         """),
     module(
         .controllers, "ControllersEndToEndTests", .endToEndTests,
-        "EndToEndSupport",
+        "EndToEndSupport KeelsonOperatorWebhooks",
         needs: "keelson copier websites KeelsonOperatorTesting"),
 ]
 
@@ -854,7 +857,7 @@ let library: [String] = [
 ].filter { name in modules.contains { $0.name == name } }
 
 /// docs/guides/CONTROLLERS.md.
-let operatorLibraries: [Product] = ["KeelsonOperator", "KeelsonOperatorTesting"]
+let operatorLibraries: [Product] = ["KeelsonOperator", "KeelsonOperatorTesting", "KeelsonOperatorWebhooks"]
     .filter { name in modules.contains { $0.name == name } }
     .map { .library(name: $0, targets: [$0]) }
 

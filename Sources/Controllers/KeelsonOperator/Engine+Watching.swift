@@ -14,11 +14,13 @@ extension Engine {
         onList: () -> Void
     ) async {
         let discovery: Discovery = client.discovery
+        let labels: String = cache.selectors[kind]?.description ?? ""
         await Reflector(kind, clockwork: .ofMachine, log: log).run(
             list: { () async throws(APIFailure) in
                 let isNamespaced: Bool = try await discovery.resource(for: kind).isNamespaced
                 let (entries, version): ([CacheEntry], Int64) =
-                    try await client.list(kind, namespace: namespace, convert: CacheEntry.init)
+                    try await client.list(
+                        kind, namespace: namespace, labelSelector: labels, convert: CacheEntry.init)
                 enqueue(
                     replace(
                         kind, with: entries, version: version,
@@ -30,6 +32,7 @@ extension Engine {
                 let target: String =
                     try await discovery.path(kind, namespace: namespace)
                     + "?watch=true&allowWatchBookmarks=true&resourceVersion=\(version)"
+                    + (labels.isEmpty ? "" : "&labelSelector=" + ObjectClient.escaped(labels))
                 let response: any APIAnswer = try await discovery.transport.send(
                     APIRequest("GET", target))
                 if response.status != 200 { _ = try await Discovery.json(of: response) }

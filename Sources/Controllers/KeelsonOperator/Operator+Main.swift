@@ -9,7 +9,7 @@ internal import NIOCore
 public import Operators
 internal import ResourceModel
 
-private struct OperatorFlags: ParsableArguments {
+package struct OperatorFlags: ParsableArguments {
     @Option(help: "Path to the kubeconfig file (default: KUBECONFIG, the pod's service account).")
     var kubeconfig: String?
     @Option(help: "Kubeconfig context (default: the current one).")
@@ -29,14 +29,23 @@ private struct OperatorFlags: ParsableArguments {
     var healthAddress: String?
     @Option(help: "Concurrent reconciles of each controller.")
     var workers: Int = Operator.Settings().workers
+
+    package init() {}
 }
 
 extension Operator {
     /// The whole program: reads flags, connects, installs CRDs, serves health and metrics, and runs
     /// the controllers under leader election. Exits with 0 after SIGTERM or SIGINT, 1 on an error.
     public static func main(_ controllers: any Controller...) async -> Never {
+        await main(controllers, OperatorFlags.parseOrExit()) { _ in }
+    }
+
+    package static func main(
+        _ controllers: [any Controller], _ flags: OperatorFlags,
+        adjust: (inout Settings) throws -> Void
+    ) async -> Never {
         do {
-            try await run(controllers, OperatorFlags.parseOrExit())
+            try await run(controllers, flags, adjust)
             exit(0)
         } catch {
             StandardStream.error.offer("error: \(Engine.text(error))\n")
@@ -44,7 +53,10 @@ extension Operator {
         }
     }
 
-    private static func run(_ controllers: [any Controller], _ flags: OperatorFlags) async throws {
+    private static func run(
+        _ controllers: [any Controller], _ flags: OperatorFlags,
+        _ adjust: (inout Settings) throws -> Void
+    ) async throws {
         if flags.printCrds {
             let documents: [String] = try Engine.definitions(of: controllers).map {
                 Manifest.text(of: $0)
@@ -61,6 +73,7 @@ extension Operator {
         settings.electsLeader = flags.leaderElect
         settings.leaseNamespace = flags.leaderElectionNamespace ?? transport.namespace
         settings.workers = flags.workers
+        try adjust(&settings)
         let instance: Operator = try Operator(
             controllers, transport: transport, settings: settings, log: log)
         let (stopping, stop): (AsyncStream<Void>, AsyncStream<Void>.Continuation) =

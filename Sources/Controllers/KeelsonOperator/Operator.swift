@@ -21,6 +21,8 @@ public final class Operator: Sendable {
         /// How long reconciles in progress may take after a stop, before they are cancelled.
         public var shutdownTimeout: Duration = .seconds(20)
 
+        package var webhooks: (any WebhookServing)?
+
         public init() {}
     }
 
@@ -55,6 +57,12 @@ public final class Operator: Sendable {
             throw OperatorError("invalid controller name \"\(bad)\": use a-z, 0-9, '-' and '.'")
         }
         guard settings.workers > 0 else { throw OperatorError("workers must be at least 1") }
+        try Engine.checkSelectors(of: controllers)
+        guard settings.webhooks != nil || WebhookSet(controllers).isEmpty else {
+            throw OperatorError(
+                "webhooks and versions need a server: import KeelsonOperatorWebhooks, and call mainWithWebhooks"
+            )
+        }
         self.controllers = controllers
         self.transport = transport
         self.settings = settings
@@ -92,6 +100,10 @@ public final class Operator: Sendable {
                 return self.settings.electsLeader && self.phase.withLock { $0 != .starting }
             }
             group.addTask {
+                // Every replica answers, the standbys too.
+                try await self.settings.webhooks?.start(
+                    KubernetesClient(self.transport, manager: self.name))
+                defer { self.settings.webhooks?.stop() }
                 try await self.prepare()
                 await self.compete(until: drained)
                 return false
@@ -114,8 +126,9 @@ public final class Operator: Sendable {
             client: KubernetesClient(transport, manager: name), log: log)
         if settings.installsDefinitions {
             for definition in try Engine.definitions(of: controllers) {
-                try await preflight.install(definition)
+                try await preflight.install(settings.webhooks?.completed(definition) ?? definition)
             }
+            try await settings.webhooks?.register(preflight.client)
         }
         if settings.electsLeader {
             try await preflight.checkLease(
@@ -180,6 +193,16 @@ public final class Operator: Sendable {
             }
         }
     }
+}
+
+/// Stands in a module of its own, so that other operators need no TLS server.
+package protocol WebhookServing: Sendable {
+    func start(_ client: KubernetesClient) async throws
+    /// A CRD with the address of its conversion webhook.
+    func completed(_ definition: JSON) -> JSON
+    /// Applies the webhook configurations.
+    func register(_ client: KubernetesClient) async throws
+    func stop()
 }
 
 /// Sends no write once the lease has run out, even from a reconcile that ignores cancellation.

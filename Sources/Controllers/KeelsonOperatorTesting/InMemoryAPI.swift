@@ -4,8 +4,8 @@ public import ResourceModel
 internal import Synchronization
 
 /// An API server in memory, for tests: discovery, CRDs, resource versions, generations, the status
-/// subresource, merge patches, server-side apply, finalizers and garbage collection. It validates
-/// no schema, serves no watch, and runs no other controller.
+/// subresource, merge patches, server-side apply, finalizers and garbage collection. It defaults and
+/// validates as the server does, serves no watch, and runs no other controller.
 public final class InMemoryAPI: APITransport {
     let store: Mutex<ObjectStore> = Mutex(ObjectStore())
 

@@ -44,7 +44,9 @@ struct ObjectStore: Sendable {
         let (ownership, owner): (Ownership, FieldOwner) = ownership(write, .update)
         // A fixed time keeps managed fields from making a change of a write that changes nothing.
         let old: JSON? = objects[write.reference]
-        return try store(ownership.updated(object, from: old, by: owner, time: ""), write)
+        return try store(
+            ownership.updated(try write.kind.defaulted(object), from: old, by: owner, time: ""),
+            write)
     }
 
     mutating func apply(_ object: JSON, _ write: Write, isForced: Bool) throws(APIFailure) -> JSON {
@@ -66,7 +68,7 @@ struct ObjectStore: Sendable {
         let owner: FieldOwner = FieldOwner(
             write.manager, operation, apiVersion: write.kind.kind.groupVersion.description,
             subresource: write.isStatus ? "status" : "")
-        return (Ownership(write.kind.shape(), resetPaths: reset), owner)
+        return (Ownership(write.kind.shape, resetPaths: reset), owner)
     }
 
     private mutating func store(_ given: JSON, _ write: Write) throws(APIFailure) -> JSON {
@@ -83,8 +85,9 @@ struct ObjectStore: Sendable {
         } else if write.kind.hasStatus {
             new["status"] = old["status"]
         }
-        ServedKind.setDefaults(&new, write.kind.schema)
+        new = try write.kind.defaulted(new)
         new["metadata"] = metadata(of: new, replacing: old, write)
+        new = try write.kind.admitted(new, old: old, isStatus: write.isStatus)
         guard new != old else { return new }
         let object: Resource = Resource(new)
         if let old, object.isTerminating,

@@ -1,72 +1,92 @@
+internal import Admission
+internal import CustomResources
 internal import Kinds
 internal import Patching
 internal import Planning
 internal import ResourceModel
 
+/// A kind with the server's own schema, defaults and checks.
 struct ServedKind: Sendable {
     static let builtIn: [ServedKind] =
-        BuiltInKinds.all.map { definition in
-            ServedKind(
-                kind: definition.groupVersionKind, plural: definition.resource,
-                isNamespaced: definition.isNamespaced, hasStatus: definition.hasStatus,
-                shape: { ObjectShape(definition.schema) })
-        }
+        BuiltInKinds.all.map { ServedKind($0) }
         + ReleasedNames.resources.sorted { $0.value < $1.value }.map { kind, plural in
             ServedKind(
-                kind: kind, plural: plural, isNamespaced: true, hasStatus: true,
-                shape: { customShape })
+                kind, plural: plural, isNamespaced: true, hasStatus: true,
+                schema: ["type": "object", "x-kubernetes-preserve-unknown-fields": true])
         }
 
-    var kind: GroupVersionKind
-    var plural: String
-    var isNamespaced: Bool
-    var hasStatus: Bool
-    var shape: @Sendable () -> ObjectShape
-    /// The OpenAPI schema of a custom resource, for its defaults.
-    var schema: JSON?
+    private let definition: KindDefinition
+    private let rules: KindRules
+    private var custom: CustomSchema?
 
+    var kind: GroupVersionKind { definition.groupVersionKind }
+    var plural: String { definition.resource }
+    var isNamespaced: Bool { definition.isNamespaced }
+    var hasStatus: Bool { definition.hasStatus }
+    var shape: ObjectShape { ObjectShape(definition.schema, table: BuiltInKinds.schemaTable) }
     var resource: GroupName { GroupName(plural, group: kind.group) }
 
     var discovery: JSON {
         ["name": .string(plural), "kind": .string(kind.kind), "namespaced": .bool(isNamespaced)]
     }
 
+    private init(_ definition: KindDefinition, _ wording: KindRules.Wording = .builtIn) {
+        self.definition = definition
+        rules = KindRules(
+            definition.groupVersionKind, definition.schema, wording, table: BuiltInKinds.schemaTable
+        )
+    }
+
+    private init(
+        _ kind: GroupVersionKind, plural: String, isNamespaced: Bool, hasStatus: Bool, schema: JSON
+    ) {
+        let metadata: Schema =
+            KindDefinition.configMap.schema.field("metadata")?.schema
+            ?? .any(preservesUnknown: true)
+        self.init(
+            KindDefinition(
+                group: kind.group, version: kind.version, kind: kind.kind, resource: plural,
+                isNamespaced: isNamespaced,
+                hasStatus: hasStatus, schema: StructuralSchema.root(schema, at: "", metadata).0,
+                columns: []), .custom)
+        custom = CustomSchema(schema)
+    }
+
     static func defined(by definition: JSON) -> [ServedKind] {
         let spec: JSON? = definition["spec"]
         return (spec["versions"].arrayValue ?? []).map { version in
-            ServedKind(
-                kind: GroupVersionKind(
-                    group: spec["group"].stringValue ?? "",
-                    version: version["name"].stringValue ?? "",
-                    kind: spec["names"]["kind"].stringValue ?? ""),
-                plural: spec["names"]["plural"].stringValue ?? "",
+            let kind: GroupVersionKind = GroupVersionKind(
+                group: spec["group"].stringValue ?? "", version: version["name"].stringValue ?? "",
+                kind: spec["names"]["kind"].stringValue ?? "")
+            return ServedKind(
+                kind, plural: spec["names"]["plural"].stringValue ?? "",
                 isNamespaced: spec["scope"] == "Namespaced",
-                hasStatus: version["subresources"]["status"] != nil, shape: { customShape },
-                schema: version["schema"]["openAPIV3Schema"])
+                hasStatus: version["subresources"]["status"] != nil,
+                schema: version["schema"]["openAPIV3Schema"] ?? .emptyObject)
         }
     }
 
-    /// Metadata as every kind has it; elsewhere objects are merged and lists are atomic.
-    private static let customShape: ObjectShape = {
-        var schema: ObjectSchema = KindDefinition.configMap.schema
-        schema.fields.removeAll { $0.name != "metadata" }
-        schema.preservesUnknown = true
-        return ObjectShape(schema)
-    }()
+    /// Without unknown fields, and with defaults.
+    func defaulted(_ given: JSON) throws(APIFailure) -> JSON {
+        var object: JSON = try rules.decode(given, .ignore).object
+        if !definition.traits.strategyCoversSchema { rules.setDefaults(&object) }
+        definition.strategy.setDefaults(&object)
+        return object
+    }
 
-    static func setDefaults(_ value: inout JSON, _ schema: JSON?) {
-        guard let schema else { return }
-        value.withItems { items in
-            for index in items.indices { setDefaults(&items[index], schema["items"]) }
+    /// The object with what its kind sets at a write, if it is valid.
+    func admitted(_ given: JSON, old: JSON?, isStatus: Bool) throws(APIFailure) -> JSON {
+        var object: JSON = given
+        if let old {
+            if !isStatus { definition.strategy.prepareForUpdate(&object, old) }
+        } else {
+            definition.strategy.prepareForCreate(&object)
         }
-        value.withMembers { members in
-            for property in schema["properties"].objectValue?.members ?? [] {
-                guard var field = members[property.name] ?? property.value["default"] else {
-                    continue
-                }
-                setDefaults(&field, property.value)
-                members[property.name] = field
-            }
-        }
+        let errors: [FieldError] =
+            MetadataRules(definition).validate(object["metadata"] ?? .emptyObject)
+            + (custom?.validate(object, old: old).errors
+                ?? definition.strategy.validate(object, old))
+        guard errors.isEmpty else { throw .invalid(kind.groupKind, Resource(object).name, errors) }
+        return object
     }
 }

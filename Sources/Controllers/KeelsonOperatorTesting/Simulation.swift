@@ -46,6 +46,7 @@ final class Simulation {
     var trace: [String] { transport.state.withLock { $0.trace } }
 
     func run() async throws {
+        try Engine.checkSelectors(of: engine.controllers)
         for definition in try Engine.definitions(of: engine.controllers) {
             try await user.apply(definition)
         }
@@ -80,7 +81,8 @@ final class Simulation {
             try await settle()
             note("settled")
             states.append(ClusterState(api.objects, outside: scenario.outsideState()))
-        case .apply(let object):
+        case .apply(let given):
+            let object: JSON = try await admitted(given)
             let reference: ObjectReference = Resource(object).reference
             if api[reference]?.isTerminating == true { try await settle() }
             note("user applies \(reference)")
@@ -99,6 +101,26 @@ final class Simulation {
             note("user deletes \(reference)")
             try await user.delete(reference)
         }
+    }
+
+    /// What a user applies, in the storage version and after the controllers' webhooks.
+    private func admitted(_ given: JSON) async throws -> JSON {
+        let webhooks: WebhookSet = WebhookSet(engine.controllers)
+        let stored: GroupVersionKind? = webhooks.converted.map { $0.groupVersionKind }.first {
+            $0.groupKind == Resource(given).kind.groupKind
+        }
+        var object: JSON =
+            try stored.map { try webhooks.convert(given, to: $0.groupVersion.description) } ?? given
+        guard webhooks.admission.contains(where: { $0.kind == Resource(object).kind }) else {
+            return object
+        }
+        let kind: ServedKind? = api.store.withLock { $0.kinds }.first {
+            $0.kind == Resource(object).kind
+        }
+        object = try kind?.defaulted(object) ?? object
+        let old: JSON? = api[Resource(object).reference]?.json
+        object = try await webhooks.admit(object, old: old, mutating: true)
+        return try await webhooks.admit(object, old: old, mutating: false)
     }
 
     private func existing(_ reference: ObjectReference) async throws -> Resource {
@@ -184,7 +206,9 @@ final class Simulation {
     private func list(_ kind: GroupVersionKind) {
         collectChanges()
         pending.removeAll { $0.object.kind == kind }
-        let entries: [CacheEntry] = api.objects.filter { $0.kind == kind }.map(CacheEntry.init)
+        let entries: [CacheEntry] = api.objects.filter {
+            $0.kind == kind && engine.cache.selects($0)
+        }.map(CacheEntry.init)
         enqueue(engine.replace(kind, with: entries, version: api.store.withLock { $0.revision }))
     }
 

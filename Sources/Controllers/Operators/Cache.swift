@@ -7,7 +7,10 @@ internal import Synchronization
 public final class Cache: Sendable {
     private let kinds: Mutex<[GroupVersionKind: KindCache]>
 
-    package init(kinds: [GroupVersionKind]) {
+    package let selectors: [GroupVersionKind: LabelSelector]
+
+    package init(kinds: [GroupVersionKind], selectors: [GroupVersionKind: LabelSelector] = [:]) {
+        self.selectors = selectors
         self.kinds = Mutex(Dictionary(kinds.map { ($0, KindCache()) }) { $1 })
     }
 
@@ -25,6 +28,20 @@ public final class Cache: Sendable {
     public func get<Kind: ResourceType>(_ type: Kind.Type, _ key: ObjectKey) throws -> Object<Kind>?
     {
         try get(Kind.groupVersionKind, key).map { try Object($0) }
+    }
+
+    public func get<Kind: BuiltInKind>(_ type: Kind.Type, _ key: ObjectKey) throws -> Kind? {
+        try get(Kind.groupVersionKind, key).map { Kind($0.json) }
+    }
+
+    public func list<Kind: BuiltInKind>(_ type: Kind.Type, namespace: String? = nil) throws
+        -> [Kind]
+    {
+        try list(Kind.groupVersionKind, namespace: namespace).map { Kind($0.json) }
+    }
+
+    package func selects(_ object: Resource) -> Bool {
+        selectors[object.kind]?.matches(object.labels) ?? true
     }
 
     /// Sorted by namespace and name.

@@ -14,6 +14,7 @@ public final class Context: Sendable {
     private let subject: Resource
     private let ownedKinds: [GroupVersionKind]
     private let recorder: EventRecorder
+    private let owned: Mutex<Set<ObjectReference>> = Mutex([])
     private let delay: Mutex<Duration?> = Mutex(nil)
 
     init(
@@ -52,7 +53,24 @@ public final class Context: Sendable {
         }
         child["metadata"]["ownerReferences"] = .array(
             given.owners.map(\.json) + [subject.controllerReference])
+        guard cache.selects(Resource(child)) else {
+            throw OperatorError(
+                "cannot own \(given.kind) without the labels of its selector: its changes would go unseen"
+            )
+        }
+        owned.withLock { _ = $0.insert(Resource(child).reference) }
         return try await client.apply(child)
+    }
+
+    /// Deletes what the reconciled object controls and this reconcile has not asked for.
+    func prune() async throws {
+        let wanted: Set<ObjectReference> = owned.withLock { $0 }
+        for kind in ownedKinds {
+            for child in try cache.list(kind, ownedBy: subject.uid)
+            where !wanted.contains(child.reference) && !child.isTerminating {
+                try await client.delete(child.reference, uid: child.uid)
+            }
+        }
     }
 
     /// Records an event on the reconciled object. Repeats are counted and rate-limited.

@@ -16,6 +16,12 @@ public protocol Controller: Sendable {
     var watches: [Watch] { get }
     /// Added before the first `reconcile`, and removed once `finalize` has succeeded.
     var finalizer: String? { get }
+    /// Caches only the objects of a kind that have these labels. Controllers share a kind's cache.
+    var selectors: [GroupVersionKind: LabelSelector] { get }
+    /// Whether objects of `owns` that a successful reconcile did not `own` are deleted. Default: false.
+    var prunes: Bool { get }
+    /// Served by `KeelsonOperatorWebhooks`.
+    var webhooks: [AdmissionWebhook] { get }
 
     /// Changes to `object` are written afterwards; those to its status even if this throws. An
     /// error is retried with exponential back-off.
@@ -29,6 +35,9 @@ extension Controller {
     public var owns: [GroupVersionKind] { [] }
     public var watches: [Watch] { [] }
     public var finalizer: String? { nil }
+    public var selectors: [GroupVersionKind: LabelSelector] { [:] }
+    public var prunes: Bool { false }
+    public var webhooks: [AdmissionWebhook] { [] }
 
     public func finalize(_ object: inout Object<Kind>, context: Context) async throws {}
 }

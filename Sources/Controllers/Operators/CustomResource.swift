@@ -12,6 +12,8 @@ public protocol CustomResource: ResourceType {
     /// Whether the server stores fields that the types lack. Default: true, so that an older
     /// operator does not erase what a newer one wrote.
     static var preservesUnknownFields: Bool { get }
+    /// Further served versions. This type's is the storage version.
+    static var otherVersions: [Conversion<Self>] { get }
 }
 
 extension CustomResource {
@@ -19,6 +21,8 @@ extension CustomResource {
     public static var constraints: [String: JSON] { [:] }
     public static var columns: KeyValuePairs<String, String> { [:] }
     public static var preservesUnknownFields: Bool { true }
+
+    public static var otherVersions: [Conversion<Self>] { [] }
 
     public static var plural: String {
         let name: String = kind.lowercased()
@@ -31,12 +35,11 @@ extension CustomResource {
         return name + "s"
     }
 
-    /// The CustomResourceDefinition.
-    /// - Throws: `OperatorError` naming a field whose schema cannot be derived.
-    public static func definition() throws -> JSON {
+    /// Its entry in the CRD's `versions`.
+    static func served(isStorage: Bool) throws -> JSON {
         let schema: JSON = try rootSchema()
         var served: JSON = [
-            "name": .string(version), "served": true, "storage": true,
+            "name": .string(version), "served": true, "storage": .bool(isStorage),
             "schema": ["openAPIV3Schema": schema],
         ]
         if Status.self != NoStatus.self { served["subresources"] = ["status": [:]] }
@@ -46,6 +49,13 @@ extension CustomResource {
             ]
             served["additionalPrinterColumns"] = .array(try printerColumns(schema) + [age])
         }
+        return served
+    }
+
+    /// The CustomResourceDefinition, without the address of its conversion webhook.
+    /// - Throws: `OperatorError` naming a field whose schema cannot be derived.
+    public static func definition() throws -> JSON {
+        let versions: [JSON] = try [served(isStorage: true)] + otherVersions.map { try $0.served() }
         var names: JSON = [
             "kind": .string(kind), "plural": .string(plural),
             "singular": .string(kind.lowercased()),
@@ -53,7 +63,7 @@ extension CustomResource {
         if !shortNames.isEmpty { names["shortNames"] = .array(shortNames.map(JSON.string)) }
         let spec: JSON = [
             "group": .string(group), "scope": isNamespaced ? "Namespaced" : "Cluster",
-            "names": names, "versions": [served],
+            "names": names, "versions": .array(versions),
         ]
         return [
             "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",

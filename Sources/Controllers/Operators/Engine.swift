@@ -27,7 +27,7 @@ package struct Engine: Sendable {
     package let kinds: [GroupVersionKind]
     package let client: KubernetesClient
     private let routes: [Route]
-    private let cache: Cache
+    package let cache: Cache
     private let recorder: EventRecorder
     private let clockwork: Clockwork
     private let log: Logger
@@ -58,13 +58,38 @@ package struct Engine: Sendable {
         self.log = log
         routes = controllers.map { Route($0) }
         kinds = Set(routes.flatMap(\.kinds)).sorted { $0.description < $1.description }
-        cache = Cache(kinds: kinds)
+        cache = Cache(
+            kinds: kinds,
+            selectors: controllers.reduce(into: [:]) {
+                $0.merge($1.selectors) { first, _ in first }
+            })
         var client: KubernetesClient = KubernetesClient(transport, manager: "")
         client.cache = cache
         self.client = client
         recorder = EventRecorder(
             client: ObjectClient(transport, manager: ""), instance: instance, clockwork: clockwork,
             log: log)
+    }
+
+    /// - Throws: if two controllers want different parts of a kind, or a selector names no cached kind.
+    package static func checkSelectors(of controllers: [any Controller]) throws {
+        for controller in controllers {
+            for (kind, selector) in controller.selectors {
+                let readers: [any Controller] = controllers.filter {
+                    Route($0).kinds.contains(kind)
+                }
+                guard readers.contains(where: { $0.name == controller.name }) else {
+                    throw OperatorError(
+                        "\(controller.name) has a selector for \(kind), which it does not read")
+                }
+                guard let other = readers.first(where: { $0.selectors[kind] != selector }) else {
+                    continue
+                }
+                throw OperatorError(
+                    "\(controller.name) and \(other.name) share the cache of \(kind): give them the same selector"
+                )
+            }
+        }
     }
 
     /// The CRDs of the controllers' custom resources.
@@ -109,7 +134,11 @@ package struct Engine: Sendable {
             cached.position = max(cached.position, entry.version)
             // The response to a later write may be there already.
             guard old?.version ?? 0 <= entry.version else { return nil }
-            if isDeleted { cached.remove(entry.key) } else { cached.put(entry) }
+            if isDeleted || !cache.selects(object) {
+                cached.remove(entry.key)
+            } else {
+                cached.put(entry)
+            }
             return old?.version == entry.version ? nil : old
         }
         let states: [Resource] = [(old ?? nil)?.resource, object].compactMap { $0 }
@@ -198,6 +227,7 @@ extension Controller {
                 try await finalize(&object, context: context)
             } else {
                 try await reconcile(&object, context: context)
+                if prunes { try await context.prune() }
             }
         } catch {
             // The reconciler's error is the one to report, and its retry saves the status again.

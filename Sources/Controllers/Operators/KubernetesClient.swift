@@ -27,6 +27,14 @@ public struct KubernetesClient: Sendable {
         }
     }
 
+    public func get<Kind: BuiltInKind>(_ type: Kind.Type, _ key: ObjectKey) async throws(APIFailure)
+        -> Kind?
+    {
+        try await get(ObjectReference(Kind.groupVersionKind, key.namespace, key.name)).map {
+            Kind($0.json)
+        }
+    }
+
     public func list(
         _ kind: GroupVersionKind, namespace: String = "", labelSelector: String = ""
     ) async throws(APIFailure) -> [Resource] {
@@ -137,7 +145,7 @@ public struct KubernetesClient: Sendable {
             method, "\(path)?fieldManager=\(ObjectClient.escaped(manager))\(query)",
             contentType: "application/" + type, body: body.encoded)
         let result: Resource = Resource(try await discovery.call(request))
-        if let cache {
+        if let cache, cache.selects(result) {
             let entry: CacheEntry = CacheEntry(result)
             cache.update(result.kind) { $0.putWritten(entry) }
         }

@@ -1,3 +1,4 @@
+public import Objects
 public import ResourceModel
 
 /// A kind of object, with Swift types for the fields that a controller uses. Conform to this for a
@@ -21,6 +22,11 @@ extension ResourceType {
     public static var groupVersionKind: GroupVersionKind {
         GroupVersionKind(group: group, version: version, kind: kind)
     }
+}
+
+/// A typed view of one of Kubernetes' kinds, such as `Deployment`. Its `json` has the other fields.
+public protocol BuiltInKind: ObjectView {
+    static var groupVersionKind: GroupVersionKind { get }
 }
 
 /// A status. Top-level fields that an object lacks take their values from `init()`.

@@ -55,24 +55,72 @@ enum ViewGenerator {
         """,
     ]
 
-    private static let viewed = Set(
-        files.values.flatMap { $0.split(separator: "\n") }.map {
-            ObjectSchema.named(String($0.prefix { $0 != " " })).name
-        })
+    /// What only the operator library has: more fields of those types, and more types.
+    private static let library = """
+        apps.v1.DeploymentSpec selector
+        apps.v1.DeploymentStatus availableReplicas observedGeneration readyReplicas replicas unavailableReplicas updatedReplicas
+        apps.v1.StatefulSet status
+        apps.v1.StatefulSetStatus availableReplicas currentRevision observedGeneration readyReplicas replicas updateRevision updatedReplicas
+        apps.v1.DaemonSet status
+        apps.v1.DaemonSetStatus desiredNumberScheduled numberAvailable numberReady observedGeneration updatedNumberScheduled
+        batch.v1.JobStatus active completionTime
+        core.v1.Container args command env image
+        core.v1.ContainerStatus ready state
+        core.v1.PersistentVolumeClaim status
+        core.v1.PersistentVolumeClaimStatus capacity phase
+        core.v1.Service spec status
+        core.v1.ServiceSpec clusterIP ports selector type
+        core.v1.ServicePort name nodePort port protocol targetPort
+        core.v1.ConfigMap binaryData data immutable
+        core.v1.Secret data immutable type
+        core.v1.ServiceAccount automountServiceAccountToken imagePullSecrets
+        core.v1.Namespace status
+        core.v1.NamespaceStatus phase
+        networking.v1.Ingress spec status
+        networking.v1.IngressSpec ingressClassName rules tls
+        """
+
+    private static func types(of table: String) -> [ObjectSchema] {
+        table.split(separator: "\n").map { ObjectSchema.named(String($0.prefix { $0 != " " })) }
+    }
+
+    private static let viewed = Set(files.values.flatMap(types).map(\.name))
+    private static let header = """
+        // Generated from the schemas by Tests/API/ObjectsTests/ViewGenerator.swift. Do not edit.
+        // swift-format-ignore-file
+
+
+        """
+
+    /// Sources/Controllers/Operators/BuiltInKinds.swift.
+    static func librarySource() -> String {
+        let all = viewed.union(types(of: library).map(\.name))
+        var parts = [header + "public import Objects\npublic import ResourceModel"]
+        for (schema, line) in zip(types(of: library), library.split(separator: "\n")) {
+            let members = line.split(separator: " ").dropFirst().compactMap {
+                schema.field(String($0))
+            }
+            .map { property($0, enumName: nil, viewed: all) }
+            let addition = "extension \(name(of: schema)) {\n\(members.joined(separator: "\n"))\n}"
+            parts.append(viewed.contains(schema.name) ? addition : view(schema, members))
+        }
+        for kind in BuiltInKinds.all where all.contains(kind.schema.name) {
+            parts.append(
+                """
+                extension \(kind.kind): BuiltInKind {
+                    public static var groupVersionKind: GroupVersionKind { GroupVersionKind("\(kind.apiVersion)", "\(kind.kind)") }
+                }
+                """)
+        }
+        return parts.joined(separator: "\n\n") + "\n"
+    }
 
     /// The text of each file, by its name.
     static func sources() -> [String: String] {
         var sources: [String: String] = [:]
         var enums: Set<Substring> = []
         for (file, table) in files.sorted(by: { $0.key < $1.key }) {
-            var parts = [
-                """
-                // Generated from the schemas by Tests/API/ObjectsTests/ViewGenerator.swift. Do not edit.
-                // swift-format-ignore-file
-
-                public import ResourceModel
-                """
-            ]
+            var parts = [header + "public import ResourceModel"]
             for words in table.split(separator: "\n").map({ $0.split(separator: " ") }) {
                 let schema = ObjectSchema.named(String(words[0]))
                 var members: [String] = []
@@ -82,7 +130,7 @@ enum ViewGenerator {
                         preconditionFailure("\(words[0]) has no field \(names[0])")
                     }
                     let enumName = names.dropFirst().first
-                    members.append(property(field, enumName: enumName))
+                    members.append(property(field, enumName: enumName, viewed: viewed))
                     if let enumName, enums.insert(enumName).inserted {
                         declarations.append(enumeration(enumName, of: field, in: schema))
                     }
@@ -129,18 +177,22 @@ enum ViewGenerator {
             """
     }
 
-    private static func property(_ field: Field, enumName: Substring?) -> String {
+    private static func property(_ field: Field, enumName: Substring?, viewed: Set<String>)
+        -> String
+    {
         let value = "json[\"\(field.name)\"]"
         let (type, body) =
             enumName.map { ("\($0)?", "\(value).stringValue.flatMap(\($0).init)") }
-            ?? reading(field, from: value)
+            ?? reading(field, from: value, viewed: viewed)
         let name = ["operator", "protocol"].contains(field.name) ? "`\(field.name)`" : field.name
         let comment = field.summary.isEmpty ? "" : "    /// \(field.summary)\n"
         return comment + "    public var \(name): \(type) { \(body) }"
     }
 
     /// A field's Swift type, and the expression that reads it.
-    private static func reading(_ field: Field, from value: String) -> (String, String) {
+    private static func reading(_ field: Field, from value: String, viewed: Set<String>) -> (
+        String, String
+    ) {
         func scalar(_ type: String, _ read: String, zero: String) -> (String, String) {
             field.keepsZero ? (type + "?", read) : (type, "\(read) ?? \(zero)")
         }

@@ -8,7 +8,10 @@ import Testing
     @Test func `the generated views are current`() throws {
         let directory = BuiltPrograms.root + "/Sources/API/Objects/Generated/"
         let sources = ViewGenerator.sources()
-        for (name, text) in sources {
+        let library = (
+            "../../../Controllers/Operators/BuiltInKinds.swift", ViewGenerator.librarySource()
+        )
+        for (name, text) in sources.map({ ($0.key, $0.value) }) + [library] {
             if ProcessInfo.processInfo.environment["KEELSON_GENERATE"] != nil {
                 try text.write(toFile: directory + name, atomically: true, encoding: .utf8)
             }

@@ -21,6 +21,26 @@ private struct Closures: Controller {
     }
 }
 
+/// Its schema admits more than its type holds.
+private enum Dial: CustomResource {
+    static let group = "example.org"
+    static let version = "v1"
+    static let constraints: [String: JSON] = ["spec.level": ["enum": ["low", "high"]]]
+
+    enum Level: String, Codable, CaseIterable { case low }
+    struct Spec: Codable { var level: Level }
+    struct Status: ConditionedStatus {
+        var level: Level?
+        var conditions: [Condition] = []
+    }
+}
+
+private struct DialController: Controller {
+    func reconcile(_ dial: inout Object<Dial>, context: Context) async throws {
+        dial.status.level = dial.spec.level
+    }
+}
+
 private final class Registry: Sendable {
     let names = Mutex<Set<String>>([])
 }
@@ -41,12 +61,23 @@ private final class Registry: Sendable {
     }
 
     @Test func `an object that does not decode gets an event and holds up no other`() async throws {
+        var scenario = Scenario { [DialController()] }
+        for (name, level) in [("bad", "high"), ("good", "low")] as [(JSON, JSON)] {
+            scenario.apply([
+                "apiVersion": "example.org/v1", "kind": "Dial",
+                "metadata": ["name": name, "namespace": "default"], "spec": ["level": level],
+            ])
+        }
+        let api = try await scenario.run()
+        #expect(events(api).map { $0.hasPrefix("bad DecodeFailed spec.level: ") } == [true])
+        #expect(api.objects.filter { $0.json["status"]["level"] == "low" }.map(\.name) == ["good"])
+    }
+
+    @Test func `an object that its schema refuses is not stored`() async {
         var scenario = Scenario { [WebsiteController()] }
         scenario.apply(website("bad", ["image": 7]))
-        scenario.apply(website())
-        let api = try await scenario.run()
-        #expect(events(api).map { $0.hasPrefix("bad DecodeFailed spec.image: ") } == [true])
-        #expect(api.objects.filter { $0.kind == .deployment }.map(\.name) == ["blog"])
+        let failure = await #expect(throws: APIFailure.self) { try await scenario.run() }
+        #expect(failure?.code == 422)
     }
 
     @Test func `a changed spec is written with the fields that the type lacks`() async throws {

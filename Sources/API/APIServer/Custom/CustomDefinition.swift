@@ -1,3 +1,4 @@
+internal import CustomResources
 internal import ResourceModel
 
 /// A CustomResourceDefinition, read: what it serves, or what is wrong with its schemas and columns.
@@ -59,7 +60,7 @@ struct CustomDefinition {
             errors.append(.required(place, "schemas are required"))
             return
         }
-        let (schema, problems) = Self.schema(json, at: place, metadata)
+        let (schema, problems) = StructuralSchema.root(json, at: place, metadata)
         errors += problems
         var columns: [Column] = []
         for (index, given) in (version["additionalPrinterColumns"].arrayValue ?? []).enumerated() {
@@ -98,37 +99,6 @@ struct CustomDefinition {
                 version["deprecationWarning"].stringValue ?? "\(group)/\(name) \(kind) is deprecated"
         }
         resources.append(resource)
-    }
-
-    /// The schema of whole objects: that of the definition with type and metadata.
-    private static func schema(
-        _ json: JSON, at path: String, _ metadata: Schema
-    ) -> (ObjectSchema, [FieldError]) {
-        var reader = StructuralSchema(metadata: metadata)
-        var errors: [FieldError] = []
-        if json["type"].stringValue != "object" {
-            errors.append(
-                .invalid("\(path).type", json["type"] ?? "", "must be object at the root"))
-        }
-        let read = reader.schema(json, at: path)
-        var object = ObjectSchema("", json["description"].stringValue ?? "", [])
-        if case .object(let given) = read {
-            object = given
-        } else if case .any = read {
-            object.preservesUnknown = true
-        }
-        let own = ["apiVersion", "kind", "metadata"]
-        object.fields.removeAll { own.contains($0.name) }
-        let text = Schema.string(StringRules(allowed: []))
-        object.fields.insert(
-            contentsOf: [
-                Field(
-                    0, "apiVersion", text,
-                    "The group and version of the schema that this object follows."),
-                Field(0, "kind", text, "The kind of this object."),
-                Field(0, "metadata", metadata, "Standard object metadata."),
-            ], at: 0)
-        return (object, errors + reader.errors)
     }
 
     private static func texts(_ json: JSON?) -> [String] {

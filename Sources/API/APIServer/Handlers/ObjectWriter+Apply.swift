@@ -23,7 +23,9 @@ extension ObjectWriter {
     }
 
     static func applyOptions(_ call: ResourceCall) throws(APIFailure) -> WriteOptions {
-        let options = try WriteOptions(call.request, type: "PatchOptions")
+        var options = try WriteOptions(call.request, type: "PatchOptions")
+        // Kubernetes refuses unknown fields in every apply. Here a client may ask for less.
+        if call.request.query["fieldValidation"]?.isEmpty ?? true { options.fieldValidation = .strict }
         guard options.hasManager else {
             throw .invalidOptions(
                 "PatchOptions", [.required("fieldManager", "is required for apply patch")])

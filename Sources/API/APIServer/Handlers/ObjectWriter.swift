@@ -102,6 +102,8 @@ struct ObjectWriter: Sendable {
         let kind = call.kind
         guard !call.resource.isEnding else { throw .definitionEnds(kind) }
         var given = ObjectAdmission.defaulted(new: sent, call.resource)
+        // In Kubernetes only the store refuses a version, and a dry run does not get there.
+        if options.isDryRun { given["metadata"]?["resourceVersion"] = nil }
         if !isApply { given = recorded(call, given, old: nil, options, .main) }
         given = try await mutation.mutated(given, old: nil, call, isDryRun: options.isDryRun)
         let prefix = given["metadata"]["generateName"].stringValue ?? ""

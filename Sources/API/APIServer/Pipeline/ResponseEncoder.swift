@@ -23,7 +23,12 @@ struct ResponseEncoder: Sendable {
         guard let form = negotiation.form(includeObject: inclusion) else {
             throw .notAcceptable(["application/json", Negotiation.yaml])
         }
-        return ObjectView(call.resource, form: form, now: surroundings.now)
+        var view: ObjectView = ObjectView(call.resource, form: form, now: surroundings.now)
+        // client-go clears the type of a single object, so a typed item would not equal it.
+        view.typesItems =
+            !call.kind.traits.strategyCoversSchema
+            || call.request.header("user-agent")?.contains(" kubernetes/") != true
+        return view
     }
 
     /// A JSON response in YAML, for a client that prefers that. Streams stay JSON.

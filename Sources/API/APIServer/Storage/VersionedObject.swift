@@ -113,6 +113,16 @@ struct VersionedObject: Sendable, Equatable {
         output.append(contentsOf: bytes[parts.inMetadata...])
     }
 
+    /// The same without apiVersion and kind, which come first.
+    func writeUntyped(apiVersion: String, to output: inout Bytes) {
+        var typed: Bytes = []
+        typed.reserveCapacity(bytes.count + 64)
+        write(apiVersion: apiVersion, to: &typed)
+        guard let parts = Parts(typed) else { return output += typed }
+        output.append(contentsOf: "{\"metadata\":{".utf8)
+        output.append(contentsOf: typed[parts.inMetadata...])
+    }
+
     /// The same object at another revision, as a deletion shows its last state.
     func at(_ revision: Revision) -> VersionedObject {
         VersionedObject(bytes: bytes, revision: revision)

@@ -51,7 +51,8 @@ extension ObjectView {
     func write(item object: VersionedObject, isFirst: Bool, to bytes: inout Bytes) {
         if !isFirst { bytes.append(UInt8(ascii: ",")) }
         guard case .table(let version, let includes) = form else {
-            return write(object, to: &bytes)
+            guard !typesItems, form == .object else { return write(object, to: &bytes) }
+            return object.writeUntyped(apiVersion: key.apiVersion, to: &bytes)
         }
         let parsed = parsed(object)
         let nowSeconds = now()

@@ -35,6 +35,8 @@ struct ObjectView: Sendable {
     var showsColumns: Bool { key.showsColumns }
     /// What objects in the store may still lack.
     private let laterDefaults: LaterDefaults?
+    /// Whether the items of a list have their apiVersion and kind.
+    var typesItems: Bool = true
     /// Seconds since 1970.
     let now: @Sendable () -> Int64
 

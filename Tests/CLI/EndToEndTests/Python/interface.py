@@ -43,6 +43,7 @@ def commands(keelson):
 
 def library(modules, sources):
     maps = glob.glob(sources + "/*/C*/module.modulemap")
+    maps += glob.glob(sources + "/*/C*/include/module.modulemap")
     maps += glob.glob(modules + "/../CNIO*.build/module.modulemap")
     maps += glob.glob(modules + "/../CJournal.build/module.modulemap")
     maps += glob.glob(modules + "/../../../checkouts/*/Sources/*/include/module.modulemap")

@@ -1,8 +1,8 @@
-internal import ResourceModel
+package import ResourceModel
 
 /// Reads the schema of a CustomResourceDefinition (a structural schema, OpenAPI v3) as ours, for
 /// pruning, defaults, field ownership and OpenAPI. `CustomSchema` validates objects.
-struct StructuralSchema {
+package struct StructuralSchema {
     /// What is wrong with it.
     private(set) var errors: [FieldError] = []
 
@@ -17,6 +17,37 @@ struct StructuralSchema {
     private let metadata: Schema
 
     init(metadata: Schema) { self.metadata = metadata }
+
+    /// The schema of whole objects: that of the definition with type and metadata.
+    package static func root(
+        _ json: JSON, at path: String, _ metadata: Schema
+    ) -> (ObjectSchema, [FieldError]) {
+        var reader = StructuralSchema(metadata: metadata)
+        var errors: [FieldError] = []
+        if json["type"].stringValue != "object" {
+            errors.append(
+                .invalid("\(path).type", json["type"] ?? "", "must be object at the root"))
+        }
+        let read = reader.schema(json, at: path)
+        var object = ObjectSchema("", json["description"].stringValue ?? "", [])
+        if case .object(let given) = read {
+            object = given
+        } else if case .any = read {
+            object.preservesUnknown = true
+        }
+        let own = ["apiVersion", "kind", "metadata"]
+        object.fields.removeAll { own.contains($0.name) }
+        let text = Schema.string(StringRules(allowed: []))
+        object.fields.insert(
+            contentsOf: [
+                Field(
+                    0, "apiVersion", text,
+                    "The group and version of the schema that this object follows."),
+                Field(0, "kind", text, "The kind of this object."),
+                Field(0, "metadata", metadata, "Standard object metadata."),
+            ], at: 0)
+        return (object, errors + reader.errors)
+    }
 
     /// Reads the schema of a value at a path.
     mutating func schema(_ json: JSON, at path: String, depth: Int = 0) -> Schema {
