@@ -265,7 +265,7 @@ let api: [Module] = [
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Authorization Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix
+        APIServer Authorization Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix Objects
         Primitives ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),

@@ -3,6 +3,7 @@ internal import HostSystem
 internal import Kinds
 internal import Logging
 internal import NodeMetrics
+internal import Objects
 internal import Planning
 internal import PodModel
 internal import Reconciliation
@@ -159,7 +160,7 @@ struct NodeHeart {
             ("systemUUID", settings.machineID),
         ]
         status["nodeInfo"] = info.reduce(into: .emptyObject) { $0[$1.0] = .string($1.1) }
-        var conditions = status["conditions"].arrayValue ?? []
+        var conditions = Conditions(of: ["status": status])
         set(
             "Ready", runtime.problem == nil, runtime.problem == nil ? "KeelsonReady" : "RuntimeNotReady",
             runtime.problem ?? "the node agent is ready", in: &conditions)
@@ -174,19 +175,16 @@ struct NodeHeart {
                 signal.condition, isLow, "KeelsonHas\(isLow ? "" : "No")\(signal.condition)",
                 "the node \(isLow ? "is low on" : "has enough") \(signal.resource)", in: &conditions)
         }
-        status["conditions"] = .array(conditions)
+        status["conditions"] = conditions.json
         return status
     }
 
     private func set(
         _ type: String, _ value: Bool, _ reason: String, _ message: String,
-        in conditions: inout [JSON]
+        in conditions: inout Conditions
     ) {
-        let index = conditions.firstIndex { $0["type"].stringValue == type }
         let word: JSON = value ? "True" : "False"
-        if let index, conditions[index]["status"] == word,
-            conditions[index]["message"].stringValue == message
-        {
+        if conditions[type]["status"] == word, conditions[type]["message"].stringValue == message {
             return
         }
         let now = clockwork.wall().json
@@ -194,7 +192,7 @@ struct NodeHeart {
             "type": .string(type), "status": word, "reason": .string(reason),
             "message": .string(message), "lastHeartbeatTime": now, "lastTransitionTime": now,
         ]
-        if let index { conditions[index] = condition } else { conditions.append(condition) }
+        conditions.put(condition)
     }
 
     private func renew() async throws(APIFailure) {

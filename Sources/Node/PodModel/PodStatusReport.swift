@@ -220,18 +220,14 @@ package enum PodStatusReport {
     private static func set(
         _ type: String, holds: Bool, _ note: Note?, at now: String, in status: inout JSON
     ) {
-        var conditions = status["conditions"].arrayValue ?? []
-        let index = conditions.firstIndex { $0["type"].stringValue == type }
-        let value = holds ? "True" : "False"
-        let before = index.map { conditions[$0] }
-        let isSame = before["status"].stringValue == value
+        var conditions = Conditions(of: ["status": status])
         var condition: JSON = [
-            "type": .string(type), "status": .string(value), "lastProbeTime": .null,
-            "lastTransitionTime": isSame ? before["lastTransitionTime"] ?? .null : .string(now),
+            "type": .string(type), "status": holds ? "True" : "False", "lastProbeTime": .null,
+            "lastTransitionTime": .string(now),
         ]
         if let note, !note.reason.isEmpty { condition["reason"] = .string(note.reason) }
         if let note, !note.message.isEmpty { condition["message"] = .string(note.message) }
-        if let index { conditions[index] = condition } else { conditions.append(condition) }
-        status["conditions"] = .array(conditions)
+        conditions.put(condition)
+        status["conditions"] = conditions.json
     }
 }

@@ -1,4 +1,5 @@
 import Certificates
+import Objects
 import Primitives
 import ResourceModel
 import Testing

@@ -1,6 +1,7 @@
 internal import Certificates
 internal import HTTPClient
 internal import HostSystem
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -61,15 +62,12 @@ extension AggregatedAPIs {
         let key: Bytes = AdmissionState.Source.apiServices.keys.key(namespace: nil, name: name)
         guard let stored = try await store.object(key) else { return }
         var object: JSON = try JSON(parsing: stored.bytes)
-        let before: JSON? = object["status"]["conditions"].arrayValue?.first {
-            $0["type"] == "Available"
-        }
+        var conditions: Conditions = Conditions(of: object)
         // Messages differ from one attempt to the next; each write would start another round.
-        guard before["reason"] != condition["reason"] else { return }
-        condition["lastTransitionTime"] =
-            before["status"] == condition["status"]
-            ? before["lastTransitionTime"] : .string(Timestamp.text(seconds: surroundings.now()))
-        object["status"] = ["conditions": [condition]]
+        guard conditions["Available"]["reason"] != condition["reason"] else { return }
+        condition["lastTransitionTime"] = WallTime(seconds: surroundings.now()).json
+        conditions.put(condition)
+        object["status"] = ["conditions": conditions.json]
         _ = try await store.write(VersionedObject(object), to: key, expecting: stored.revision)
     }
 

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -76,10 +77,9 @@ extension Subresources {
     func setCondition(_ given: JSON, of object: inout JSON) {
         var condition: JSON = given
         condition["lastTransitionTime"] = .string(Timestamp.text(seconds: surroundings.now()))
-        let others: [JSON] = (object["status"]["conditions"].arrayValue ?? []).filter {
-            $0["type"] != given["type"]
-        }
-        object["status"]["conditions"] = .array(others + [condition])
+        var conditions: Conditions = Conditions(of: object)
+        conditions.put(condition)
+        object["status"]["conditions"] = conditions.json
     }
 
     /// The response to a creation that stores no object of its own.

@@ -1,5 +1,6 @@
 internal import HostSystem
 internal import Logging
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -12,25 +13,16 @@ struct FlowSchemaStatus: Sendable {
 
     /// The same object if its condition is right. Other conditions stay.
     static func updated(_ schema: JSON, hasLevel: Bool, now: Int64) -> JSON {
-        var conditions: [JSON] = schema["status"]["conditions"].arrayValue ?? []
-        let index: Int? = conditions.firstIndex { $0["type"] == "Dangling" }
-        let before: JSON? = index.map { conditions[$0] }
+        var conditions: Conditions = Conditions(of: schema)
         let message: String =
             "This FlowSchema references the PriorityLevelConfiguration object named "
             + GoText.quoted(level(of: schema))
             + (hasLevel ? " and it exists" : " but there is no such object")
-        let status: JSON = hasLevel ? "False" : "True"
-        guard before["status"] != status || before["message"] != .string(message) else {
-            return schema
-        }
-        let condition: JSON = [
-            "type": "Dangling", "status": status,
-            "lastTransitionTime": .string(Timestamp.text(seconds: now)),
-            "reason": hasLevel ? "Found" : "NotFound", "message": .string(message),
-        ]
-        if let index { conditions[index] = condition } else { conditions.append(condition) }
+        conditions.set(
+            "Dangling", hasLevel ? "False" : "True", hasLevel ? "Found" : "NotFound", message,
+            at: WallTime(seconds: now))
         var result: JSON = schema
-        result["status"] = ["conditions": .array(conditions)]
+        result["status", default: .emptyObject]["conditions"] = conditions.json
         return result
     }
 

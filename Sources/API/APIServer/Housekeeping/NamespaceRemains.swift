@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// What a terminating namespace waits for, and the conditions with which Kubernetes says so.
@@ -22,18 +23,10 @@ struct NamespaceRemains {
 
     /// The namespace with its conditions; equal to the given one if they are up to date.
     func reported(in namespace: JSON, nowSeconds: Int64) -> JSON {
-        var conditions: [JSON] = namespace["status"]["conditions"].arrayValue ?? []
+        var conditions: Conditions = Conditions(of: namespace)
         func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
-            let index: Int? = conditions.firstIndex { $0["type"] == .string(type) }
-            var condition: JSON = index.map { conditions[$0] } ?? ["type": .string(type)]
-            let status: JSON = isTrue ? "True" : "False"
-            if condition["status"] != status {
-                condition["status"] = status
-                condition["lastTransitionTime"] = .string(Timestamp.text(seconds: nowSeconds))
-            }
-            condition["reason"] = .string(reason)
-            condition["message"] = .string(message)
-            if let index { conditions[index] = condition } else { conditions.append(condition) }
+            conditions.set(
+                type, isTrue ? "True" : "False", reason, message, at: WallTime(seconds: nowSeconds))
         }
         set(
             "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
@@ -69,7 +62,7 @@ struct NamespaceRemains {
                     + Self.list(finalizerCounts, "in"))
         }
         var result: JSON = namespace
-        result["status", default: .emptyObject]["conditions"] = .array(conditions)
+        result["status", default: .emptyObject]["conditions"] = conditions.json
         return result
     }
 

@@ -30,23 +30,29 @@ public struct Conditions: Sendable {
         if hasUpdateTime { condition["lastUpdateTime"] = now.json }
         // Kubernetes' controllers leave the time alone at which a node last spoke for itself.
         condition["lastHeartbeatTime"] = old["lastHeartbeatTime"]
-        let since: JSON? = old["status"].stringValue == status ? old["lastTransitionTime"] : nil
-        condition["lastTransitionTime"] = since ?? now.json
+        condition["lastTransitionTime"] = now.json
         condition["reason"] = .string(reason)
         condition["message"] = .string(message)
-        put(condition, type)
+        put(condition)
     }
 
     public mutating func remove(_ type: String) {
         list.removeAll { $0["type"].stringValue == type }
     }
 
-    private mutating func put(_ condition: JSON, _ type: String) {
-        if let place = list.firstIndex(where: { $0["type"].stringValue == type }) {
-            list[place] = condition
-        } else {
-            list.append(condition)
+    /// Replaces the condition of the same type, or adds it. The given transition time counts only
+    /// if the status changes.
+    public mutating func put(_ given: JSON) {
+        guard let place = list.firstIndex(where: { $0["type"] == given["type"] }) else {
+            return list.append(given)
         }
+        var condition: JSON = given
+        if list[place]["status"] == given["status"], let since = list[place]["lastTransitionTime"],
+            since != .null
+        {
+            condition["lastTransitionTime"] = since
+        }
+        list[place] = condition
     }
 
     public var json: JSON { .array(list) }

@@ -1,6 +1,7 @@
 internal import ClusterAccess
 internal import Kinds
 internal import ModelKinds
+internal import Objects
 internal import ResourceModel
 
 /// Whether objects are as they are to be.
@@ -71,8 +72,7 @@ enum Readiness {
 
     /// Whether a condition of an object has a status, and the object is observed as it is.
     static func hasCondition(_ object: JSON, _ type: String, _ status: String) -> Bool {
-        let conditions = object["status"]["conditions"].arrayValue ?? []
-        let found = conditions.first {
+        let found = Conditions(of: object).list.first {
             $0["type"].stringValue?.lowercased() == type.lowercased()
         }
         guard found["status"].stringValue?.lowercased() == status.lowercased() else { return false }
@@ -100,8 +100,7 @@ enum Readiness {
 
     private static func job(_ object: JSON) -> Progress {
         guard hasCondition(object, "Failed", "True") else { return condition(object, "Complete") }
-        let conditions = object["status"]["conditions"].arrayValue ?? []
-        let reason = conditions.first { $0["type"] == "Failed" }?["message"].stringValue ?? ""
+        let reason = Conditions(of: object)["Failed"]["message"].stringValue ?? ""
         return .failed("job/\(object.objectName) has failed: \(reason)")
     }
 
@@ -118,8 +117,7 @@ enum Readiness {
         guard isObserved(object) else {
             return .waiting("Waiting for deployment spec update to be observed...")
         }
-        let conditions = object["status"]["conditions"].arrayValue ?? []
-        if conditions.contains(where: { $0["reason"] == "ProgressDeadlineExceeded" }) {
+        if Conditions(of: object)["Progressing"]["reason"] == "ProgressDeadlineExceeded" {
             return .failed("deployment \(name) exceeded its progress deadline")
         }
         let updated = number(object, "status.updatedReplicas")
