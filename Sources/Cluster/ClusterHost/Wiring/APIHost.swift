@@ -114,6 +114,7 @@ struct APIHost: Sendable {
                 await sweeping
             }
             group.addTask { await Succession(settings: options).exitWhenSuperseded(store, log) }
+            group.addTask { await keepEgressBlocked(options) }
             group.addTask { await address.run() }
             group.addTask { await overrides.run() }
             group.addTask { await addresses.publishPeerURL(hooks.administration) }
@@ -155,6 +156,20 @@ struct APIHost: Sendable {
             }
         }
         return (cluster.settings, wasRestored)
+    }
+
+    /// A firewall's reload removes every table, and the node then restores those that let pods out.
+    private func keepEgressBlocked(_ options: ServerSettings) async {
+        guard options.machine.isRehearsal, options.machine.runtime.usesContainerd,
+            !options.allowsRehearsalEgress
+        else { return }
+        while (try? await Task.sleep(for: .seconds(1))) != nil {
+            do {
+                try await HostCommand.offload { try EgressFilter.set(isBlocking: true) }
+            } catch {
+                log.error("cannot block the rehearsal's egress", metadata: ["reason": "\(error)"])
+            }
+        }
     }
 
     /// Serves until a signal comes.

@@ -54,6 +54,12 @@ reach() { copy exec pinned -- curl -sSk --max-time 20 "https://$1/livez"; }
 must fails_with 'Failed to connect' reach 10.9.0.1:6443
 eventually says '^ok' reach "$(copy get service kubernetes -o 'jsonpath={.spec.clusterIP}')"
 
+step "nor after a firewall's reload"
+must on copy nft flush ruleset
+eventually says '^ok' reach "$(copy get service kubernetes -o 'jsonpath={.spec.clusterIP}')"
+eventually on copy nft list table inet keelson-rehearsal
+must fails_with 'Failed to connect' reach 10.9.0.1:6443
+
 step "neither's credentials open the other"
 # certified MACHINE ADDRESS PATH CURL-FLAG...: a request with the administrator's certificate of that machine.
 certified() {
