@@ -41,17 +41,38 @@ package enum S3Role: Sendable, Hashable {
         })
             ?? variable("AWS_CONTAINER_CREDENTIALS_FULL_URI")
         {
+            guard Self.mayCarryCredentials(url) else {
+                throw .configuration(
+                    "the container credentials URI must be https, or on loopback or the address of ECS or EKS"
+                )
+            }
             self = .container(
                 url: url, token: variable("AWS_CONTAINER_AUTHORIZATION_TOKEN"),
                 tokenFile: variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"))
         } else if variable("AWS_EC2_METADATA_DISABLED")?.lowercased() == "false" {
-            var endpoint: String =
-                variable("AWS_EC2_METADATA_SERVICE_ENDPOINT") ?? "http://169.254.169.254"
+            let mode: String = variable("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE") ?? "IPv4"
+            let hosts: [String: String] = ["ipv4": "169.254.169.254", "ipv6": "[fd00:ec2::254]"]
+            guard let host = hosts[mode.lowercased()] else {
+                throw .configuration("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE must be IPv4 or IPv6")
+            }
+            var endpoint: String = variable("AWS_EC2_METADATA_SERVICE_ENDPOINT") ?? "http://" + host
             while endpoint.hasSuffix("/") { endpoint.removeLast() }
             self = .instance(endpoint: endpoint)
         } else {
             return nil
         }
+    }
+
+    /// The rule of AWS's SDKs: the token and the credentials cross no network in the clear.
+    private static func mayCarryCredentials(_ url: String) -> Bool {
+        guard url.hasPrefix("http://") else { return url.hasPrefix("https://") }
+        var host: Substring = url.dropFirst("http://".count).prefix { $0 != "/" }
+        if let colon = host.lastIndex(of: ":"), host[colon...].dropFirst().allSatisfy(\.isNumber) {
+            host = host[..<colon]
+        }
+        return ["localhost", "[::1]", "169.254.170.2", "169.254.170.23", "[fd00:ec2::23]"].contains(
+            host)
+            || (host.hasPrefix("127.") && host.allSatisfy { $0.isNumber || $0 == "." })
     }
 
     /// Renews them shortly before they expire. Blocks.
@@ -98,7 +119,8 @@ package enum S3Role: Sendable, Hashable {
                     (XMLFragment(response[...])["Code"] ?? "").filter(\.isLetter).prefix(64))
                 throw .role(
                     service, (code.isEmpty ? "" : code + ": ") + "HTTP \(status)",
-                    isTransient: status >= 500 || status == 429)
+                    isTransient: status >= 500 || status == 429
+                        || ["IDPCommunicationError", "Throttling"].contains(code))
             }
             return response
         }

@@ -1,8 +1,9 @@
 import Foundation
 import MockS3
-import ObjectStorage
 import TestThreads
 import Testing
+
+@testable import ObjectStorage
 
 /// Every endpoint here is the mock's.
 @Suite(.ownThreads) struct S3RoleTests {
@@ -49,6 +50,24 @@ import Testing
         #expect(try server.grants() == 0)
         try put(choice)
         #expect(try server.grants() == 1)
+    }
+
+    /// These only read the variables, and send nothing.
+    @Test func `variables choose the endpoints that AWS's SDKs allow`() throws {
+        func role(_ variables: [String: String]) throws -> S3Role? {
+            try S3Role({ variables[$0] }, region: "us-east-1")
+        }
+        for url in ["https://example.test/a", "http://127.0.0.2:80/a", "http://[::1]/a"] {
+            #expect(try role(["AWS_CONTAINER_CREDENTIALS_FULL_URI": url]) != nil)
+        }
+        for url in ["http://example.test/a", "http://127.0.0.1.example.test/", "file:///a"] {
+            #expect(throws: S3Error.self) { try role(["AWS_CONTAINER_CREDENTIALS_FULL_URI": url]) }
+        }
+        var variables = ["AWS_EC2_METADATA_DISABLED": "false"]
+        variables["AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"] = "IPv6"
+        #expect(try role(variables) == .instance(endpoint: "http://[fd00:ec2::254]"))
+        variables["AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"] = "both"
+        #expect(throws: S3Error.self) { try role(variables) }
     }
 
     @Test func `all parts of a long upload are of one size`() throws {
