@@ -397,7 +397,7 @@ let node: [Module] = [
     module(
         .node, "VolumeData", .library,
         """
-        APIClient CProcess HostSystem Logging NIOCore NIOPosix Planning PodModel Primitives
+        APIClient CProcess HostSystem Logging Mounting NIOCore NIOPosix Planning PodModel Primitives
         Reconciliation ResourceModel Runtimes Transport VolumeProtocol
         """,
         release: "-Osize"),
@@ -650,7 +650,8 @@ let cli: [Module] = [
         """
         ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI EtcdClient
         EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix Primitives
-        ReplicatedStore ResourceModel Restoring Storage StoreModel Transport VolumeBackups Wire
+        ReplicatedStore ResourceModel Restoring Storage StoreModel Transport VolumeBackups VolumeData
+        Wire
         """,
         release: "-Onone"),
     module(

@@ -66,6 +66,7 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	@[ -d $(TOOLS)/patroni ] || $(PIP) --target $(TOOLS)/patroni 'patroni[etcd3]~=4.0' psycopg2-binary
 	@$(call conda,postgresql,postgresql=17)
 	@$(call conda,prometheus,prometheus)
+	@$(call conda,helm,kubernetes-helm)
 	@[ -d $(TOOLS)/promtool ] || (cd $(TOOLS) && apt-get download prometheus \
 	    && dpkg-deb -x prometheus_*.deb promtool && rm prometheus_*.deb)
 	@[ -d $(TOOLS)/playwright ] || $(PIP) --target $(TOOLS)/playwright $(PLAYWRIGHT)
@@ -91,10 +92,9 @@ define conda
 endef
 
 # nginx is only unpacked: installing it would start a web server on this machine.
-application-tools: tools ## Fetches nginx, Redis and helm for the container scenarios
+application-tools: tools ## Fetches nginx and Redis for the container scenarios
 	@$(call install,redis-tools)
 	@[ -d $(TOOLS)/nginx ] || (cd $(TOOLS) && apt-get download nginx && dpkg-deb -x nginx_*.deb nginx && rm nginx_*.deb)
-	@$(call conda,helm,kubernetes-helm)
 
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)

@@ -43,6 +43,18 @@ package enum VolumeKeys {
         object["metadata"]["annotations"][key].stringValue
     }
 
+    /// Whether a PersistentVolume is a file system that nodes mount for its pods: CSI or NFS.
+    package static func isMounted(_ volume: JSON?) -> Bool {
+        (volume["spec"]["csi"] ?? volume["spec"]["nfs"]) != nil
+            && volume["spec"]["volumeMode"] != "Block"
+    }
+
+    /// What names a claim's last restore; nil if it has had none.
+    package static func mark(of claim: JSON?) -> String? {
+        let parts: [String?] = [restoreSource, restoreTime].map { annotation($0, of: claim) }
+        return parts == [nil, nil] ? nil : parts.map { $0 ?? "" }.joined(separator: "@")
+    }
+
     /// A merge patch that sets annotations, and removes those that are nil.
     package static func patch(_ annotations: [String: String?]) -> JSON {
         var values: JSON = .emptyObject

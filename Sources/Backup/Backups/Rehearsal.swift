@@ -131,7 +131,7 @@ package struct Rehearsal: Sendable {
         return volume
     }
 
-    /// One whose volume is dropped gets an empty one of the default class.
+    /// One whose volume is dropped gets one of the default class, with its last backup if it has any.
     private func confined(claim original: JSON) -> JSON {
         var claim: JSON = original
         claim["metadata"]["annotations"]?[Self.selectedNode] = nil
@@ -142,6 +142,8 @@ package struct Rehearsal: Sendable {
         }
         claim["spec"]["accessModes"] = ["ReadWriteOnce"]
         claim["status"] = ["phase": "Pending"]
+        ClaimOrigin.set(ClaimOrigin.source, to: ClaimOrigin.name(of: original), in: &claim)
+        ClaimOrigin.set(ClaimOrigin.time, to: nil, in: &claim)
         return claim
     }
 }

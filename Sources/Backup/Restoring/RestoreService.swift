@@ -30,13 +30,8 @@ package struct RestoreService: Sendable {
     package func respond(to call: RestoreCall) async throws(APIFailure) -> JSON {
         do {
             return try await restore(call)
-        } catch let failure as APIFailure {
-            throw failure
-        } catch let failure as KeyValueFailure {
-            throw .serviceUnavailable("\(failure)")
         } catch {
-            // Not a 5xx: the server is well.
-            throw APIFailure(424, .unknown, "\(error)")
+            throw APIFailure(ofBackups: error)
         }
     }
 

@@ -34,7 +34,9 @@ struct ClaimRoutes {
         switch (call.method, path.count == 3 ? path[2] : "") {
         case ("GET", ""):
             var row: JSON = Self.row(situation)
-            row["isNodeReady"] = .bool(try await isReady(situation.node))
+            // Another node takes over a mounted volume.
+            row["isNodeReady"] =
+                situation.isMounted ? true : .bool(try await isReady(situation.node))
             return row
         case ("GET", "backups"):
             return ["items": .array(try await backups(situation).map { .string($0.name) })]
@@ -53,7 +55,9 @@ struct ClaimRoutes {
         }
         guard let situation = try await service.situation(ofVolume: volume),
             situation.identity == ClaimIdentity(claim["metadata"])
-        else { throw VolumeError("claim \(name) is not bound to a volume of the class local-path") }
+        else {
+            throw VolumeError("claim \(name) is not bound to a local-path, CSI or NFS file system")
+        }
         return situation
     }
 
@@ -114,7 +118,8 @@ struct ClaimRoutes {
             "lastBackup": situation.isLeftBehind
                 ? nil : situation.annotation(VolumeKeys.lastBackup),
             "activity": situation.annotation(VolumeKeys.activity), "problem": situation.problem,
-            "exemption": node == nil ? "not of the class local-path" : situation.exemption,
+            "exemption": situation.isSupported
+                ? situation.exemption : "no local-path, CSI or NFS file system",
             "request": situation.request?.id,
             "action": situation.request?.action.rawValue,
             "settled": situation.annotation(VolumeKeys.settledClaim),
@@ -156,7 +161,12 @@ struct ClaimRoutes {
 
     private func submit(_ request: VolumeRequest, _ situation: VolumeSituation) async throws -> JSON
     {
-        guard try await isReady(situation.node) else {
+        if situation.isMounted {
+            let pods: [JSON] = try await service.pods(of: situation.identity)
+            guard try await !service.nodes(mounting: pods).isEmpty else {
+                throw VolumeError("no node has its volume mounted: start a pod that uses the claim")
+            }
+        } else if try await !isReady(situation.node) {
             throw VolumeError(
                 "its node \(situation.node) is not ready: keelson volume move brings the volume "
                     + "up on another")
@@ -187,6 +197,10 @@ struct ClaimRoutes {
         if request.overwrites {
             try await call.authorize("delete", "pods", situation.identity.namespace, "")
         }
+        guard request.overwrites || !situation.isMounted else {
+            throw VolumeError(
+                "a CSI or NFS volume is restored in place: --overwrite replaces its data")
+        }
         let backup: VolumeBackup = try await backup(situation, at: wish["seconds"].integerValue)
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
@@ -202,6 +216,9 @@ struct ClaimRoutes {
     private func move(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
         // Nodes may update their own volumes, but must not take or give away any.
         try await call.authorize("delete", "persistentvolumes", "", situation.name)
+        guard !situation.isMounted else {
+            throw VolumeError("a CSI or NFS volume is on no node: it follows its pods")
+        }
         var request: VolumeRequest = VolumeRequest(.handOver)
         let pods: [JSON] = try await service.replaceablePods(of: situation.identity)
         let target: String = try await target(try call.json()["node"].stringValue, situation, pods)

@@ -18,20 +18,22 @@ struct NodeRoutes {
     init(_ service: VolumeService) { self.service = service }
 
     func respond(to call: VolumeCall) async throws -> Bytes {
-        let isKnown: Bool = call.node != nil || call.isAdministrator
-        guard isKnown, let situation = try await service.situation(ofVolume: call.path[1]),
-            call.isAdministrator || call.node == situation.node
-        else {
-            throw APIFailure.forbidden(
-                GroupName("persistentvolumes", group: ""), call.path[1],
-                "only its node may reach its backups")
+        let refusal: APIFailure = .forbidden(
+            GroupName("persistentvolumes", group: ""), call.path[1],
+            "only its node may reach its backups")
+        guard call.node != nil || call.isAdministrator,
+            let situation = try await service.situation(ofVolume: call.path[1])
+        else { throw refusal }
+        if situation.isMounted, call.method == "POST", call.path[2] == "order" {
+            return try await order(mounted: situation, call).encoded
         }
+        guard call.isAdministrator || call.node == situation.node else { throw refusal }
         let file: [String] = Array(call.path.dropFirst(3))
         let result: JSON
         switch (call.method, call.path[2]) {
         case (_, "own"):
             if call.method != "GET" { try checkEnabled(situation) }
-            return try await serve(file, of: situation.identity, in: service.locations().own, call)
+            return try await service.locations().own.serve(file, of: situation.identity, call)
         case ("GET", "source"):
             guard let source = try situation.source() else {
                 throw VolumeError("the restore is no longer wanted")
@@ -40,12 +42,19 @@ struct NodeRoutes {
             let ancestor: VolumeLocation? = locations.ancestors.first {
                 $0.directory == situation.annotation(Self.sourceDirectory)
             }
-            return try await serve(file, of: source.claim, in: ancestor ?? locations.own, call)
+            return try await (ancestor ?? locations.own).serve(file, of: source.claim, call)
         case ("POST", "order"):
             result = try await order(situation, hasData: try call.json()["hasData"] == true)
         case ("POST", "open"): result = try await open(situation)
         case ("POST", "open-source"): result = try await openSource(situation)
         case ("POST", "commit"): result = try await commit(situation, try call.json())
+        case ("POST", "activity"):
+            try await service.annotate(
+                situation, [VolumeKeys.activity: try call.json()["text"].stringValue])
+            result = .emptyObject
+        case ("POST", "release") where situation.isMounted:
+            let pods: [JSON] = try await service.vacate(situation)
+            result = ["pods": .array(pods.compactMap { $0["metadata"]["uid"] })]
         case ("POST", "release"): result = try await release(situation)
         case ("POST", "pruned"):
             try await VolumeArchive.with(try await service.locations().own) {
@@ -68,6 +77,26 @@ struct NodeRoutes {
         guard situation.policy?.backsUpVolumes != true, situation.request?.action != .handOver
         else { return }
         throw VolumeError(ClaimRoutes.disabled)
+    }
+
+    /// Every node that has the volume mounted asks, and one gets the work.
+    private func order(mounted given: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
+        var situation: VolumeSituation = given
+        let body: JSON = try call.json()
+        let pods: [JSON] = try await service.pods(of: situation.identity)
+        // A server's own node is an administrator.
+        guard let node = call.node ?? body["node"].stringValue,
+            try await service.elect(node, for: &situation, pods: pods)
+        else {
+            var idle: VolumeOrder = VolumeOrder()
+            if situation.request != nil || situation.isRestorePending { idle.checkSeconds = 2 }
+            return idle.json
+        }
+        // An empty volume that is in use is not waiting for its data.
+        let awaitsData: Bool =
+            situation.isRestorePending && body["hasData"] != true
+            && !pods.contains(where: VolumeService.hasStarted)
+        return try await order(situation, hasData: !awaitsData)
     }
 
     private func order(_ situation: VolumeSituation, hasData: Bool) async throws -> JSON {
@@ -131,8 +160,10 @@ struct NodeRoutes {
             throw VolumeError("the restore is no longer wanted")
         }
         let empty: String =
-            "To start empty, run on node \(situation.node), in the data directory: "
-            + "mkdir -p -m 777 node/volumes/\(situation.name)"
+            situation.isMounted
+            ? "To start empty, remove the claim's annotations backup.keelson.dev/restore-*"
+            : "To start empty, run on node \(situation.node), in the data directory: "
+                + "mkdir -p -m 777 node/volumes/\(situation.name)"
         let none: JSON = [
             "advice": .string("its directory is missing, and it has no backup. " + empty)
         ]
@@ -168,53 +199,6 @@ struct NodeRoutes {
             try await service.annotate(situation, [Self.sourceDirectory: location.directory])
         }
         return ["password": .string(password), "backup": .string(backup.name)]
-    }
-
-    /// One file or listing of a repository, in restic's default layout.
-    private func serve(
-        _ file: [String], of claim: ClaimIdentity, in location: VolumeLocation, _ call: VolumeCall
-    ) async throws -> Bytes {
-        let isKind: Bool = ["data", "index", "keys", "snapshots"].contains(file.first ?? "")
-        let name: String
-        if file == ["config"] || (isKind && file.count == 1 && call.method == "GET") {
-            name = "\(claim.repository)/\(file[0])"
-        } else if isKind, file.count == 2, VolumeBackup.isID(file[1]) {
-            let fan: String = file[0] == "data" ? file[1].prefix(2) + "/" : ""
-            name = "\(claim.repository)/\(file[0])/\(fan)\(file[1])"
-        } else {
-            throw APIFailure.badRequest("not a file of a restic repository")
-        }
-        let (offset, count): (Int?, Int?) = (
-            Int(call.query("offset") ?? "0"), call.query("count").map { Int($0) ?? -1 }
-        )
-        guard let offset, (0...VolumeKeys.fileBytesMax).contains(offset),
-            (0...VolumeKeys.fileBytesMax).contains(count ?? 0),
-            ["GET", "POST", "DELETE"].contains(call.method)
-        else { throw APIFailure.badRequest("invalid method or range") }
-        let found: Bytes? = try await VolumeArchive.with(location) { archive in
-            let storage: any VolumeStorage = archive.storage
-            switch call.method {
-            case "POST"
-            where try file[0] == "snapshots"
-                && storage.size(of: claim.repository + "/config") == nil:
-                throw VolumeError("the repository has changed during the backup")
-            case "POST": try storage.write(name, call.body)
-            case "DELETE": try storage.discard(name)
-            case _ where call.query("size") != nil:
-                return try storage.size(of: name).map { Bytes("\($0)".utf8) }
-            case _ where isKind && file.count == 1:
-                let files: [JSON] = try storage.list(name).compactMap { file in
-                    let id: String = BytePath(file.name).name
-                    guard VolumeBackup.isID(id), file.bytes > 0 else { return nil }
-                    return ["name": .string(id), "size": .integer(Int64(file.bytes))]
-                }
-                return JSON.array(files).encoded
-            default: return try storage.read(name, offset: offset, count: count)
-            }
-            return []
-        }
-        guard let found else { throw APIFailure.pageNotFound }
-        return found
     }
 
     private func commit(_ situation: VolumeSituation, _ body: JSON) async throws -> JSON {
@@ -263,6 +247,7 @@ struct NodeRoutes {
         if error == nil, report["action"] == "restore" {
             changes.merge(situation.settlement) { $1 }
             changes[VolumeSituation.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
+            if situation.isMounted { changes[VolumeKeys.hold] = .some(nil) }
         }
         guard let request = situation.request, request.id == report["request"].stringValue,
             request.action.rawValue == report["action"].stringValue

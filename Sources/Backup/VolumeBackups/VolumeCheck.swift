@@ -15,6 +15,8 @@ package struct VolumeCheck {
         /// Each with its remedy.
         package var problems: [String] = []
         package var warnings: [String] = []
+        /// Those whose data is left for restic to read.
+        package var repositories: [StoredRepository] = []
     }
 
     private let location: String
@@ -46,7 +48,8 @@ package struct VolumeCheck {
 
     /// Those that the cluster of a snapshot writes, with a seventh of their data: another each day.
     /// Each volume that the snapshot calls backed up must have a backup that the keys open.
-    package func share(of image: BackupImage, day: Int64) throws -> Result {
+    /// - Parameter usesRestic: leaves the data of these volumes to the caller.
+    package func share(of image: BackupImage, day: Int64, usesRestic: Bool) throws -> Result {
         func object(_ key: String) -> JSON? {
             // What is encrypted at rest cannot be judged.
             image.page(KeyRange(key: Bytes(key.utf8)), limit: 1, keysOnly: false).first
@@ -56,14 +59,11 @@ package struct VolumeCheck {
             of: ClusterLineage(object(ClusterLineage.key)).id)
         let archive: VolumeArchive = try archive(directory)
         var result: Result = Result()
-        try check(try archive.storage.list(""), in: archive, &result) { name in
-            (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
-        }
-        guard let policy = object(BackupPolicy.key).map(BackupPolicy.init) else { return result }
+        let policy: BackupPolicy? = object(BackupPolicy.key).map(BackupPolicy.init)
         var reader: BackupReader = BackupReader(
             image, range: .prefix(VolumeService.key(ofVolume: "")))
         while let next = reader.next() {
-            guard let volume = try? JSON(parsing: next.value),
+            guard let policy, let volume = try? JSON(parsing: next.value),
                 let claim = ClaimIdentity(volume["spec"]["claimRef"])
             else { continue }
             let situation: VolumeSituation = VolumeSituation(
@@ -74,15 +74,27 @@ package struct VolumeCheck {
                 situation.annotation(VolumeSituation.place) == "\(policy.locationMark)/\(directory)"
             else { continue }
             do {
-                guard try !archive.backups(of: claim).isEmpty else {
+                guard let oldest = try archive.backups(of: claim).first else {
                     throw VolumeError("its backups are gone")
                 }
-                _ = try archive.access(to: claim)
+                let password: String = try archive.access(to: claim).password
+                let inventory: VolumeInventory? = try archive.inventory(of: claim.repository)
+                // restic would fail for the backups from before a repair.
+                if usesRestic, oldest.milliseconds >= inventory?.wholeSinceMilliseconds ?? 0 {
+                    result.repositories.append(
+                        StoredRepository(
+                            claim: claim, password: password, location: archive.location))
+                }
             } catch {
                 result.problems.append(
                     "\(location): claim \(claim.namespace)/\(claim.name) cannot be restored: \(error). "
                         + "Then run: keelson volume backup \(claim.name) -n \(claim.namespace)")
             }
+        }
+        let left: Set<String> = Set(result.repositories.map(\.claim.repository))
+        try check(try archive.storage.list(""), in: archive, &result) { name in
+            !left.contains(BytePath(name).head)
+                && (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
         }
         return result
     }

@@ -59,7 +59,9 @@ package struct VolumeRestores {
         let isLeaving: Bool = volume.value["metadata"]["deletionTimestamp"] != nil
         let exists: Bool = volume.value != nil && !isLeaving && !returned.contains(name)
         let label: String = "volume \(identity.namespace)/\(identity.name): "
-        guard node != nil || volume.value == nil else { return nil }
+        // Storage outside the nodes has its data as long as its volume exists.
+        let replacesMounted: Bool = VolumeKeys.isMounted(volume.value) && (overwrites || isLeaving)
+        guard node != nil || volume.value == nil || replacesMounted else { return nil }
         if !overwrites, exists || step.action != .create {
             guard let node, let backup = try? await backup(of: source) else { return nil }
             return label + "keeps its data on node \(node); --overwrite-volumes would restore "
@@ -69,7 +71,7 @@ package struct VolumeRestores {
             Self.annotate(&claim, "volume.kubernetes.io/selected-node", kept.node)
             (step.value, step.note) = (claim.encoded, nil)
             pending.append(
-                Pending(claim: identity, request: nil, mark: VolumeSituation.mark(of: claim)))
+                Pending(claim: identity, request: nil, mark: VolumeKeys.mark(of: claim)))
             let text: String =
                 label + "as of its deletion\(kept.details), kept on node \(kept.node)"
             guard try await !VolumeService.isReady(kept.node, in: store) else { return text }
@@ -101,7 +103,7 @@ package struct VolumeRestores {
         step.note = nil
         guard overwrites || source.namespace != identity.namespace, !isDryRun else {
             pending.append(
-                Pending(claim: identity, request: nil, mark: VolumeSituation.mark(of: claim)))
+                Pending(claim: identity, request: nil, mark: VolumeKeys.mark(of: claim)))
             return label + text
         }
         var request: VolumeRequest = VolumeRequest(.restore)
@@ -218,13 +220,13 @@ package struct VolumeRestores {
             try? JSON(parsing: Bytes($0.utf8))
         }
         // An outcome without a request has the claim's annotations as its ID.
-        if outcome["id"].stringValue == item.request ?? VolumeSituation.mark(of: claim) {
+        if outcome["id"].stringValue == item.request ?? VolumeKeys.mark(of: claim) {
             let error: String? = outcome["error"].stringValue
             return (error ?? outcome["message"].stringValue ?? "", true, error != nil)
         }
         let isSettled: Bool =
             item.request == nil
-            && annotation(VolumeKeys.settledClaim) == VolumeSituation.mark(of: claim)
+            && annotation(VolumeKeys.settledClaim) == VolumeKeys.mark(of: claim)
         return isSettled
             ? ("has its data", true, false) : (annotation(VolumeKeys.activity) ?? "", false, false)
     }

@@ -40,13 +40,8 @@ package struct VolumeService: Sendable {
                 return (["keepDeletedSeconds": seconds] as JSON).encoded
             default: throw APIFailure.pageNotFound
             }
-        } catch let failure as APIFailure {
-            throw failure
-        } catch let failure as KeyValueFailure {
-            throw .serviceUnavailable("\(failure)")
         } catch {
-            // Not a 5xx: the server is well, and an agent would leave it.
-            throw APIFailure(424, .unknown, "\(error)")
+            throw APIFailure(ofBackups: error)
         }
     }
 
@@ -135,10 +130,10 @@ package struct VolumeService: Sendable {
 
     static func key(ofVolume name: String) -> String { "/registry/core/persistentvolumes/" + name }
 
-    /// Nil unless the volume is a directory of a node and has had a claim.
+    /// Nil unless the volume is a directory of a node or is mounted, and has had a claim.
     func situation(ofVolume name: String) async throws -> VolumeSituation? {
         guard let volume = try await store.document(Self.key(ofVolume: name)).value,
-            VolumeSituation.node(of: volume) != nil,
+            VolumeSituation.node(of: volume) != nil || VolumeKeys.isMounted(volume),
             let identity = ClaimIdentity(volume["spec"]["claimRef"])
         else { return nil }
         async let claim: JSON? = store.document(identity.key).value
@@ -171,9 +166,8 @@ package struct VolumeService: Sendable {
     }
 
     /// The pods that use a claim and have not ended.
-    /// - Throws: if one has no controller, so that deleting it would lose it.
-    func replaceablePods(of claim: ClaimIdentity) async throws -> [JSON] {
-        let pods: [JSON] = try await list("/api/v1/namespaces/\(claim.namespace)/pods").filter {
+    func pods(of claim: ClaimIdentity) async throws -> [JSON] {
+        try await list("/api/v1/namespaces/\(claim.namespace)/pods").filter {
             pod in
             let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
             return !Pod(pod).isFinished
@@ -185,6 +179,11 @@ package struct VolumeService: Sendable {
                         : parts.joined(separator: "-") == claim.name
                 }
         }
+    }
+
+    /// - Throws: if one has no controller, so that deleting it would lose it.
+    func replaceablePods(of claim: ClaimIdentity) async throws -> [JSON] {
+        let pods: [JSON] = try await pods(of: claim)
         for pod in pods where pod["metadata"]["deletionTimestamp"] == nil {
             guard Pod(pod).controller == nil else { continue }
             throw VolumeError(
@@ -256,5 +255,17 @@ package struct VolumeService: Sendable {
             ![node, "", nil].contains($0["spec"]["nodeName"].stringValue)
         }
         try await delete(pods, isForced: isForced)
+    }
+}
+
+extension APIFailure {
+    /// The response to any error of the routes of backups and restores.
+    package init(ofBackups error: any Error) {
+        switch error {
+        case let failure as APIFailure: self = failure
+        case is KeyValueFailure: self = .serviceUnavailable("\(error)")
+        // Not a 5xx: the server is well, and a client would leave it.
+        default: self.init(424, .unknown, "\(error)")
+        }
     }
 }

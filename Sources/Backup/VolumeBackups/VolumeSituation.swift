@@ -18,6 +18,9 @@ struct VolumeSituation: Sendable {
     static let place: String = "backup.keelson.dev/place"
     static let firstBackup: String = "backup.keelson.dev/first-backup"
 
+    /// On a CSI or NFS volume: the one node that may reach its backups. Nodes cannot write these volumes.
+    static let backupNode: String = "backup.keelson.dev/node"
+
     /// A new volume gets time to fill before its first backup.
     private static let firstBackupSeconds: Int64 = 300
     private static let overdueSeconds: Int64 = 900
@@ -43,7 +46,9 @@ struct VolumeSituation: Sendable {
     }
 
     var name: String { volume["metadata"]["name"].stringValue ?? "" }
-    var node: String { Self.node(of: volume) ?? "" }
+    var isMounted: Bool { VolumeKeys.isMounted(volume) }
+    var isSupported: Bool { isMounted || Self.node(of: volume) != nil }
+    var node: String { (isMounted ? annotation(Self.backupNode) : Self.node(of: volume)) ?? "" }
     var namespaceUID: String { namespace["metadata"]["uid"].stringValue ?? "" }
     var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
 
@@ -96,9 +101,9 @@ struct VolumeSituation: Sendable {
         if let choice, !["true", "false"].contains(choice) {
             return "invalid \(VolumeKeys.enabled) \(GoText.quoted(choice)): expected true or false"
         }
-        if exemption == nil, Self.node(of: volume) == nil {
+        if exemption == nil, !isSupported {
             return
-                "nothing backs up its volume, which is not of the class local-path. Back it up by other "
+                "nothing backs up its volume, which is no local-path, CSI or NFS file system. Back it up by other "
                 + "means, then run: keelson annotate pvc \(identity.name) -n \(identity.namespace) "
                 + "\(VolumeKeys.enabled)=false"
         }
@@ -110,7 +115,9 @@ struct VolumeSituation: Sendable {
             return nil
         }
         return "its backup is overdue by \(HumanDuration.text(seconds: nowSeconds - due)): "
-            + (annotation(VolumeKeys.activity) ?? "check node \(node)")
+            + (annotation(VolumeKeys.activity)
+                ?? (isMounted
+                    ? "it is backed up only while a pod mounts it" : "check node \(node)"))
     }
 
     /// The marks of the last restores. They stay on the policy and the claim for ever, so the
@@ -120,23 +127,19 @@ struct VolumeSituation: Sendable {
         VolumeKeys.annotation(BackupPolicy.restoredToAnnotation, of: policy?.object)
     }
 
-    var claimMark: String? { Self.mark(of: claim) }
+    var claimMark: String? { VolumeKeys.mark(of: claim) }
 
-    static func mark(of claim: JSON?) -> String? {
-        let parts: [String?] = [VolumeKeys.restoreSource, VolumeKeys.restoreTime].map {
-            VolumeKeys.annotation($0, of: claim)
-        }
-        return parts == [nil, nil] ? nil : parts.map { $0 ?? "" }.joined(separator: "@")
-    }
-
+    /// Mounted storage is outside the cluster, and has outlived it.
     private var isClusterRestored: Bool {
-        clusterMark != nil && clusterMark != annotation(VolumeKeys.settledCluster)
+        !isMounted && clusterMark != nil && clusterMark != annotation(VolumeKeys.settledCluster)
             && createdSeconds <= (policy?.restoredToMilliseconds ?? 0) / 1_000
     }
 
     private var isClaimRestored: Bool {
         claimMark != nil && claimMark != annotation(VolumeKeys.settledClaim)
     }
+
+    var isRestorePending: Bool { request?.action == .restore || isClaimRestored }
 
     /// The annotations that end the pending restores; empty if there are none.
     var settlement: [String: String?] {
@@ -178,7 +181,8 @@ struct VolumeSituation: Sendable {
                     + "restore --to-namespace copies")
         }
         guard let time = VolumeKeys.annotation(VolumeKeys.restoreTime, of: claim) else {
-            return Source(claim: source)
+            let limit: Int64? = policy?.isRehearsal == true ? policy?.restoredToMilliseconds : nil
+            return Source(claim: source, seconds: limit.map { $0 / 1_000 })
         }
         guard let seconds = Timestamp.seconds(time) else {
             throw VolumeError("invalid \(VolumeKeys.restoreTime): expected an RFC 3339 time")
@@ -205,11 +209,11 @@ struct VolumeSituation: Sendable {
             order.action = request.action
             order.request = request.id
             order.prefersKept = request.action == .restore && !request.overwrites
-            order.mayStartEmpty = request.source != nil && isNew && !hasData
+            order.mayStartEmpty = request.source != nil && (isNew || isMounted) && !hasData
         } else if !hasData, isClaimRestored || isClusterRestored {
             order.action = .restore
             order.prefersKept = true
-            order.mayStartEmpty = isNew
+            order.mayStartEmpty = isNew || isMounted
         } else if hasData, let due = dueSeconds {
             order.action = due <= nowSeconds ? .backup : .idle
             order.checkSeconds = max(1, min(order.checkSeconds, due - nowSeconds))

@@ -79,6 +79,10 @@ extension MountManager {
     {
         let key: String = mounter.key
         if use.isReleased {
+            // Not for ever: it may hang with the volume's server.
+            guard !lent.contains(target) || use.failures >= 30 else {
+                throw MountFailure.waiting("waiting for a backup to stop")
+            }
             if mounter.record.publications[target] != nil { try await mounter.unmount(target) }
             volumes[key]?.uses[target] = nil
             return

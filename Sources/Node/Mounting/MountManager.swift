@@ -46,6 +46,8 @@ package actor MountManager {
     let log: Logger
     /// By `MountRequest.key`.
     var volumes: [String: Volume] = [:]
+    /// The targets that a backup or a restore is working in.
+    var lent: Set<String> = []
     /// What the Node's `volumesInUse` is known to have.
     private var reported: Set<String> = []
     private var isReporting: Bool = false
@@ -157,6 +159,41 @@ package actor MountManager {
 
     private func wakeAll() {
         for volume in volumes.values { volume.wakeups.send() }
+    }
+
+    // MARK: Backups
+
+    /// Runs `body` in a pod's mount of a PersistentVolume, a writable one if there is any. The pod's
+    /// release cancels it, and the unmount waits for that.
+    /// - Returns: nil if no pod has the volume mounted, or the work was cancelled.
+    package func withMount<Value: Sendable>(
+        of volume: String, _ body: @escaping @Sendable (_ path: String) async throws -> Value
+    ) async throws -> Value? {
+        let requests: [MountRequest] = volumes.values.flatMap(\.uses.values).filter(\.isMounted)
+            .compactMap(\.request).filter { $0.volume?.name == volume }
+        guard let request = requests.first(where: { !$0.isReadOnly }) ?? requests.first else {
+            return nil
+        }
+        lent.insert(request.target)
+        defer {
+            lent.remove(request.target)
+            if !isMounted(request) { volumes[request.key]?.wakeups.send() }
+        }
+        return try await withThrowingTaskGroup(of: Value?.self) { [parts] group in
+            group.addTask { try await body(parts.directory.path + request.target) }
+            group.addTask {
+                while await self.isMounted(request), !Task.isCancelled {
+                    await parts.clockwork.pause(milliseconds: 100)
+                }
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+
+    private func isMounted(_ request: MountRequest) -> Bool {
+        volumes[request.key]?.uses[request.target]?.isMounted == true
     }
 
     // MARK: The Node's status

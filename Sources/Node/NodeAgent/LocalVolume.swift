@@ -51,13 +51,21 @@ extension ContainerFactory {
     /// - Throws: a delay while the directory of a used one is missing.
     func preparedStorage(ofClaim name: String) async throws -> VolumeContent? {
         guard let volume = try await volume(ofClaim: name) else { return nil }
-        if await requestMount(of: volume, claim: name) != nil { return nil }
-        guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
-        if let obstacle = await node.volumes.obstacle(toUsing: volume.json) ?? local.obstacle {
-            throw PodFailure.delay(
+        func delay(_ obstacle: String) -> PodFailure {
+            .delay(
                 reason: "FailedMount",
                 message: "persistentvolumeclaim \(GoText.quoted(name)): \(obstacle)",
                 milliseconds: 2_000)
+        }
+        if await requestMount(of: volume, claim: name) != nil {
+            let claim: JSON? = try await object("PersistentVolumeClaim", name)
+            guard let obstacle = await node.volumes.obstacle(toMounting: volume.json, claim: claim)
+            else { return nil }
+            throw delay(await node.mounts.obstacle(toStarting: uid) ?? obstacle)
+        }
+        guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
+        if let obstacle = await node.volumes.obstacle(toUsing: volume.json) ?? local.obstacle {
+            throw delay(obstacle)
         }
         let content: VolumeContent = .kept(path: local.path)
         _ = try PodVolumes(podFolder: folder).prepare(volume.name, content)

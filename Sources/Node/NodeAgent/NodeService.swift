@@ -68,12 +68,12 @@ package actor NodeService {
         devices = DeviceManager(settings: settings, client: client, clockwork: clockwork, log: log)
         recorder = EventRecorder(
             client: client, instance: settings.name, clockwork: clockwork, log: log)
-        volumes = VolumeAgent(
-            node: settings.name, directory: settings.dataFolder, transport: transport,
-            runtime: runtime, recorder: recorder, log: log)
         mounts = MountManager(
             node: settings.name, dataDirectory: settings.dataFolder, client: client,
             recorder: recorder, clockwork: clockwork, log: log)
+        volumes = VolumeAgent(
+            node: settings.name, directory: settings.dataFolder, transport: transport,
+            runtime: runtime, mounts: mounts, recorder: recorder, log: log)
         // As many as there are pods on the node, which is bounded.
         (starts, start) = AsyncStream.makeStream()
         (sweeps, sweep) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))

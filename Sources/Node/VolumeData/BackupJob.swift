@@ -26,7 +26,7 @@ struct BackupJob: Sendable {
         }
         let isRepair: Bool = opened["needsIndex"] == true
         if isRepair { try await restic.run(["rebuild-index"]) }
-        let path: String = try VolumeFiles.resolved(job.path)
+        let path: String = try await blocking { try VolumeFiles.resolved(job.path) }
         var parent: String? = VolumeBackup(name: opened["backup"].stringValue ?? "")?.snapshot
         for _ in 0..<Self.attemptsMax {
             let uses: Int = job.activity.uses(of: job.name)
@@ -48,7 +48,7 @@ struct BackupJob: Sendable {
                 since = HostClock.now() - Self.tickNanoseconds
                 try await blocking {
                     try HostFiles.syncFileSystem(of: path)
-                    try VolumeFiles.markChanged(in: path, sinceNanoseconds: start)
+                    try job.markChanged(in: path, sinceNanoseconds: start)
                 }
                 parent = try await pass(restic, path, parent, isLive: true)
             }
@@ -174,8 +174,8 @@ private actor Freeze {
     }
 
     func reach(_ stage: RepositoryRelay.Stage) async throws {
-        let mark: @Sendable () throws -> Void = { [path, since] in
-            try VolumeFiles.markChanged(in: path, sinceNanoseconds: since)
+        let mark: @Sendable () throws -> Void = { [job, path, since] in
+            try job.markChanged(in: path, sinceNanoseconds: since)
         }
         switch stage {
         case .beforeReading:

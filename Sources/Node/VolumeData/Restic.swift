@@ -1,3 +1,4 @@
+internal import APIClient
 internal import HostSystem
 internal import ResourceModel
 internal import VolumeProtocol
@@ -12,9 +13,9 @@ struct Restic: Sendable {
     /// Longer than a server retries a bucket that does not respond.
     private static let stallMax: Duration = .seconds(180)
 
-    let client: VolumeClient
-    /// `own`, or `source` for the repository that a restore reads.
-    let role: String
+    let transport: any APITransport
+    /// Of the repository's root.
+    let route: String
     let password: String
     /// For restic's cache and temporary files.
     let directory: String
@@ -30,7 +31,7 @@ struct Restic: Sendable {
         try HostFiles.makeFolder(directory)
         let process: ResticProcess = ResticProcess()
         let relay: RepositoryRelay = RepositoryRelay(
-            client.transport, route: "\(client.route)/\(role)", stop: process.stop, onStage: onStage
+            transport, route: route, stop: process.stop, onStage: onStage
         )
         let (code, output): (Int32, String) = try await withThrowingTaskGroup(of: Void.self) {
             group in

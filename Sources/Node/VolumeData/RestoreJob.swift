@@ -4,8 +4,12 @@ internal import Runtimes
 internal import VolumeProtocol
 
 /// Restores a volume into `volumes/.restoring`, and renames it into place only when it is complete
-/// and durable. Until then neither the existing data nor its pods are touched.
+/// and durable. Until then neither the existing data nor its pods are touched. A mounted volume is
+/// restored within itself, once no pod runs on it.
 struct RestoreJob: Sendable {
+    /// The pods that are being stopped take their mount with them: the job goes on from another.
+    struct Postponed: Error {}
+
     let job: VolumeJob
     let kept: KeptVolumes
     let order: VolumeOrder
@@ -13,13 +17,19 @@ struct RestoreJob: Sendable {
     /// - Returns: what was done, for the user; nil if there is no backup and the volume may start
     ///   empty.
     func run() async throws -> String? {
-        if order.prefersKept, let deleted = try await kept.bringBack(job.name) {
+        if order.prefersKept, job.mountPoint == nil,
+            let deleted = try await kept.bringBack(job.name)
+        {
             return "restored as of its deletion at \(Timestamp.text(seconds: deleted))"
         }
         let opened: JSON = try await job.client.post("open-source")
         guard let backup = VolumeBackup(name: opened["backup"].stringValue ?? "") else {
             if order.mayStartEmpty { return nil }
             throw VolumeError(opened["advice"].stringValue ?? "it has no backup")
+        }
+        if let root = job.mountPoint {
+            try await restore(backup, opened, in: RestoreInPlace(root: root))
+            return "restored from \(backup.summary)"
         }
         let staging: String = "\(job.nodeDirectory)/volumes/.restoring/\(job.name)"
         let folders: VolumeFolders = VolumeFolders()
@@ -36,16 +46,49 @@ struct RestoreJob: Sendable {
         return "restored from \(backup.summary)"
     }
 
+    /// A running pod could swap the directories that restic writes as root for symlinks.
+    private func restore(_ backup: VolumeBackup, _ opened: JSON, in place: RestoreInPlace)
+        async throws
+    {
+        guard try await job.client.post("release")["pods"] == [],
+            try await !job.users.containers().contains(where: \.state.isRunning)
+        else {
+            await job.show("stopping its pods")
+            throw Postponed()
+        }
+        try await blocking { try HostFiles.removeTree(place.staging) }
+        do {
+            try await fetch(backup, opened, into: place.staging)
+            try await blocking { try place.install(try Self.directory(in: place.staging)) }
+        } catch {
+            // What is left is removed at the next attempt.
+            try? await blocking { try HostFiles.removeTree(place.staging) }
+            throw error
+        }
+    }
+
+    private static func directory(in staging: String) throws -> String {
+        let restored: [String] = HostFiles.names(in: staging).map { "\(staging)/\($0)" }
+        guard restored.count == 1, HostFiles.link(restored[0]) == nil,
+            HostFiles.isFolder(restored[0])
+        else { throw VolumeError("the backup does not hold one directory") }
+        return restored[0]
+    }
+
     private func fetch(_ backup: VolumeBackup, _ opened: JSON, into staging: String) async throws {
         let text: String = "restoring \(backup.summary)"
         await job.show(text)
-        try HostFiles.makeFolder(staging)
+        try await blocking { try HostFiles.makeFolder(staging) }
         let writesHoles: Bool = backup.isSparse ? try await Restic.restoresSparseFiles() : false
         let needed: Int64 = writesHoles ? backup.dataBytes : backup.bytes
-        while let space = VolumeFiles.space(at: staging), space.available < needed {
-            if space.capacity > needed, await kept.removeOldest() { continue }
+        while let space = try await blocking({ VolumeFiles.space(at: staging) }),
+            space.available < needed
+        {
+            if job.mountPoint == nil, space.capacity > needed, await kept.removeOldest() {
+                continue
+            }
             throw VolumeError(
-                "no space left on the node's disk: \(backup.summary) needs "
+                "no space left on the \(job.mountPoint == nil ? "node's disk" : "volume"): \(backup.summary) needs "
                     + "\(VolumeKeys.size(needed)), and \(VolumeKeys.size(space.available)) are free"
             )
         }
@@ -59,10 +102,7 @@ struct RestoreJob: Sendable {
     }
 
     private func install(from staging: String) async throws {
-        let restored: [String] = HostFiles.names(in: staging).map { "\(staging)/\($0)" }
-        guard restored.count == 1, HostFiles.link(restored[0]) == nil,
-            HostFiles.isFolder(restored[0])
-        else { throw VolumeError("the backup does not hold one directory") }
+        let restored: String = try Self.directory(in: staging)
         if HostFiles.isFolder(job.path) {
             guard !order.prefersKept else {
                 throw VolumeError(
@@ -75,7 +115,7 @@ struct RestoreJob: Sendable {
             try await job.stopPods()
             try await kept.keep(job.name, .replaced, nowSeconds: HostClock.now() / 1_000_000_000)
         }
-        try HostFiles.rename(restored[0], to: job.path)
+        try HostFiles.rename(restored, to: job.path)
         try HostFiles.sync("\(job.nodeDirectory)/volumes")
     }
 }

@@ -1,6 +1,7 @@
 package import APIClient
 internal import HostSystem
 package import Logging
+package import Mounting
 internal import Planning
 package import PodModel
 package import Reconciliation
@@ -26,6 +27,7 @@ package actor VolumeAgent {
     private let directory: String
     private let transport: any APITransport
     private let runtime: any ContainerRuntime
+    private let mounts: MountManager
     private let recorder: EventRecorder
     private let log: Logger
     private let activity: VolumeActivity = VolumeActivity()
@@ -34,12 +36,13 @@ package actor VolumeAgent {
 
     package init(
         node: String, directory: String, transport: any APITransport,
-        runtime: any ContainerRuntime, recorder: EventRecorder, log: Logger
+        runtime: any ContainerRuntime, mounts: MountManager, recorder: EventRecorder, log: Logger
     ) {
         self.node = node
         self.directory = directory
         self.transport = transport
         self.runtime = runtime
+        self.mounts = mounts
         self.recorder = recorder
         self.log = log
         kept = KeptVolumes(nodeDirectory: directory)
@@ -96,7 +99,8 @@ package actor VolumeAgent {
             (volume.annotation(VolumeKeys.movedFrom) ?? "").split(separator: ",").contains(
                 node[...])
             && HostFiles.isFolder("\(directory)/volumes/\(volume.name)")
-        guard volume.folder != nil, volume.nodeName == node || hasLeft, !volume.isTerminating else {
+        let isHere: Bool = volume.folder != nil && (volume.nodeName == node || hasLeft)
+        guard isHere || VolumeKeys.isMounted(json), !volume.isTerminating else {
             return forget(volume.name)
         }
         var entry: Entry = entries[volume.name] ?? Entry(volume: volume)
@@ -150,6 +154,24 @@ package actor VolumeAgent {
             + (activity.text(for: name) ?? "waiting for its data")
     }
 
+    /// The same for a CSI or NFS volume, which its waiting pods mount for the restore.
+    package func obstacle(toMounting json: JSON, claim: JSON?) -> String? {
+        let volume: PersistentVolume = PersistentVolume(json)
+        guard VolumeKeys.isMounted(json) else { return nil }
+        let mark: String? = VolumeKeys.mark(of: claim)
+        guard
+            volume.annotation(VolumeKeys.hold) != nil
+                || (mark != nil && mark != volume.annotation(VolumeKeys.settledClaim))
+        else {
+            activity.noteUse(of: volume.name)
+            return nil
+        }
+        if entries[volume.name] == nil { learn(json) }
+        if entries[volume.name]?.failures == 0 { entries[volume.name]?.dueAt = .now }
+        return "volume \(volume.name) is not ready: "
+            + (activity.text(for: volume.name) ?? "waiting for its data")
+    }
+
     /// A probe that fails because a backup froze the container says nothing about it.
     package nonisolated func wasFrozen(
         _ container: String, since start: ContinuousClock.Instant
@@ -170,13 +192,17 @@ package actor VolumeAgent {
             activity: activity)
         var delay: Duration = .seconds(2)
         do {
-            if volume.nodeName != node {
+            if VolumeKeys.isMounted(volume.json) {
+                delay =
+                    try await mounts.withMount(of: volume.name) { path in
+                        var mounted: VolumeJob = job
+                        mounted.mountPoint = path
+                        return try await self.ask(mounted, claim)
+                    } ?? delay
+            } else if volume.nodeName != node {
                 try await retire(job)
             } else {
-                let hasData: Bool = HostFiles.isFolder(job.path)
-                let order: VolumeOrder = VolumeOrder(
-                    try await job.client.post("order", ["hasData": .bool(hasData)]))
-                delay = await perform(order, job, claim)
+                delay = try await ask(job, claim)
             }
         } catch let failure as APIFailure where [403, 404].contains(failure.code) {
             // A server of an earlier release knows no volume backups.
@@ -191,6 +217,12 @@ package actor VolumeAgent {
         wakeups.send()
     }
 
+    /// - Returns: the time until the server is asked again.
+    private func ask(_ job: VolumeJob, _ claim: JSON?) async throws -> Duration {
+        let state: JSON = ["hasData": .bool(await job.hasData()), "node": .string(node)]
+        return await perform(VolumeOrder(try await job.client.post("order", state)), job, claim)
+    }
+
     /// Sets aside this node's copy of a volume that has moved, once nothing runs on it.
     private func retire(_ job: VolumeJob) async throws {
         guard try await !job.users.containers().contains(where: \.state.isRunning) else { return }
@@ -198,10 +230,10 @@ package actor VolumeAgent {
         forget(job.name)
     }
 
-    /// - Returns: the time until the server is asked again.
     private func perform(_ order: VolumeOrder, _ job: VolumeJob, _ claim: JSON?) async -> Duration {
         let isRestore: Bool = order.action == .restore
-        entries[job.name]?.isCleared = !isRestore && !HostFiles.isFolder(job.path)
+        entries[job.name]?.isCleared =
+            !isRestore && job.mountPoint == nil && !HostFiles.isFolder(job.path)
         guard order.action != .idle else {
             activity.show(nil, for: job.name)
             return .seconds(order.checkSeconds)
@@ -226,12 +258,14 @@ package actor VolumeAgent {
             entries[job.name]?.isCleared = message == nil
             entries[job.name]?.failures = 0
             activity.show(nil, for: job.name)
+        } catch is RestoreJob.Postponed {
+            return .seconds(1)
         } catch {
             guard !Task.isCancelled else { return .zero }
             let text: String =
                 "\(isRestore ? "restore" : "backup") failed: \(VolumeError.text(of: error))"
             report["error"] = .string(text)
-            report["hasData"] = .bool(HostFiles.isFolder(job.path))
+            report["hasData"] = .bool(await job.hasData())
             log.warning(
                 "volume job failed", metadata: ["volume": "\(job.name)", "reason": "\(text)"])
             await tell(

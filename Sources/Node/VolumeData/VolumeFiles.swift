@@ -89,6 +89,15 @@ enum VolumeFiles {
         }
     }
 
+    static func copyOwnerAndMode(from source: String, to path: String) throws(HostFailure) {
+        guard let status = HostFiles.status(source) else { return }
+        let directory: Descriptor = try HostFiles.open(path, O_RDONLY | O_DIRECTORY)
+        defer { withExtendedLifetime(directory) {} }
+        // An NFS server may refuse both for the root of its export.
+        _ = fchown(directory.number, status.st_uid, status.st_gid)
+        _ = fchmod(directory.number, status.st_mode & 0o7777)
+    }
+
     /// The free and the total bytes of a file system.
     static func space(at path: String) -> (available: Int64, capacity: Int64)? {
         var facts: statvfs = statvfs()

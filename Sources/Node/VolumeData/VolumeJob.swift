@@ -1,3 +1,4 @@
+internal import Glibc
 internal import HostSystem
 internal import ResourceModel
 internal import Runtimes
@@ -9,26 +10,53 @@ struct VolumeJob: Sendable {
     let nodeDirectory: String
     let users: VolumeUsers
     let activity: VolumeActivity
+    /// Where a CSI or NFS volume is mounted; nil for a directory of the node.
+    var mountPoint: String?
 
     var name: String { client.volume }
-    var path: String { "\(nodeDirectory)/volumes/\(name)" }
+    var path: String { mountPoint ?? "\(nodeDirectory)/volumes/\(name)" }
 
     /// Shows what is being done, to the pods that wait and on the PersistentVolume.
     func show(_ text: String) async {
         guard activity.show(text, for: name) else { return }
-        await client.annotate([VolumeKeys.activity: text])
+        await publish(text)
     }
 
-    /// - Parameter opened: the server's response to `open`.
+    private func publish(_ text: String) async {
+        guard mountPoint != nil else { return await client.annotate([VolumeKeys.activity: text]) }
+        // A node may not write such a volume. A text that is lost is replaced by the next.
+        _ = try? await client.post("activity", ["text": .string(text)])
+    }
+
+    func hasData() async -> Bool {
+        guard let mountPoint else { return HostFiles.isFolder(path) }
+        // What cannot be read must not be replaced.
+        return (try? await blocking { try RestoreInPlace(root: mountPoint).hasData() }) ?? true
+    }
+
+    /// Has restic read again what was changed since a moment. Blocks.
+    func markChanged(in path: String, sinceNanoseconds since: Int64) throws {
+        do {
+            try VolumeFiles.markChanged(in: path, sinceNanoseconds: since)
+        } catch {
+            // On a read-only mount, or an export that squashes root, the timestamps have to do.
+            guard mountPoint != nil, [EROFS, EPERM, EACCES].contains(error.code) else {
+                throw error
+            }
+        }
+    }
+
+    /// - Parameters:
+    ///   - role: `own`, or `source` for the repository that a restore reads.
+    ///   - opened: the server's response to `open`.
     func restic(_ role: String, _ opened: JSON, showing text: String) -> Restic {
         Restic(
-            client: client, role: role, password: opened["password"].stringValue ?? "",
+            transport: client.transport, route: "\(client.route)/\(role)",
+            password: opened["password"].stringValue ?? "",
             directory: "\(nodeDirectory)/restic/\(name)"
         ) { bytes in
             // Not shown to the pods, where each figure would be an Event.
-            await client.annotate([
-                VolumeKeys.activity: "\(text): \(VolumeKeys.size(bytes)) transferred"
-            ])
+            await publish("\(text): \(VolumeKeys.size(bytes)) transferred")
         }
     }
 

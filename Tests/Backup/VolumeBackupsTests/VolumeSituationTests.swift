@@ -142,9 +142,21 @@ import VolumeProtocol
         situation.volume["metadata"]["annotations"][VolumeSituation.place] = "0123456789ab/volumes"
         #expect(situation.problem?.contains("location has changed") == true)
         #expect(situation.order(hasData: true).action == .backup)
-        situation.volume["spec"] = ["nfs": ["server": "files"]]
+        situation.volume["spec"] = ["hostPath": ["path": "/files"]]
         #expect(situation.problem?.contains("nothing backs up") == true)
         situation.claim = VolumeKeys.patch([VolumeKeys.enabled: "false"])
         #expect(situation.problem == nil)
+    }
+
+    @Test func `mounted storage follows its claim's restore, and not the cluster's`() throws {
+        let restored = [BackupPolicy.restoredToAnnotation: Timestamp.text(seconds: 5 * Self.day)]
+        var situation = try situation(volume: [VolumeSituation.backupNode: "b"], policy: restored)
+        situation.volume["spec"] = ["csi": ["driver": "disks"]]
+        #expect(situation.node == "b" && situation.order(hasData: false).action == .idle)
+        #expect(situation.problem?.contains("only while a pod mounts it") == true)
+        situation.claim = VolumeKeys.patch([VolumeKeys.restoreSource: "shop/data/1"])
+        #expect(situation.order(hasData: false).action == .restore)
+        situation.volume["spec"]["volumeMode"] = "Block"
+        #expect(situation.problem?.contains("nothing backs up") == true)
     }
 }

@@ -25,11 +25,7 @@ struct ClusterScenarioTests {
         try Scenario.run("breakage", "1", "flush_ruleset")
     }
 
-    @Test(
-        .enabled(
-            if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/helm/bin/helm"),
-            "helm is not installed"))
-    func `one command brings an application back`() throws { try Scenario.run("undo") }
+    @Test func `one command brings an application back`() throws { try Scenario.run("undo") }
 
     @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
         try Scenario.run("released", "959ea89")
@@ -53,7 +49,7 @@ struct ClusterScenarioTests {
 struct FullClusterScenarioTests {
     @Test(arguments: [
         "external-store", "pressure", "backup-policy", "volume-failures", "backup-damage",
-        "rehearsal",
+        "rehearsal", "mounted-backups",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

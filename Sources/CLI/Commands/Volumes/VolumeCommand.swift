@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
 internal import VolumeProtocol
@@ -105,16 +106,14 @@ struct VolumeRestoreCommand: ClusterCommand {
     }
 
     private static func seconds(_ text: String) throws -> Int64 {
-        let days: Int64? = text.hasSuffix("d") ? UInt16(text.dropLast()).map { Int64($0) } : nil
-        // The error below names both forms.
-        let age: Int64? =
-            days.map { $0 * 86_400 }
-            ?? (try? ShortDuration.parse(text, flag: "to-time"))?.components.seconds
-        guard let seconds = Timestamp.seconds(text) ?? age.map({ Standard.nowSeconds - $0 }) else {
+        // The error below names the forms that a volume's backups have.
+        guard case .time(let milliseconds)? = try? HistoryRequests.moment(text, flag: "to-time")
+        else {
             throw CommandFailure(
                 "invalid --to-time \(GoText.quoted(text)): expected a time such as "
                     + "2026-01-31T12:00:00Z, or an age such as 10m")
         }
+        let seconds: Int64 = milliseconds / 1_000
         guard seconds <= Standard.nowSeconds + 60 else {
             throw CommandFailure("--to-time \(text) is in the future")
         }

@@ -9,6 +9,7 @@ internal import Primitives
 internal import ReplicatedStore
 internal import Storage
 internal import VolumeBackups
+internal import VolumeData
 
 struct SnapshotDrillCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
@@ -16,7 +17,8 @@ struct SnapshotDrillCommand: ParsableCommand {
         discussion: """
             Restores the newest backup into a scratch directory, starts a member on it that opens \
             no port, compares its hash with the backup's, and removes the directory. In a \
-            location it also reads a seventh of the volume data, another each day.
+            location, restic also checks each volume's repository and reads a seventh of its data, \
+            another each day.
 
             keelson snapshot drill /var/lib/keelson/backups
             """)
@@ -74,8 +76,7 @@ struct SnapshotDrillCommand: ParsableCommand {
             throw CommandFailure(message: "drill failed: the restored member has a different hash")
         }
         if try BackupOpener.isLocation(location),
-            let problem = try VolumeCheck(location: location, keys: opener.keys)
-                .share(of: image, day: nowMilliseconds / 86_400_000).problems.first
+            let problem = try await problem(ofVolumesIn: image, opener.keys, scratch: scratch)
         {
             throw CommandFailure(message: "drill failed: " + problem)
         }
@@ -86,6 +87,32 @@ struct SnapshotDrillCommand: ParsableCommand {
             "took \(Self.text(started - start)): fetch \(Self.text(fetched - start)), "
                 + "restore \(Self.text(restored - fetched)), start \(Self.text(started - restored))"
         )
+    }
+
+    private func problem(ofVolumesIn image: BackupImage, _ keys: BackupKeys, scratch: String)
+        async throws -> String?
+    {
+        let check: VolumeCheck = VolumeCheck(location: location, keys: keys)
+        let day: Int64 = nowMilliseconds / 86_400_000
+        let result: VolumeCheck.Result = try check.share(
+            of: image, day: day, usesRestic: RepositoryCheck.isAvailable)
+        if let problem = result.problems.first { return problem }
+        if !RepositoryCheck.isAvailable, result.fileCount > 0 {
+            complain(
+                "Warning: restic is not installed, so volume data is checked by its hashes alone")
+        }
+        for repository in result.repositories {
+            do {
+                try await RepositoryCheck.run(
+                    repository, password: repository.password, day: day, in: scratch + "/restic")
+            } catch {
+                // The hashes name the file, and mark it for repair.
+                return try check.share(of: image, day: day, usesRestic: false).problems.first
+                    ?? "\(location): the backups of claim \(repository.claim.namespace)/"
+                    + "\(repository.claim.name) cannot be read: \(error)"
+            }
+        }
+        return nil
     }
 
     private static func text(_ duration: Duration) -> String {

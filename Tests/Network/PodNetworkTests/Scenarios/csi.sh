@@ -1,6 +1,7 @@
 # A CSI driver, installed as a DaemonSet with the usual paths, serves a tenant's StatefulSet whose pod
 # moves between two nodes. The driver checks each call against the specification.
 . "$(dirname "$0")/common.sh"
+. "$HERE/volume-helpers.sh"
 # A node links /var/lib/kubelet to its own directory.
 mkdir /run/upper /run/work
 mount -t overlay overlay -o lowerdir=/var/lib,upperdir=/run/upper,workdir=/run/work /var/lib || fail "no overlay"
@@ -130,7 +131,15 @@ must shop delete pod unsure
 eventually not says 'csi/v/mount' mounts a1
 rm "$DISKS/fail-NodePublishVolume"
 
-step "the volume goes with its claim"
+step "the volume goes with its claim, and a backup brings its data to a new one"
+mkdir "$T/backups"
+policy "$T/backups"
+must shop volume backup data-db-0
+good=$(newest)
+must shop delete statefulset/db pvc/data-db-0
+eventually test ! -e "$DISKS/$volume"
+must shop restore -n shop --to "$good" --yes
+must says '^rows line$' shop exec db-0 -- sh -c 'echo $(cat /data/table /logs/log)'
 must shop delete statefulset/db pvc/data-db-0
 eventually test ! -e "$DISKS/$volume"
 must not mounts a1

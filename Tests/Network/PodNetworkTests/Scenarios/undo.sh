@@ -2,7 +2,7 @@
 . "$(dirname "$0")/common.sh"
 . "$HERE/volume-helpers.sh"
 helm() { "$ROOT/.build/tools/helm/bin/helm" "$@"; }
-newest() { k get --raw /keelson/v1/history | sed -E 's/^\{"revision":([0-9]+).*/r\1/'; }
+must helm version
 cluster
 import_hello
 mkdir -p "$T/backups" "$T/chart/templates" "$T/chart/crds"
@@ -125,6 +125,20 @@ must team patch deployment rare -p '{"spec": {"template": {"spec": {"priorityCla
 good=$(newest)
 must k delete priorityclass/rare
 must fails_with 'nothing was changed.*priorityclasses.scheduling.k8s.io/rare' team restore -n team --to "$good" --yes
+
+step "the whole cluster"
+good=$(newest)
+must k delete clusterrole/operator-shop
+must k delete configmap settings -n shop
+must k create namespace later
+must k create configmap later
+must k restore --all --to "$good" --yes --prune
+cat "$T/said"
+must k get clusterrole/operator-shop configmap/settings -n shop
+must fails_with NotFound k get configmap later
+eventually fails_with NotFound k get namespace later
+must says '^first$' rows team
+must says '^to create 0, to change 0, same' k restore --all --to "$good" --dry-run --prune
 
 step "without a continuous backup, the last snapshot before the moment is used"
 mkdir "$T/backups/scheduled"

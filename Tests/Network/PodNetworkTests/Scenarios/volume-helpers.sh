@@ -28,6 +28,7 @@ spec:
 END
     running "$1"
 }
+newest() { k get --raw /keelson/v1/history | sed -E 's/^\{"revision":([0-9]+).*/r\1/'; }
 running() { eventually k exec -n "$1" app-0 -- true; }
 node_of() { k get pod app-0 -n "$1" -o 'jsonpath={.spec.nodeName}'; }
 volume_of() { k get pvc data-app-0 -n "$1" -o 'jsonpath={.spec.volumeName}'; }

@@ -1,0 +1,40 @@
+internal import Glibc
+internal import HostSystem
+internal import Runtimes
+internal import VolumeProtocol
+
+/// Replaces the content of a mounted volume, whose root cannot be renamed. Every call blocks.
+struct RestoreInPlace: Sendable {
+    private static let stagingName: String = ".keelson-restore"
+    /// Exists from the first removal to the last rename: what is beside it is neither old nor new.
+    private static let installingName: String = ".keelson-install"
+    private static let kept: [String] = ["lost+found", stagingName, installingName]
+
+    let root: String
+
+    var staging: String { "\(root)/\(Self.stagingName)" }
+    private var installing: String { "\(root)/\(Self.installingName)" }
+
+    func hasData() throws -> Bool {
+        _ = try HostFiles.open(root, O_RDONLY | O_DIRECTORY)
+        let names: [String] = HostFiles.names(in: root)
+        return !names.contains(Self.installingName) && names.contains { !Self.kept.contains($0) }
+    }
+
+    /// - Parameter restored: the directory in `staging`.
+    func install(_ restored: String) throws {
+        if HostFiles.status(installing) == nil { try HostFiles.makeFolder(installing) }
+        try HostFiles.sync(root)
+        for name in HostFiles.names(in: root) where !Self.kept.contains(name) {
+            try HostFiles.removeTree("\(root)/\(name)")
+        }
+        for name in HostFiles.names(in: restored) where !Self.kept.contains(name) {
+            try HostFiles.rename("\(restored)/\(name)", to: "\(root)/\(name)")
+        }
+        try VolumeFiles.copyOwnerAndMode(from: restored, to: root)
+        try HostFiles.syncFileSystem(of: root)
+        try HostFiles.removeTree(staging)
+        try HostFiles.removeTree(installing)
+        try HostFiles.sync(root)
+    }
+}
