@@ -105,6 +105,7 @@ let base: [Module] = [
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
+    module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
     module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
     module(.base, "ObjectStorage", .library, "CCrypto HTTPClient JSONModel Primitives"),
@@ -333,8 +334,8 @@ let controllers: [Module] = [
     module(
         .controllers, "KeelsonOperator", .library,
         """
-        APIClient ArgumentParser ClusterConnection Console ControllerHost Logging Manifests NIOCore
-        NIOHTTP1 NIOPosix Objects Operators Planning Reconciliation ResourceModel
+        APIClient ArgumentParser ClusterConnection Console ControllerHost HealthPages Logging Manifests
+        NIOCore Objects Operators Planning Reconciliation ResourceModel
         """,
         release: "-Osize"),
     module(
@@ -506,8 +507,14 @@ let backup: [Module] = [
     module(
         .backup, "Backups", .library,
         """
-        BackupArchive Environment Kinds MVCC Manifests ObjectCoding Objects Primitives ResourceModel
-        ServiceModel Storage StoreModel Transport
+        BackupArchive Encryption Environment Kinds MVCC Manifests ObjectCoding Objects Primitives
+        ResourceModel ServiceModel Storage StoreModel Transport
+        """),
+    module(
+        .backup, "Recording", .library,
+        """
+        APIClient BackupArchive BackupService Backups Environment EtcdAPI EtcdClient EtcdServer
+        EtcdSnapshots Logging NIOCore NIOPosix Primitives ResourceModel Storage StoreModel
         """),
     module(
         .backup, "BackupPolicies", .library,
@@ -537,8 +544,8 @@ let backup: [Module] = [
         .backup, "BackupsTests", .liveTests,
         """
         BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
-        MockS3 ObjectStorage Primitives ReplicatedStore ResourceModel SimulatedEnvironment Storage
-        StoreModel Transport
+        MockS3 ObjectStorage Primitives Recording ReplicatedStore ResourceModel SimulatedEnvironment
+        Storage StoreModel Transport
         """,
         needs: "keelson"),
     module(
@@ -648,21 +655,22 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library,
         """
-        ArgumentParser BackupArchive Backups ClusterConnection Console Environment EtcdAPI EtcdClient
-        EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds NIOCore NIOPosix Primitives
-        ReplicatedStore ResourceModel Restoring Storage StoreModel Transport VolumeBackups VolumeData
-        Wire
+        ArgumentParser BackupArchive BackupService Backups ClusterConnection Console Encryption
+        Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds
+        NIOCore NIOPosix ObjectHistory Primitives Recording ReplicatedStore ResourceModel Restoring
+        Storage StoreModel Transport VolumeBackups VolumeData Wire
         """,
         release: "-Onone"),
     module(
         .cli, "Commands", .library,
         """
-        APIClient ArgumentParser BackupPolicies Backups Certificates ClusterAccess Console Containerd
-        DashboardServer Describing Drafting EtcdAPI EtcdClient EtcdServer GatewayModel HTTPClient
-        HostNetwork HostSystem KServe Kinds MachineChecks MachineInspection Manifests ModelKinds
-        ModelPlanning ModelRouting NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives
-        Printing ResourceModel Runtimes ServiceModel ServiceRules StoreModel Transport VolumeProtocol
-        Wire
+        APIClient APIServer ArgumentParser BackupArchive BackupPolicies Backups Certificates
+        ClusterAccess ClusterHost Console Containerd DashboardServer Describing Drafting EtcdAPI
+        EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork HostSystem KServe Kinds
+        Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting NIOCore
+        NIOPosix ObjectHistory Objects Patching Planning Primitives Printing Reconciliation Recording
+        ResourceModel Runtimes ServiceModel ServiceRules StoreCommands StoreModel Transport
+        VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
@@ -690,7 +698,7 @@ let tools: [Module] = [
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
-        exclude: ["Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Etcd/stock_client.py", "Scale"]),
+        exclude: ["Backup/recording.py", "Backup/recording.sh", "Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Etcd/stock_client.py", "Scale"]),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel"),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives"),

@@ -48,6 +48,10 @@ benchmark-backup: tools seaweedfs ## Measures snapshots beside etcd's, their cos
 	.build/release/benchmark backup
 	PATIENCE=600 TIME_LIMIT=7200 bash Sources/Tools/benchmark/Backup/volumes.sh .build/release/keelson $(VOLUME_MB)
 
+OBJECT_COUNTS ?= 10000 100000
+benchmark-recording: tools $(if $(KEELSON),,keelson) ## Measures the recorder and restore --from on a stock Kubernetes, beside curl and kubectl; as root (OBJECT_COUNTS=)
+	TIME_LIMIT=3600 bash Sources/Tools/benchmark/Backup/recording.sh '$(PROGRAM)' 5000 $(OBJECT_COUNTS)
+
 benchmark-containers: tools ## Measures pod starts beside stock Kubernetes; as root (FLAGS=--rounds=2)
 	$(BUILD) $(RELEASE) --product keelson
 	/usr/bin/python3 Sources/Tools/benchmark/Containers/compare.py --keelson .build/release/keelson \

@@ -30,6 +30,12 @@ public final class ClusterTransport: APITransport {
         }
     }
 
+    /// For a command, whose flags have chosen the endpoint. Warnings are dropped.
+    package init(_ endpoint: ClusterEndpoint) {
+        self.endpoint = endpoint
+        onWarning = { _ in }
+    }
+
     /// The namespace of the context, or of the pod.
     public var namespace: String { endpoint.namespace }
     public var server: String { endpoint.server }

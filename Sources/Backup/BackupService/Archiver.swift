@@ -24,12 +24,12 @@ final class Archiver {
     }
 
     private let service: BackupService
-    private let source: BackupSource
+    private let source: any ChangeSource
     private var store: (any BackupStore)?
     /// Nil unless this member leads and knows where the archive ends.
     private var position: Position?
 
-    init(_ service: BackupService, _ source: BackupSource) {
+    init(_ service: BackupService, _ source: any ChangeSource) {
         self.service = service
         self.source = source
     }

@@ -1,4 +1,4 @@
-internal import BackupArchive
+package import BackupArchive
 internal import BackupPolicies
 internal import Dispatch
 internal import Glibc
@@ -46,7 +46,7 @@ package final class BackupHistory: HistoryArchive {
     /// After so long without a request, the cache and the unpacked snapshot are released.
     private static let idleSeconds: Int = 120
 
-    private let supervisor: BackupSupervisor
+    private let currentAccess: @Sendable () async -> ArchiveAccess?
     private let decrypt: Decryption
     private let log: Logger
     private let queue: DispatchQueue = DispatchQueue(label: "keelson.history")
@@ -55,12 +55,29 @@ package final class BackupHistory: HistoryArchive {
     private let start: Mutex<Start?> = Mutex(nil)
 
     package init(_ supervisor: BackupSupervisor, log: Logger, decrypt: @escaping Decryption) {
-        (self.supervisor, self.log, self.decrypt) = (supervisor, log, decrypt)
+        (self.log, self.decrypt) = (log, decrypt)
+        currentAccess = { await supervisor.archiveAccess() }
+    }
+
+    /// For a command that reads a location itself.
+    package init(
+        location: String, cluster: String, keys: BackupKeys, log: Logger,
+        decrypt: @escaping Decryption
+    ) throws {
+        let policy: BackupPolicy = BackupPolicy([
+            "spec": ["location": .string(location), "continuous": true]
+        ])
+        var resolved: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
+        resolved.keys = keys
+        (self.log, self.decrypt) = (log, decrypt)
+        currentAccess = { [resolved] in
+            ArchiveAccess(location: location, cluster: cluster, resolved: resolved)
+        }
     }
 
     /// Every response needs it, so it is cached and does not wait behind a replay.
     package func oldest() async throws(APIFailure) -> DatedRevision? {
-        guard let access = await supervisor.archiveAccess(),
+        guard let access = await currentAccess(),
             access.resolved.policy.settings.isContinuous
         else { return nil }
         if let known = start.withLock({ $0 }), known.access == access,
@@ -81,7 +98,7 @@ package final class BackupHistory: HistoryArchive {
     }
 
     package func state(atOrBefore moment: Moment) async throws(APIFailure) -> DatedRevision? {
-        guard await supervisor.archiveAccess() != nil else { return nil }
+        guard await currentAccess() != nil else { return nil }
         return try await read { try $0.state(atOrBefore: moment) }
     }
 
@@ -118,7 +135,7 @@ package final class BackupHistory: HistoryArchive {
     private func read<Value: Sendable>(_ work: @escaping @Sendable (ArchiveReader) throws -> Value)
         async throws(APIFailure) -> Value
     {
-        guard let access = await supervisor.archiveAccess() else {
+        guard let access = await currentAccess() else {
             throw .expired("the cluster has no backup")
         }
         defer {

@@ -58,6 +58,17 @@ package final class BackupService: Sendable {
             isShared: settings.isContinuous, log: log, openStore: openStore ?? standard)
     }
 
+    /// For a source that is no member.
+    package convenience init(
+        recording settings: BackupSettings, keys: BackupKeys, member: String, log: Logger
+    ) throws {
+        try self.init(
+            settings, keys: keys, member: member, formerMember: nil, isShared: true, log: log
+        ) {
+            try openBackupStore(settings.location, isPersistent: true, isStopped: $0)
+        }
+    }
+
     init(
         _ settings: BackupSettings, keys: BackupKeys, member: String, formerMember: String?,
         isShared: Bool, log: Logger, openStore: @escaping StoreOpener
@@ -88,13 +99,37 @@ package final class BackupService: Sendable {
     ///   Events.
     package func start(_ node: StoreNode, publishes: Bool) throws {
         let source: BackupSource = BackupSource(node)
-        try source.setMetrics { [weak self] in
-            guard let self else { return "" }
-            return report.withLock { $0.metrics(now: Self.now) }
-        }
+        try source.setMetrics { [weak self] in self?.metrics ?? "" }
+        start(source)
+        if publishes { spawn("status") { StatusPublisher(self, source).run() } }
+    }
+
+    package func start(_ source: any ChangeSource) {
         spawn("snapshots") { SnapshotTaker(self, source).run() }
         if settings.isContinuous { spawn("archive") { Archiver(self, source).run() } }
-        if publishes { spawn("status") { StatusPublisher(self, source).run() } }
+    }
+
+    /// In place of `start`: takes one snapshot, and applies retention. Blocks.
+    package func takeSnapshot(of source: any ChangeSource) throws {
+        let revision: Revision = try source.state().revision
+        wantedRevision.withLock { $0 = revision }
+        // The first step may only find that it has to go on under a new identity.
+        for _ in 0..<2 where wantedRevision.withLock({ $0 }) != nil {
+            try SnapshotTaker(self, source).step()
+        }
+    }
+
+    package var metrics: String { report.withLock { $0.metrics(now: Self.now) } }
+
+    /// When the last snapshot was taken and the archive last had every change, and what is failing.
+    package var progress: (snapshot: Int64?, archived: Int64?, problems: [String]) {
+        report.withLock { report in
+            (
+                report.snapshotMilliseconds, report.archivedMilliseconds,
+                report.problems.map { "\($0.key.rawValue) failed: \($0.value)" }.sorted()
+                    + report.findings
+            )
+        }
     }
 
     /// Archives the last changes and cancels a snapshot under way. Blocks; call it before the node
@@ -110,7 +145,7 @@ package final class BackupService: Sendable {
         _ = running.wait(timeout: .now() + .seconds(graceSeconds))
     }
 
-    static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
+    package static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
 
     var isStopping: Bool { phase.load(ordering: .relaxed) >= 1 }
 
@@ -123,7 +158,7 @@ package final class BackupService: Sendable {
     }
 
     /// The name of this cluster's history, which the first member that needs one chooses.
-    func identity(_ source: BackupSource) throws -> String {
+    func identity(_ source: any ChangeSource) throws -> String {
         try knownIdentity.withLock { known in
             var state: BackupSource.State = try source.state()
             // A follower leaves the choice to a leader that makes backups too.
@@ -149,7 +184,7 @@ package final class BackupService: Sendable {
 
     /// Whether backups named for this cluster are ahead of its store: its data directory was rolled
     /// back, or it was forced into a new cluster. It then continues under a new identity.
-    func forksIfBehind(_ revision: Revision, _ source: BackupSource) throws -> Bool {
+    func forksIfBehind(_ revision: Revision, _ source: any ChangeSource) throws -> Bool {
         guard try source.state().revision < revision else { return false }
         try source.catchUp()
         guard try source.state().revision < revision else { return false }

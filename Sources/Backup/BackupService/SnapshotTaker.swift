@@ -13,7 +13,7 @@ final class SnapshotTaker {
     private static let pollMilliseconds: Int64 = 200
 
     private let service: BackupService
-    private let source: BackupSource
+    private let source: any ChangeSource
     private var store: (any BackupStore)?
     /// Nil until the location has been listed.
     private var due: Int64?
@@ -21,7 +21,7 @@ final class SnapshotTaker {
     private var audit: LocationAudit = LocationAudit()
     private var retry: ContinuousClock.Instant = .now
 
-    init(_ service: BackupService, _ source: BackupSource) {
+    init(_ service: BackupService, _ source: any ChangeSource) {
         self.service = service
         self.source = source
     }
@@ -40,7 +40,7 @@ final class SnapshotTaker {
         } while service.sleep(milliseconds: Self.pollMilliseconds)
     }
 
-    private func step() throws {
+    func step() throws {
         let state: BackupSource.State = try source.state()
         let isActive: Bool = state.isLeader || !service.isShared
         service.report.withLock { report in

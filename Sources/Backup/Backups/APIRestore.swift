@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 internal import StoreModel
@@ -60,6 +61,10 @@ package enum APIRestore {
                 keep("metadata", "labels", label)
                 keep("spec", "template", "metadata", "labels", label)
             }
+        case "persistentvolumes" where present != nil: keep("spec", "claimRef")
+        case "persistentvolumes":
+            // Reserved for a claim of that name, which will have a new UID.
+            for field in ["uid", "resourceVersion"] { object["spec"]["claimRef"]?[field] = nil }
         case "persistentvolumeclaims":
             keep("spec", "volumeName")
             for annotation in bindingAnnotations { keep("metadata", "annotations", annotation) }
@@ -71,11 +76,30 @@ package enum APIRestore {
             }
         default: break
         }
-        let action: RestoreStep.Action =
+        var action: RestoreStep.Action =
             present.map { RestorePlan.action(from: $0.encoded, to: object.encoded, name) }
             ?? .create
+        // The API takes no status with a new object.
+        if action == .create, hasFinished(saved, name) {
+            (action, note) = (.skip, "it had finished, and would run again")
+        }
         return RestoreStep(
             name: name, action: action, modRevision: .zero, value: object.encoded, note: note)
+    }
+
+    private static func hasFinished(_ saved: JSON, _ name: ObjectName) -> Bool {
+        guard name.kind == "jobs.batch" else { return name.kind == "pods" && Pod(saved).isFinished }
+        return ["Complete", "Failed"].contains { Conditions(of: saved)[$0]["status"] == "True" }
+    }
+
+    /// The merge patch that gives an object's fields back to their managers; nil unless one of them
+    /// uses server-side apply, which would otherwise conflict with the restore.
+    package static func ownership(of saved: JSON) -> JSON? {
+        let entries: [JSON] = (saved["metadata"]["managedFields"].arrayValue ?? []).filter {
+            $0["subresource"] != "status"
+        }
+        guard entries.contains(where: { $0["operation"] == "Apply" }) else { return nil }
+        return ["metadata": ["managedFields": .array(entries)]]
     }
 
     /// A Service without the address and node ports that another may have taken since.

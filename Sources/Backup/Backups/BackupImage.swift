@@ -18,6 +18,8 @@ package struct BackupImage: SavedObjects {
     /// The file's facts.
     package let summary: SnapshotSummary
     private let store: StateMachine
+    /// The revision that `page` reads; zero for the newest.
+    private var shown: Revision = .zero
 
     /// Reads and verifies a backup.
     /// - Parameter onFault: told of a read that fails later, and must end the process.
@@ -42,6 +44,14 @@ package struct BackupImage: SavedObjects {
     /// Reads below it are refused.
     package var compactRevision: Revision { store.compactRevision }
 
+    /// Has `page` read an earlier revision of the file's own history.
+    package mutating func show(_ wanted: Revision) throws(BackupError) {
+        guard (compactRevision...revision).contains(wanted) else {
+            throw BackupError(description: "the snapshot has r\(max(Revision(1), compactRevision)) to r\(revision), not r\(wanted)")
+        }
+        shown = wanted
+    }
+
     /// Keys that exist at the newest revision.
     package var keyCount: Int { store.keyCount }
 
@@ -64,7 +74,7 @@ package struct BackupImage: SavedObjects {
     /// Reads a few keys in order.
     package func page(_ range: KeyRange, limit: Int, keysOnly: Bool) -> [KeyValue] {
         do {
-            let request = RangeRequest(range, limit: Int64(limit), isKeysOnly: keysOnly)
+            let request = RangeRequest(range, limit: Int64(limit), revision: shown, isKeysOnly: keysOnly)
             return Array(try store.range(request).keyValues)
         } catch {
             invariant(false, "the newest revision cannot be read: \(error)")

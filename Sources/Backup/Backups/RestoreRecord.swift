@@ -12,6 +12,8 @@ package struct RestoreRecord: Sendable, Equatable {
     package var fields: [String] = []
     /// Where the data of a claim comes from.
     package var volume: String?
+    /// What will not work on the target as it did.
+    package var caveats: [String] = []
     /// Why it was not done.
     package var error: String?
 
@@ -49,15 +51,18 @@ package struct RestoreRecord: Sendable, Equatable {
         ]
         for (key, text) in texts { json[key] = text.map(JSON.string) }
         if !fields.isEmpty { json["fields"] = .array(fields.map(JSON.string)) }
+        if !caveats.isEmpty { json["warnings"] = .array(caveats.map(JSON.string)) }
         return json
     }
 
-    /// As in `create configmaps default/a`, with details below. What is skipped is only counted.
+    /// As in `create configmaps default/a`, with details below. What is skipped without a note is only counted.
     package func lines(isDryRun: Bool) -> [String] {
-        guard action != .skip else { return [] }
+        guard action != .skip || note != nil else { return [] }
         let verb: String = action == .same ? "same  " : (isDryRun ? "would " : "") + action.rawValue
         return ["\(verb) \(name)" + (note.map { " (\($0))" } ?? "")]
-            + (fields + [volume].compactMap(\.self)).map { "    " + $0 }
+            + (fields + [volume].compactMap(\.self) + caveats.map { "warning: " + $0 }).map {
+                "    " + $0
+            }
     }
 
     /// For a claim that does not get the data of then, which must not be overlooked.

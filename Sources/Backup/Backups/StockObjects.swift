@@ -34,7 +34,9 @@ package struct StockObjects: SavedObjects {
         while let next = reader.next() {
             let path: String = String(decoding: next.key.dropFirst(root.utf8.count), as: UTF8.self)
             if let name = Self.name(BytePath(path).segments) {
-                entries.append(KeyValue(name, next.key, lease: next.lease))
+                var entry: KeyValue = next
+                (entry.key, entry.value) = (Bytes(name.key.utf8), next.key)
+                entries.append(entry)
             }
         }
         (self.source, index) = (source, ObjectList(entries))
@@ -83,9 +85,11 @@ package struct StockObjects: SavedObjects {
     private func decoded(at key: Bytes) -> (value: Bytes, problems: [String]) {
         let stored: Bytes =
             source.page(KeyRange(key: key), limit: 1, keysOnly: false).first?.value ?? []
-        guard !stored.starts(with: "k8s:enc:".utf8) else { return (stored, ["encrypted at rest"]) }
+        if let obstacle = DecryptedObjects.obstacle(to: stored) { return (stored, [obstacle]) }
         // Custom resources are JSON.
-        guard stored.starts(with: ObjectEnvelope.magic) else { return (stored, []) }
+        guard stored.starts(with: ObjectEnvelope.magic) else {
+            return (StoredVersions.served(stored) ?? stored, [])
+        }
         do {
             let envelope: ObjectEnvelope = try ObjectEnvelope(stored)
             guard

@@ -1,7 +1,9 @@
+internal import AccessControl
 package import Environment
 internal import MVCC
 package import Primitives
 internal import Storage
+package import StoreModel
 
 /// etcd's snapshots and data directories, as a source of backups.
 package enum EtcdSnapshot {
@@ -32,7 +34,7 @@ package enum EtcdSnapshot {
     /// - Throws: `EtcdFileError`, `DiskError`; what `output` got is of no use then.
     package static func convert(
         _ source: String, disk: any Disk, hash check: HashCheck,
-        to output: @escaping (Bytes) throws -> Void
+        start: (Revision) throws -> Void = { _ in }, to output: @escaping (Bytes) throws -> Void
     ) throws {
         let isDirectory: Bool = disk.exists(source + "/member/snap/db")
         let path: String = isDirectory ? source + "/member/snap/db" : source
@@ -49,9 +51,22 @@ package enum EtcdSnapshot {
         }
         let database: EtcdDatabase = try EtcdDatabase(BoltFile(file, path: path))
         if isDirectory { try checkLog(of: source, database.consistentIndex, disk) }
-        let view: ImportView = ImportView(database)
-        try SnapshotFile.stream(view: view, header: [], to: output)
-        if let failure = view.failure { throw failure }
+        try start(database.revision)
+        let tables: BackendBatch = StateImport.batch(
+            revision: database.revision, compactRevision: database.compactRevision,
+            leases: database.leases, auth: database.auth)
+        try ImportView(tables) { try database.visitHistory($0) }.stream(to: output)
+    }
+
+    /// Writes a backup of a store without history or leases.
+    /// - Parameter keyValues: visits its keys, each of a revision of its own and in that order.
+    package static func stream(
+        revision: Revision, keyValues: @escaping ((KeyValue) throws -> Void) throws -> Void,
+        to output: @escaping (Bytes) throws -> Void
+    ) throws {
+        let tables: BackendBatch = StateImport.batch(
+            revision: revision, compactRevision: revision, leases: [], auth: AuthState())
+        try ImportView(tables) { visit in try keyValues { try visit($0, 0) } }.stream(to: output)
     }
 
     private static func hasHash(_ file: any DiskFile) throws -> Bool {
@@ -99,25 +114,29 @@ package enum EtcdSnapshot {
     }
 }
 
-/// An etcd database as the tables of a backend, for `SnapshotFile.stream`, which scans each once.
+/// Another store's content as the tables of a backend, for `SnapshotFile.stream`, which scans each once.
 ///
 /// SAFETY: the buffers that are handed out belong to arrays that outlive the call.
 private final class ImportView: BackendView {
-    private let database: EtcdDatabase
+    typealias History = ((KeyValue, _ sub: Int32) throws -> Void) throws -> Void
+
+    private let history: History
     private var tables: [BackendTable: [Bytes: Bytes]] = [:]
     /// Why a scan ended early.
-    private(set) var failure: (any Error)?
+    private var failure: (any Error)?
 
     private struct Stopped: Error {}
 
-    init(_ database: EtcdDatabase) {
-        self.database = database
-        let batch: BackendBatch = StateImport.batch(
-            revision: database.revision, compactRevision: database.compactRevision,
-            leases: database.leases, auth: database.auth)
+    init(_ batch: BackendBatch, history: @escaping History) {
+        self.history = history
         for case .put(let table, let key, let value) in batch.operations {
             tables[table, default: [:]][key] = value
         }
+    }
+
+    func stream(to output: @escaping (Bytes) throws -> Void) throws {
+        try SnapshotFile.stream(view: self, header: [], to: output)
+        if let failure { throw failure }
     }
 
     func scan(
@@ -137,7 +156,7 @@ private final class ImportView: BackendView {
             try entries.sorted { $0.key.lexicographicallyPrecedes($1.key) }.forEach(emit)
             guard table == .records else { return }
             var blocks: StateImport = StateImport()
-            try database.visitHistory { try emit(blocks.add($0, sub: $1)) }
+            try history { try emit(blocks.add($0, sub: $1)) }
             try emit(blocks.takeBlock())
         } catch {
             failure = failure ?? error

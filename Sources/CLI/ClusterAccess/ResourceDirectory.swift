@@ -11,6 +11,8 @@ package final class ResourceDirectory {
     let client: ClusterClient
     private let builtIn = BuiltInKinds.served.map(ResourceKind.init)
     private var discovered: [ResourceKind]?
+    /// The API groups whose aggregated servers did not respond to the last discovery.
+    package private(set) var staleGroups: [String] = []
     /// Of definitions that are to be applied.
     private var announced: [ResourceKind] = []
     /// Of kinds that were asked for.
@@ -25,6 +27,7 @@ package final class ResourceDirectory {
     package func all() throws -> [ResourceKind] {
         if let discovered { return discovered }
         var found: [ResourceKind] = []
+        staleGroups = []
         for root in ["/api", "/apis"] {
             var request = ClusterClient.Request("GET", root)
             request.accept = Self.discoveryAccept
@@ -32,6 +35,7 @@ package final class ResourceDirectory {
                 let name = group["metadata"]["name"].stringValue ?? ""
                 for version in group["versions"].arrayValue ?? [] {
                     let number = version["version"].stringValue ?? ""
+                    if version["freshness"] == "Stale" { staleGroups.append(name) }
                     found += (version["resources"].arrayValue ?? []).compactMap {
                         ResourceKind(discovered: $0, group: name, version: number)
                     }
@@ -105,6 +109,10 @@ package final class ResourceDirectory {
     /// The kind of a name as in `Deployment.apps`; nil if the server has no such kind.
     package func kind(ofGroup name: String) throws -> ResourceKind? {
         try builtIn.first { $0.groupKind == name } ?? all().first { $0.groupKind == name }
+    }
+
+    package static func isBuiltIn(_ kind: ResourceKind) -> Bool {
+        BuiltInKinds.served.contains { $0.group == kind.group && $0.resource == kind.resource }
     }
 
     /// Custom resources may have come or gone.

@@ -3,6 +3,7 @@ internal import ClusterConnection
 internal import Console
 internal import Dispatch
 internal import Glibc
+internal import HealthPages
 internal import Logging
 internal import Manifests
 internal import NIOCore

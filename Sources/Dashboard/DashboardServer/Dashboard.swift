@@ -10,6 +10,8 @@ package struct DashboardSettings: Sendable {
     /// 0 for any free port.
     package var port: Int = 0
     package var isReadOnly: Bool = false
+    /// The backup that the endpoint serves; nil for a cluster.
+    package var backup: String?
     /// Whether the page first shows the endpoint's namespace, even to an administrator.
     package var startsInNamespace: Bool = false
     /// The flags with which `keelson` reaches the same cluster as the same user.

@@ -39,7 +39,8 @@ struct Routes: Sendable {
         }
         if head.uri == "/session" {
             let session: JSON = [
-                "server": .string(settings.endpoint.place),
+                "server": .string(settings.backup ?? settings.endpoint.place),
+                "isBackup": .bool(settings.backup != nil),
                 "namespace": .string(settings.endpoint.namespace),
                 "startsInNamespace": .bool(settings.startsInNamespace),
                 "isReadOnly": .bool(settings.isReadOnly),
@@ -77,7 +78,10 @@ struct Routes: Sendable {
                 try await cluster.send("POST", target, body: review.encoded), to: response)
         case "/command", "/run":
             let command: PageCommand = try PageCommand(request)
-            if settings.isReadOnly, command.changesCluster { throw Self.readOnly }
+            // A command would reach the kubeconfig's cluster, and not the backup.
+            if settings.isReadOnly, command.changesCluster || settings.backup != nil {
+                throw Self.readOnly
+            }
             var result: JSON =
                 route == "/run" ? try await command.run(settings.connectionFlags) : .emptyObject
             result["command"] = .string(command.text(settings.connectionFlags))

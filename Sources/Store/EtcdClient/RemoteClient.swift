@@ -88,6 +88,15 @@ package final class RemoteClient: KeyValueClient {
         }
     }
 
+    /// For how long a lease was granted, in seconds; 0 if it is gone.
+    package func grantedTTLSeconds(of lease: LeaseID) async throws(KeyValueFailure) -> Int64 {
+        var writer = GRPCCall.messageWriter()
+        WireLeaseQuestion(lease).encode(into: &writer)
+        return try await ask("Lease/LeaseTimeToLive", writer, .read) {
+            try LeaseDescription.decode($0).lease.grantedTTLSeconds
+        }.answer
+    }
+
     /// Ends a lease.
     package func revokeLease(_ lease: LeaseID) async throws(KeyValueFailure) {
         var writer = GRPCCall.messageWriter()

@@ -60,7 +60,8 @@ import Testing
         #expect(
             objects.problems() == [
                 "configmaps: field 15 of the object is not known (in 1, such as a)",
-                "secrets: encrypted at rest (in 1, such as s)",
+                "secrets: encrypted by a KMS plugin, which Keelson cannot use: record the cluster with "
+                    + "keelson backup run (in 1, such as s)",
             ])
     }
 }

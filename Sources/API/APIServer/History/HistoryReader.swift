@@ -47,6 +47,11 @@ final class HistoryReader: Sendable {
         } while (try? await Task.sleep(for: .seconds(1))) != nil
     }
 
+    /// In place of `run`, for a store that does not change.
+    func note(_ state: DatedRevision) {
+        clock.withLock { $0.note(state.revision, at: state.milliseconds) }
+    }
+
     func newest() async throws(APIFailure) -> Revision {
         let probe: RangeRequest = RangeRequest(KeyRange(key: Self.everything.key))
         return try await ObjectStore(client: client).range(probe).revision

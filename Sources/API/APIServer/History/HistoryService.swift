@@ -20,10 +20,11 @@ final class HistoryService: Sendable {
     private let users: Mutex<[String]> = Mutex([])
 
     init(
-        store: ObjectStore, cluster: ClusterState?, reader: ObjectReader,
+        store: ObjectStore, cluster: ClusterState?, archive: (any HistoryArchive)?,
+        reader: ObjectReader,
         authorizer: Authorizer, webhooks: WebhookClient
     ) {
-        past = HistoryReader(client: store.client, archive: cluster?.hooks.archive)
+        past = HistoryReader(client: store.client, archive: archive ?? cluster?.hooks.archive)
         self.cluster = cluster
         (self.store, self.reader) = (store, reader)
         (self.authorizer, self.webhooks) = (authorizer, webhooks)

@@ -113,7 +113,7 @@ final class APIService: Sendable {
             facts: facts, store: store, authorizer: authorizer, decoder: decoder, tokens: tokens,
             settledNetwork: settledNetwork, surroundings: surroundings, log: log)
         history = HistoryService(
-            store: store, cluster: facts.cluster, reader: reader,
+            store: store, cluster: facts.cluster, archive: facts.archive, reader: reader,
             authorizer: authorizer, webhooks: webhooks)
         pages = Pages(
             limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,

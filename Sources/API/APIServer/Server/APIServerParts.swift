@@ -158,6 +158,20 @@ struct APIServerParts: Sendable {
         }
     }
 
+    /// In place of `run`, for a store that must not be written or acted on.
+    func answerReads(where isAllowed: @escaping @Sendable (HTTPRequest) -> Bool) async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await runFeeds() }
+            for await exchange in incoming {
+                guard isAllowed(exchange.request) else {
+                    exchange.answer(Answer(APIFailure(403, .forbidden, "a backup has only objects, and is read-only")))
+                    continue
+                }
+                group.addTask { await service.answer(exchange) }
+            }
+        }
+    }
+
     /// Lets no more requests in and ends the watches; on the loop.
     func stop() {
         router.value.stop()

@@ -1,3 +1,4 @@
+internal import ObjectHistory
 internal import ResourceModel
 internal import ServiceModel
 
@@ -14,6 +15,8 @@ package struct ServerFacts: Sendable {
     var features: Set<APIServerSettings.Feature> = Set(APIServerSettings.Feature.allCases)
     /// Nil for a server without a port.
     var cluster: ClusterState?
+    /// The history of a `ReadOnlyServer`, which has no cluster.
+    var archive: (any HistoryArchive)?
 
     /// The Kubernetes version whose API this is; clients compare it with their own.
     static let kubernetesVersion = "v1.34.3"

@@ -16,14 +16,17 @@ struct DashboardCommand: ClusterCommand {
             """)
     @Option(help: "Port on 127.0.0.1 (default: any free one).") var port: UInt16?
     @Flag(help: "Offer no changes, and no requests to models.") var readOnly: Bool = false
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func session() throws -> Session { try backup.session(cluster) }
 
     func run(_ session: Session) throws {
         // Wrong credentials or a wrong address are better told here than in the browser.
         try session.client.json(ClusterClient.Request("GET", "/api"))
         var settings: DashboardSettings = DashboardSettings(session.client.endpoint)
         settings.port = Int(port ?? 0)
-        settings.isReadOnly = readOnly
+        (settings.isReadOnly, settings.backup) = (readOnly || backup.from != nil, backup.from)
         settings.startsInNamespace = session.namespaceIsGiven
         settings.connectionFlags = connectionFlags
         let server: Dashboard = Dashboard(settings)

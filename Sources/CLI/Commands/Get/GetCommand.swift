@@ -39,6 +39,7 @@ struct GetCommand: ClusterCommand {
             keelson get pods -o wide
             keelson get deployment/web service/web -o yaml
             keelson get pods -l app=web -w
+            keelson get deployments -A --from etcd.db
             """)
     @Argument(
         help: "TYPE[,TYPE] [NAME…] or TYPE/NAME….",
@@ -71,7 +72,15 @@ struct GetCommand: ClusterCommand {
     var at: String?
     @OptionGroup var files: FileOptions
     @OptionGroup var selectors: SelectorOptions
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func session() throws -> Session {
+        guard backup.from == nil || !(watch || watchOnly) else {
+            throw CommandFailure("--from cannot be combined with --watch")
+        }
+        return try backup.session(cluster, at: try at.map { try HistoryRequests.moment($0, flag: "at") })
+    }
 
     func run(_ session: Session) throws {
         let moment: Moment? = try moment(session)

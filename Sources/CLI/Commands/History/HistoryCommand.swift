@@ -33,7 +33,16 @@ struct HistoryCommand: ClusterCommand {
     var restore: String?
     @Option(help: "Unless none, only print what --restore would change.")
     var dryRun: DryRun = .none
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func session() throws -> Session {
+        guard backup.from == nil || restore == nil else {
+            throw CommandFailure(
+                "--restore cannot be combined with --from: use keelson restore --from")
+        }
+        return try backup.session(cluster, needsHistory: true)
+    }
 
     func run(_ session: Session) throws {
         guard output == nil || output == "json" else {

@@ -38,7 +38,9 @@ enum HistoryRequests {
         do {
             try session.client.json(ClusterClient.Request("GET", root))
         } catch let failure as APIFailure where [403, 404].contains(failure.code) {
-            throw CommandFailure("this server has no history API: it needs a newer Keelson")
+            throw CommandFailure(
+                "this server keeps no history: give --from with a recording (see keelson backup run)"
+            )
         }
     }
 }
@@ -46,7 +48,8 @@ enum HistoryRequests {
 extension GetCommand {
     /// What `--at` says; nil for the present.
     func moment(_ session: Session) throws -> Moment? {
-        guard let at else { return nil }
+        // A backup is opened at that moment.
+        guard let at, backup.from == nil else { return nil }
         guard !watch, !watchOnly, subresource == nil, raw == nil else {
             throw CommandFailure("--at cannot be combined with --watch, --subresource or --raw")
         }

@@ -5,14 +5,25 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-/// One pass of `keelson restore`, as a dry run or not. The server writes an administrator's objects
+/// Where `keelson restore` takes its objects from, and how they are written.
+protocol RestoreMethod {
+    var session: Session { get }
+    /// One pass, as a dry run or not.
+    /// - Returns: the claims whose data is on its way.
+    func run(isDryRun: Bool, report: (RestoreRecord) -> Void) throws -> [JSON]
+    /// What was created since the moment, each with its UID.
+    func surplus() throws -> [(name: ObjectName, uid: JSON?)]
+    /// The flags that name the present state as a moment to restore; nil if nothing has it.
+    func flagsOfPresent() throws -> [String]?
+}
+
+/// A restore from the cluster's own history. The server writes an administrator's objects
 /// to the store, and a tenant's claims; the tenant's other objects go through the API from here.
-struct ClusterRestore {
+struct ClusterRestore: RestoreMethod {
     let session: Session
     let options: RestoreOptions
     let selection: RestoreSelection
 
-    /// - Returns: the claims whose data is on its way.
     func run(isDryRun: Bool, report: (RestoreRecord) -> Void) throws -> [JSON] {
         var options: RestoreOptions = options
         options.isDryRun = isDryRun
@@ -32,7 +43,7 @@ struct ClusterRestore {
             options.after = page["next"].stringValue
         } while options.after != nil
         guard !isComplete else { return volumes }
-        var rest: APIRestoreRun = APIRestoreRun(session: session, isDryRun: isDryRun)
+        let rest: APIRestoreRun = APIRestoreRun(session: session, isDryRun: isDryRun)
         rest.restored = Set(claims.values.filter { $0.action == .create }.map(\.name))
         try rest.run(try objects(at: .revision(options.revision)), selection) { planned in
             var record: RestoreRecord = planned
@@ -44,7 +55,11 @@ struct ClusterRestore {
         return volumes
     }
 
-    /// What was created since the moment, each with its UID.
+    func flagsOfPresent() throws -> [String]? {
+        let now: JSON = try session.client.json(ClusterClient.Request("GET", HistoryRequests.root))
+        return ["--to r\(now["revision"].integerValue ?? 0)"]
+    }
+
     func surplus() throws -> [(name: ObjectName, uid: JSON?)] {
         let present: ObjectList = try objects(at: nil)
         return try RestoreOutline(try objects(at: .revision(options.revision)), selection)
@@ -53,6 +68,23 @@ struct ClusterRestore {
             }
     }
 
+    private func objects(at moment: Moment?) throws -> ObjectList {
+        let place: (String, String) = ("namespace", selection.namespace ?? "")
+        guard !selection.objects.isEmpty else {
+            return APIRestore.objects(try HistoryRequests.objects([place], at: moment, session))
+        }
+        return APIRestore.objects(
+            try selection.objects.flatMap { kind, name -> [JSON] in
+                // A kind that is not served has no objects now, and none that the API could take.
+                guard let served = try? session.directory.kind(named: kind) else { return [] }
+                return try HistoryRequests.objects(
+                    (served.isNamespaced ? [place] : []) + [("resource", kind), ("name", name)],
+                    at: moment, session)
+            })
+    }
+}
+
+extension RestoreMethod {
     /// Through the API, so that finalizers and the garbage collector do their work.
     func delete(_ name: ObjectName, uid: JSON?) -> RestoreRecord {
         var record: RestoreRecord = RestoreRecord(name, .delete)
@@ -72,20 +104,5 @@ struct ClusterRestore {
             record.error = String(session.text(error).trimmingPrefix("error: "))
         }
         return record
-    }
-
-    private func objects(at moment: Moment?) throws -> ObjectList {
-        let place: (String, String) = ("namespace", selection.namespace ?? "")
-        guard !selection.objects.isEmpty else {
-            return APIRestore.objects(try HistoryRequests.objects([place], at: moment, session))
-        }
-        return APIRestore.objects(
-            try selection.objects.flatMap { kind, name -> [JSON] in
-                // A kind that is not served has no objects now, and none that the API could take.
-                guard let served = try? session.directory.kind(named: kind) else { return [] }
-                return try HistoryRequests.objects(
-                    (served.isNamespaced ? [place] : []) + [("resource", kind), ("name", name)],
-                    at: moment, session)
-            })
     }
 }

@@ -6,6 +6,7 @@ internal import ModelKinds
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
+internal import StoreCommands
 
 /// `keelson restore`.
 struct RestoreCommand: ClusterCommand {
@@ -15,14 +16,19 @@ struct RestoreCommand: ClusterCommand {
             The cluster reads its own history and backups. The command shows the plan, asks, \
             restores, waits until the workloads are ready, and prints the command that undoes it. \
             An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
-            or a revision such as r4711.
+            or a revision such as r4711. With --from, the objects come from a recording or an etcd \
+            snapshot, and go through the API of any Kubernetes cluster.
 
             keelson restore -n shop --to 10m
             keelson restore configmap/settings --to r4710 --yes
+            keelson restore -n shop --from s3://bucket/prod --to 10m
             """)
     @Argument(help: "Objects, as TYPE/NAME.", completion: Completion.resources(behind: 1))
     var objects: [String] = []
-    @Option(help: ArgumentHelp("The moment to restore.", valueName: "moment")) var to: String
+    @Option(
+        help: ArgumentHelp(
+            "The moment to restore (with --from, default: the newest).", valueName: "moment"))
+    var to: String?
     @Flag(help: "Restore all objects of the cluster.") var all: Bool = false
     @Option(help: ArgumentHelp("Restore copies into this namespace.", valueName: "namespace"))
     var toNamespace: String?
@@ -35,33 +41,37 @@ struct RestoreCommand: ClusterCommand {
     @Option(help: "How long to wait for them; 0 for ever.") var timeout: String = "10m"
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let patience: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let selection: RestoreSelection = try selection(session)
-        let (options, state): (RestoreOptions, JSON) = try resolve(selection, session)
-        let restore: ClusterRestore = ClusterRestore(
-            session: session, options: options, selection: selection)
+        let (restore, state, remarks): (any RestoreMethod, DatedRevision, [String]) = try method(
+            selection, patience, session)
         var plan: [RestoreRecord] = []
         var volumes: [JSON] = try restore.run(isDryRun: true) { plan.append($0) }
         let surplus: [(name: ObjectName, uid: JSON?)] = prune ? try restore.surplus() : []
         try requireObjects(plan.map(\.name), surplus.map(\.name), selection)
         plan += surplus.map { RestoreRecord($0.name, .delete) }
-        var document: JSON = ["revision": state["revision"] ?? 0, "time": state["time"] ?? ""]
-        say("Restoring to r\(options.revision) of \(state["time"].stringValue ?? ""):")
+        var document: JSON = [
+            "revision": .integer(state.revision.rawValue), "time": .string(state.time),
+        ]
+        say("Restoring to r\(state.revision) of \(state.time):")
         for record in plan where output == nil && (record.error != nil || Self.matters(record)) {
             session.show(record, isDryRun: true)
         }
         say(plan.summary(isDryRun: true))
+        remarks.forEach(say)
         guard dryRun == .none else { return try finish(plan, document, session) }
 
         var done: [RestoreRecord] = plan
         if plan.contains(where: { ![.same, .skip].contains($0.action) }) || !volumes.isEmpty {
             try confirm()
-            let undo: String = try undoCommand(plan, session)
-            document["undo"] = .string(undo)
-            say("To undo this, run: " + undo)
+            if let undo = try undoCommand(plan, restore) {
+                document["undo"] = .string(undo)
+                say("To undo this, run: " + undo)
+            }
             done = []
             let line: LiveLine? = output == nil ? LiveLine(isSaidOnPipes: false) : nil
             func note(_ record: RestoreRecord) {
@@ -72,7 +82,8 @@ struct RestoreCommand: ClusterCommand {
             for (name, uid) in surplus { note(restore.delete(name, uid: uid)) }
             line?.end(done.summary(isDryRun: false))
             for record in done where record.error != nil { session.show(record, isDryRun: false) }
-            for warning in done.compactMap(\.warning) {
+            // The plan of --from has said that a backup has no volume contents.
+            for warning in done.compactMap(\.warning) where backup.from == nil {
                 session.tell(PlainText.line("error: " + warning))
             }
         }
@@ -83,6 +94,35 @@ struct RestoreCommand: ClusterCommand {
             session.attempt { try wait.run(done, volumes: volumes) }
         }
         try finish(done, document, session)
+    }
+
+    /// - Returns: also the state that is restored, and what the plan ends with.
+    private func method(_ selection: RestoreSelection, _ patience: Duration?, _ session: Session)
+        throws
+        -> (any RestoreMethod, DatedRevision, [String])
+    {
+        let moment: Moment? = try to.map { try HistoryRequests.moment($0, flag: "to") }
+        guard backup.from == nil || !overwriteVolumes else {
+            throw CommandFailure(
+                "--from restores no volume contents, so it takes no --overwrite-volumes")
+        }
+        if let opened = try backup.open(at: moment) {
+            let restore: BackupRestore = try BackupRestore(
+                opened, flags: backup.flags, selection, toNamespace: toNamespace, timeout: patience,
+                session)
+            return (
+                restore, opened.state,
+                ["Only objects are restored: this backup has no volume contents."]
+                    + (restore.isMove
+                        ? ["It is of another cluster, whose own machinery is skipped."] : [])
+            )
+        }
+        guard let moment else {
+            throw CommandFailure("give --to with a moment, or --from with a backup")
+        }
+        let (options, state): (RestoreOptions, DatedRevision) = try resolve(
+            moment, selection, session)
+        return (ClusterRestore(session: session, options: options, selection: selection), state, [])
     }
 
     private static func matters(_ record: RestoreRecord) -> Bool {
@@ -134,10 +174,11 @@ struct RestoreCommand: ClusterCommand {
     }
 
     /// - Returns: also the server's description of the state that is restored.
-    private func resolve(_ selection: RestoreSelection, _ session: Session) throws -> (
-        RestoreOptions, JSON
-    ) {
-        let moment: Moment = try HistoryRequests.moment(to, flag: "to")
+    private func resolve(_ moment: Moment, _ selection: RestoreSelection, _ session: Session) throws
+        -> (
+            RestoreOptions, DatedRevision
+        )
+    {
         var request: ClusterClient.Request = ClusterClient.Request(
             "GET", HistoryRequests.root + "/moment")
         request.query = [("at", moment.description)]
@@ -145,7 +186,8 @@ struct RestoreCommand: ClusterCommand {
         do {
             state = try session.client.json(request)
         } catch let failure as APIFailure where [403, 404].contains(failure.code) {
-            throw CommandFailure("this server cannot restore: it needs a newer Keelson")
+            throw CommandFailure(
+                "this server keeps no history: give --from with a recording or an etcd snapshot")
         }
         guard let revision = state["revision"].integerValue,
             case .time(let time)? = Moment(state["time"].stringValue ?? "")
@@ -154,12 +196,12 @@ struct RestoreCommand: ClusterCommand {
             Standard.complain(
                 "Warning: no continuous backup has \(moment), so the last state before it is used")
         }
-        var options: RestoreOptions = RestoreOptions(
-            DatedRevision(Revision(revision), milliseconds: time))
+        let dated: DatedRevision = DatedRevision(Revision(revision), milliseconds: time)
+        var options: RestoreOptions = RestoreOptions(dated)
         if case .time(let asked) = moment { options.milliseconds = asked }
         (options.namespace, options.objects) = (selection.namespace, selection.objects)
         (options.toNamespace, options.overwritesVolumes) = (toNamespace, overwriteVolumes)
-        return (options, state)
+        return (options, dated)
     }
 
     private func requireObjects(
@@ -168,7 +210,8 @@ struct RestoreCommand: ClusterCommand {
         // Pruning a whole namespace to before its time is more likely a wrong moment.
         guard !saved.isEmpty || !objects.isEmpty else {
             throw CommandFailure(
-                "nothing to restore: namespace \(selection.namespace ?? "") did not exist at \(to)")
+                "nothing to restore: namespace \(selection.namespace ?? "") did not exist at \(to ?? "the end of the backup")"
+            )
         }
         let names: [ObjectName] = saved + surplus
         // The server may have resolved the short name of a kind whose CRD is gone.
@@ -178,7 +221,8 @@ struct RestoreCommand: ClusterCommand {
                 && ($0.isOfKind(object.kind)
                     || text.lowercased().hasPrefix(object.kind + "/") && !$0.group.isEmpty)
         }) {
-            throw CommandFailure("nothing was restored: \(text) did not exist at \(to)")
+            throw CommandFailure(
+                "nothing was restored: \(text) did not exist at \(to ?? "the end of the backup")")
         }
     }
 
@@ -190,8 +234,10 @@ struct RestoreCommand: ClusterCommand {
         }
     }
 
-    private func undoCommand(_ plan: [RestoreRecord], _ session: Session) throws -> String {
-        let namespace: String = toNamespace ?? session.namespace
+    private func undoCommand(_ plan: [RestoreRecord], _ restore: any RestoreMethod) throws
+        -> String?
+    {
+        let namespace: String = toNamespace ?? restore.session.namespace
         let place: [String] = [
             ("--kubeconfig", cluster.kubeconfig), ("--context", cluster.context),
         ]
@@ -202,9 +248,9 @@ struct RestoreCommand: ClusterCommand {
         {
             return (["keelson delete namespace", namespace] + place).joined(separator: " ")
         }
-        let now: JSON = try session.client.json(ClusterClient.Request("GET", HistoryRequests.root))
-        var words: [String] = ["keelson restore"] + objects + [all ? "--all" : "-n " + namespace]
-        words.append("--to r\(now["revision"].integerValue ?? 0)")
+        guard let present = try restore.flagsOfPresent() else { return nil }
+        var words: [String] =
+            ["keelson restore"] + objects + [all ? "--all" : "-n " + namespace] + present
         if plan.contains(where: { $0.action == .create }) { words.append("--prune") }
         if overwriteVolumes { words.append("--overwrite-volumes") }
         return (words + place).joined(separator: " ")

@@ -180,17 +180,20 @@ protocol ClusterCommand: ParsableCommand {
     var cluster: ClusterOptions { get }
     /// The exit code if something is wrong before the command can begin.
     static var failureCode: Int32 { get }
+    func session() throws -> Session
     func run(_ session: Session) throws
 }
 
 extension ClusterCommand {
     static var failureCode: Int32 { 1 }
 
+    func session() throws -> Session { try cluster.session() }
+
     func run() throws {
         var begun: Session?
         Descriptors.holdInput()
         do {
-            let session = try cluster.session()
+            let session = try session()
             begun = session
             try run(session)
             if session.failureCount > 0 { throw CommandFailure.told }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import ClusterAccess
 internal import Printing
 internal import ResourceModel
@@ -7,8 +8,8 @@ internal import VolumeProtocol
 /// `keelson backup`.
 struct BackupCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "backup", abstract: "Inspect the cluster's backups.",
-        subcommands: [BackupStatusCommand.self])
+        commandName: "backup", abstract: "Inspect the cluster's backups, or record any cluster.",
+        subcommands: [BackupStatusCommand.self, BackupRunCommand.self])
 }
 
 struct BackupStatusCommand: ClusterCommand {
@@ -20,16 +21,48 @@ struct BackupStatusCommand: ClusterCommand {
             covered it. Exits with 1 if there is a problem.
 
             keelson backup status
+            keelson backup status --from s3://bucket/prod
             """)
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
+    @Option(
+        help: ArgumentHelp(
+            "Show a recording, with its gaps and unreadable resources.", valueName: "location"))
+    var from: String?
+    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    var fromCluster: String?
+    @Option(help: ArgumentHelp("File with the recording's encryption key.", valueName: "file"))
+    var encryptionKeyFile: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    /// A recording needs no kubeconfig.
+    func session() throws -> Session {
+        guard let from else { return try cluster.session() }
+        return Session(
+            ClusterClient(ClusterEndpoint(server: from)) { _ in }, namespaceIsGiven: false)
+    }
 
     func run(_ session: Session) throws {
         guard output == nil || output == "json" else {
             throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
         }
-        let (namespaces, report): ([JSON], JSON) = try read(session)
+        if let from {
+            return try RecordingReport.show(
+                from, cluster: fromCluster, keys: try BackupKeys(file: encryptionKeyFile),
+                asJSON: output != nil)
+        }
+        guard fromCluster == nil, encryptionKeyFile == nil else {
+            throw CommandFailure("--from-cluster and --encryption-key-file need --from")
+        }
+        let (namespaces, report): ([JSON], JSON)
+        do {
+            (namespaces, report) = try read(session)
+        } catch let failure as APIFailure
+            where failure.code == 404 && failure.details?.name ?? "" == ""
+        {
+            throw CommandFailure(
+                "this server keeps no backups: give --from with the location of a recording")
+        }
         let (policy, claims): (JSON?, [JSON]) = (report["policy"], report["items"].arrayValue ?? [])
         let byNamespace: [String?: [JSON]] = Dictionary(grouping: claims) {
             $0["namespace"].stringValue

@@ -1,6 +1,8 @@
-internal import ArgumentParser
+package import ArgumentParser
 internal import BackupArchive
 internal import Backups
+internal import Console
+package import Encryption
 internal import Environment
 internal import FoundationEssentials
 internal import NIOCore
@@ -13,6 +15,23 @@ struct KeyOptions: ParsableArguments, Sendable {
 
     /// Read it once: the file may be a pipe.
     func keys() throws -> BackupKeys { try BackupKeys(file: encryptionKeyFile) }
+}
+
+/// For the commands that read the objects of a backup.
+package struct ProviderOptions: ParsableArguments, Sendable {
+    @Option(help: ArgumentHelp("The API server's file for encryption at rest.", valueName: "file"))
+    package var encryptionProviderConfig: String?
+
+    package init() {}
+
+    package func keys() throws -> ProviderKeys {
+        guard let path = encryptionProviderConfig else { return ProviderKeys() }
+        do {
+            return try ProviderKeys(parsing: try StandardStream.readAll(path: path))
+        } catch {
+            throw BackupError(description: "--encryption-provider-config \(path): \(error)")
+        }
+    }
 }
 
 /// The flags of every command that reads a backup location.
@@ -219,8 +238,9 @@ struct BackupOpener {
 
 extension BackupImage {
     /// Its objects, also if kube-apiserver has stored them. Warns of what cannot be decoded.
-    func readableObjects() -> any SavedObjects {
-        guard let stock = StockObjects(self) else { return self }
+    func readableObjects(_ providers: ProviderKeys) -> any SavedObjects {
+        let decrypted: DecryptedObjects = DecryptedObjects(self, keys: providers)
+        guard let stock = StockObjects(decrypted) else { return decrypted }
         for problem in stock.problems() { complain("Warning: not decoded: \(problem)") }
         return stock
     }

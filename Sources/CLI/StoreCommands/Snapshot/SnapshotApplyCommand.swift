@@ -82,7 +82,7 @@ struct SnapshotApplyCommand: ParsableCommand {
         guard StockObjects(saved) == nil else {
             throw CommandFailure(
                 message: "\(file) is a backup of a stock Kubernetes, whose objects apply cannot write: "
-                    + "snapshot status and diff read it, and snapshot restore restores all of it")
+                    + "keelson restore --from writes them through the API")
         }
         named.moment = ArchiveTime.text(local.moment(asked: target))
         named.objects = try named.objects.map {

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import Backups
+internal import Encryption
 internal import Storage
 
 struct SnapshotStatusCommand: ParsableCommand {
@@ -11,14 +12,15 @@ struct SnapshotStatusCommand: ParsableCommand {
     @OptionGroup var output: BackupOutputOptions
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
+    @OptionGroup var providers: ProviderOptions
 
     func run() throws {
-        let (file, output, moment, key) = (file, output, moment, key)
+        let (file, output, moment, key, providers) = (file, output, moment, key, providers)
         try runOnBackups {
             let format = try output.format()
             let image = try BackupOpener(keys: try key.keys())
                 .image(file, at: try moment.target(), cluster: moment.cluster)
-            for line in BackupStatus(image).lines(format) { print(line) }
+            for line in BackupStatus(image, try providers.keys()).lines(format) { print(line) }
         }
     }
 }
@@ -29,9 +31,9 @@ private struct BackupStatus {
     private let counts: [(kind: String, count: Int)]
     private let hash: UInt32
 
-    init(_ image: BackupImage) {
+    init(_ image: BackupImage, _ providers: ProviderKeys) {
         self.image = image
-        counts = image.readableObjects().counts()
+        counts = image.readableObjects(providers).counts()
         hash = image.historyHash()
     }
 
@@ -87,6 +89,7 @@ struct SnapshotDiffCommand: ParsableCommand {
     @Flag(help: "Only the names of the objects.") var nameOnly = false
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
+    @OptionGroup var providers: ProviderOptions
 
     /// 1 would say that there are differences.
     private static let failureCode: Int32 = 2
@@ -124,7 +127,8 @@ struct SnapshotDiffCommand: ParsableCommand {
             try opener.image(
                 new, at: movesOld ? .newest : target, cluster: isNewLocation ? moment.cluster : nil)
         )
-        BackupDifference.all(from: images.0.readableObjects(), to: images.1.readableObjects()) { difference in
+        let keys = try providers.keys()
+        BackupDifference.all(from: images.0.readableObjects(keys), to: images.1.readableObjects(keys)) { difference in
             guard namespace == nil || difference.namespace == namespace else { return }
             isEqual = false
             switch difference.change {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import Backups
 internal import Primitives
+internal import Recording
 internal import Storage
 internal import VolumeBackups
 
@@ -82,6 +83,13 @@ private struct Check {
             guard !snapshots.isEmpty else { continue }
             for window in Timeline(snapshots: snapshots, segments: segments).windows {
                 print(window.line(of: timeline))
+            }
+        }
+        for file in try RecordingStatus.files(in: store) {
+            do {
+                _ = try RecordingStatus(file, in: store, keys: opener.keys)
+            } catch let error as SnapshotError {
+                fail("\(error)")
             }
         }
         let volumes: VolumeCheck.Result = try VolumeCheck(location: location, keys: opener.keys)

@@ -1,5 +1,5 @@
 internal import APIClient
-internal import APIServer
+package import APIServer
 internal import ChildProcesses
 internal import Dispatch
 internal import Environment
@@ -7,7 +7,7 @@ internal import FoundationEssentials
 internal import HostSystem
 internal import Logging
 internal import Planning
-internal import Reconciliation
+package import Reconciliation
 internal import ResourceModel
 internal import ServiceModel
 internal import Supervision
@@ -147,4 +147,10 @@ final class ControlPlane: Sendable {
             // Cancelled while asleep: whoever waits looks for that itself.
             try? await Task.sleep(for: time)
         })
+}
+
+/// The same for commands that run a part of a server.
+package enum ProcessClocks {
+    package static var surroundings: Surroundings { ControlPlane.surroundings }
+    package static var clockwork: Clockwork { ControlPlane.clockwork }
 }

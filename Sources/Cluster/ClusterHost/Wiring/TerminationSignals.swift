@@ -44,7 +44,7 @@ package struct TerminationSignals: Sendable {
 
     /// Waits on a thread of its own: it may be for long.
     /// - Throws: `CancellationError`; the thread waits on, until the process ends.
-    func next() async throws -> String {
+    package func next() async throws -> String {
         let (signals, signal) = AsyncStream<String>.makeStream()
         DispatchQueue(label: "keelson.signals").async { signal.yield(wait()) }
         for await name in signals { return name }

@@ -22,6 +22,8 @@ export const session = {
   namespace: "",
   startsInNamespace: false,
   isReadOnly: false,
+  /** Whether `server` is a backup. */
+  isBackup: false,
   /** Whether the user may list the pods of all namespaces. */
   seesCluster: false,
   /** @type {string[] | null} null if the user may not list them */

@@ -86,6 +86,9 @@ function namespaceOverview(scope) {
 
 /** @type {import("./live.js").View} */
 export function overviewView(scope) {
+  if (session.isBackup) {
+    return () => [heading("Overview"), card("Backup", empty(session.server, "The pages show its last state and its history. Bring objects back with ", code("keelson restore --from"), "."))];
+  }
   if (!session.seesCluster) return namespaceOverview(scope);
   const nodes = new Collection("nodes", "", (node) => node);
   follow(scope, [nodes]);

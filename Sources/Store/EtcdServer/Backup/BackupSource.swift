@@ -29,6 +29,11 @@ package struct BackupSource: Sendable {
         package var revision: Revision
         /// See `PeerID.backupIdentity`; nil until a member has set it.
         package var identity: String?
+
+        package init(isLeader: Bool, hasLeader: Bool, revision: Revision, identity: String?) {
+            (self.isLeader, self.hasLeader) = (isLeader, hasLeader)
+            (self.revision, self.identity) = (revision, identity)
+        }
     }
 
     private let node: StoreNode

@@ -17,6 +17,7 @@ import Testing
         "token list": "prints random tokens; ClusterScenarioTests run it",
         "certificate list": "prints times; ClusterScenarioTests run it",
         "certificate rotate": "needs several machines; ClusterScenarioTests run it",
+        "backup run": "runs until it is stopped; StockScenarioTests run it",
         "backup status": "prints ages; ClusterScenarioTests run it",
         "volume list": "prints ages; ClusterScenarioTests run it",
         "volume backup": "needs a node and restic; ClusterScenarioTests run it",

@@ -2,6 +2,7 @@
 # the directory.
 . "$(dirname "$0")/common.sh"
 . "$HERE/volume-helpers.sh"
+use_machines
 mkdir /run/upper /run/work "$T/share" "$T/backups"
 mount -t overlay overlay -o lowerdir=/usr/sbin,upperdir=/run/upper,workdir=/run/work /usr/sbin || fail "no overlay"
 rm -f /usr/sbin/mount.nfs

@@ -5,6 +5,7 @@ let unsafeFiles: [String] = [
     "Sources/API/ClusterConnection/PluginProcess.swift",
     "Sources/API/ClusterConnection/ProxyEnvironment.swift",
     "Sources/API/Encryption/AESGCM.swift",
+    "Sources/API/Encryption/ProviderKeys.swift",
     "Sources/API/Manifests/YAMLReader.swift",
     "Sources/Backup/BackupArchive/BackupKeys.swift",
     "Sources/Backup/BackupArchive/Codecs.swift",

@@ -1,13 +1,15 @@
-internal import NIOCore
+package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 
 /// Serves probes and metrics over HTTP/1.1, one request for each connection.
-enum HealthServer {
-    typealias Pages = @Sendable (_ path: String) -> (status: Int, text: String)
+package enum HealthServer {
+    package typealias Pages = @Sendable (_ path: String) -> (status: Int, text: String)
 
     /// Listens until the channel is closed.
-    static func start(host: String, port: Int, pages: @escaping Pages) async throws -> any Channel {
+    package static func start(host: String, port: Int, pages: @escaping Pages) async throws
+        -> any Channel
+    {
         try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelInitializer { channel in

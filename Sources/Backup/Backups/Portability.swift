@@ -1,0 +1,200 @@
+internal import Primitives
+package import ResourceModel
+internal import StoreModel
+
+/// What of a backup fits a cluster that is reached only through its API, and may be another
+/// (docs/reference/RECORDING.md).
+package struct Portability {
+    package typealias Lookup = (ObjectName) throws -> JSON?
+
+    private static let storageClasses: String = "storageclasses.storage.k8s.io"
+    /// A control plane and its nodes write these themselves.
+    private static let machineKinds: Set<String> = [
+        "nodes", "componentstatuses", "csinodes.storage.k8s.io", "volumeattachments.storage.k8s.io",
+        "csistoragecapacities.storage.k8s.io", "ipaddresses.networking.k8s.io",
+        "servicecidrs.networking.k8s.io", "certificatesigningrequests.certificates.k8s.io",
+        "resourceslices.resource.k8s.io",
+    ]
+    /// They name what is installed on a cluster's machines.
+    private static let installedKinds: Set<String> = [
+        storageClasses, "csidrivers.storage.k8s.io", "runtimeclasses.node.k8s.io",
+    ]
+    private static let systemNamespaces: [String?] = [
+        "kube-system", "kube-public", "kube-node-lease",
+    ]
+
+    private let source: any SavedObjects
+    private let selection: RestoreSelection
+    /// Whether the target is another cluster than that of the backup.
+    package let isMove: Bool
+    private let runsHostImages: Bool
+
+    /// - Parameter runsHostImages: whether the target is Keelson.
+    package init(
+        _ source: any SavedObjects, _ selection: RestoreSelection, isMove: Bool,
+        runsHostImages: Bool
+    ) {
+        (self.source, self.selection) = (source, selection)
+        (self.isMove, self.runsHostImages) = (isMove, runsHostImages)
+    }
+
+    private func saved(_ name: ObjectName) -> JSON? {
+        // What cannot be decoded is reported where it is restored.
+        source.entry(name).flatMap { try? JSON(parsing: $0.value) }
+    }
+
+    /// Whether an object belongs to the cluster and not to an application. What was asked for by name
+    /// never does.
+    package func isMachinery(_ object: JSON, _ name: ObjectName) -> Bool {
+        guard !selection.objects.contains(where: { name.isOfKind($0.kind) && name.name == $0.name })
+        else { return false }
+        let (labels, annotations): (JSON?, JSON?) = (
+            object["metadata"]["labels"], object["metadata"]["annotations"]
+        )
+        if Self.machineKinds.contains(name.kind) || labels["kubernetes.io/bootstrapping"] != nil
+            || labels["kube-aggregator.kubernetes.io/automanaged"] != nil
+            || annotations["apf.kubernetes.io/autoupdate-spec"] == "true"
+            || (name.namespace == "default" && name.name == "kubernetes")
+        {
+            return true
+        }
+        switch name.kind {
+        case "configmaps" where name.isNamespaceDefault: return true
+        case "priorityclasses.scheduling.k8s.io" where name.name.hasPrefix("system-"): return true
+        case "endpoints":
+            let service: JSON? = saved(
+                ObjectName(kind: "services", namespace: name.namespace, name: name.name))
+            if service["spec"]["selector"] != nil { return true }
+        case "endpointslices.discovery.k8s.io":
+            if labels["endpointslice.kubernetes.io/managed-by"].stringValue?.hasSuffix(".k8s.io")
+                == true
+            {
+                return true
+            }
+        default: break
+        }
+        guard isMove, selection.namespace == nil || name.namespace == nil else { return false }
+        let subjects: [JSON] = object["subjects"].arrayValue ?? []
+        let services: [JSON?] =
+            (object["webhooks"].arrayValue ?? []).map { $0["clientConfig"]["service"] } + [
+                object["spec"]["service"]
+            ]
+        return Self.installedKinds.contains(name.kind)
+            || name.group == "flowcontrol.apiserver.k8s.io"
+            || Self.systemNamespaces.contains(
+                name.kind == "namespaces" ? name.name : name.namespace)
+            || (name.namespace == nil
+                && (["system:", "kubeadm:", "keelson:", "eks:"].contains(where: name.name.hasPrefix)
+                    || object["spec"]["controller"].stringValue?.hasPrefix("keelson.dev/") == true
+                    || annotations["meta.helm.sh/release-namespace"] == "kube-system"
+                    || (!subjects.isEmpty
+                        && subjects.allSatisfy { $0["namespace"] == "kube-system" })
+                    || services.contains { $0["namespace"] == "kube-system" }))
+    }
+
+    /// Why a PersistentVolume that is missing is not created; nil if it is.
+    package func objection(toCreating volume: JSON) -> String? {
+        if volume["spec"]["persistentVolumeReclaimPolicy"] != "Retain" {
+            return isMove
+                ? "the old cluster deletes its data with its claim" : "its data was deleted with it"
+        }
+        return isMove && (volume["spec"]["local"] ?? volume["spec"]["hostPath"]) != nil
+            ? "it is on a node of the old cluster" : nil
+    }
+
+    /// Whether a volume waits for a claim of this name, or for any.
+    package static func isRetained(_ volume: JSON?, for claim: ObjectName) -> Bool {
+        let holder: JSON? = volume["spec"]["claimRef"]
+        return volume["spec"]["persistentVolumeReclaimPolicy"] == "Retain"
+            && volume["metadata"]["deletionTimestamp"] == nil
+            && (holder == nil
+                || (holder["namespace"].stringValue, holder["name"].stringValue) == (
+                    claim.namespace, claim.name
+                ))
+    }
+
+    /// An object without what only its old cluster could use, and what of it will still not work.
+    /// - Parameter target: finds what the target has, or gets from this restore.
+    package func adapted(_ given: JSON, _ name: ObjectName, target: Lookup) rethrows -> (
+        object: JSON, caveats: [String]
+    ) {
+        var (object, caveats): (JSON, [String]) = (given, [])
+        let present: JSON? = try target(name)
+        if name.kind == "secrets", given["type"] == "kubernetes.io/service-account-token" {
+            // The controller issues a token for the account's new UID.
+            let uid: String = "kubernetes.io/service-account.uid"
+            object["data"] = present["data"]
+            object["metadata"]["annotations"]?[uid] = present["metadata"]["annotations"][uid]
+        }
+        guard isMove else { return (object, []) }
+        switch name.kind {
+        case "services":
+            for field in ["ipFamilies"]
+                + (given["spec"]["clusterIP"] == "None" ? [] : ["clusterIP", "clusterIPs"])
+            {
+                object["spec"][field] = present["spec"][field]
+            }
+            if let address = (given["spec"]["loadBalancerIP"] ?? given["spec"]["externalIPs"][0])
+                .stringValue
+            {
+                caveats.append("the address \(address) leads to the old cluster")
+            }
+        case "persistentvolumeclaims":
+            for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
+                let key: String = group + "/storage-provisioner"
+                object["metadata"]["annotations"]?[key] = present["metadata"]["annotations"][key]
+            }
+            if let missing = try missingClass(
+                given["spec"]["storageClassName"], Self.storageClasses, target)
+            {
+                if saved(missing)["metadata"]["annotations"][
+                    "storageclass.kubernetes.io/is-default-class"] == "true"
+                {
+                    object["spec"]["storageClassName"] = present["spec"]["storageClassName"]
+                } else {
+                    caveats.append("the target has no \(missing)")
+                }
+            }
+        default: break
+        }
+        let pod: JSON? =
+            name.kind == "pods"
+            ? given["spec"]
+            : (given["spec"]["jobTemplate"]["spec"] ?? given["spec"])["template"]["spec"]
+        let classes: [(JSON?, String)] =
+            (given["spec"]["volumeClaimTemplates"].arrayValue ?? []).map {
+                ($0["spec"]["storageClassName"], Self.storageClasses)
+            }
+            + [
+                (pod["runtimeClassName"], "runtimeclasses.node.k8s.io"),
+                (given["spec"]["ingressClassName"], "ingressclasses.networking.k8s.io"),
+            ]
+        caveats += try classes.compactMap { try missingClass($0, $1, target) }.map {
+            "the target has no \($0)"
+        }
+        let pinned: JSON? =
+            pod["nodeSelector"]["kubernetes.io/hostname"]
+            ?? (name.kind == "pods" ? nil : pod["nodeName"])
+        if let node = try missingClass(pinned, "nodes", target) {
+            caveats.append("it is pinned to the node \(node.name)")
+        }
+        let containers: [JSON] = ["initContainers", "containers"].flatMap {
+            pod[$0].arrayValue ?? []
+        }
+        if !runsHostImages, containers.contains(where: { $0["image"] == "host" }) {
+            caveats.append("only Keelson runs `image: host`")
+        }
+        if (pod["volumes"].arrayValue ?? []).contains(where: { $0["hostPath"] != nil }) {
+            caveats.append("the files of its hostPath volumes stay on the old nodes")
+        }
+        return (object, caveats)
+    }
+
+    private func missingClass(_ name: JSON?, _ kind: String, _ target: Lookup) rethrows
+        -> ObjectName?
+    {
+        guard let name = name.stringValue, !name.isEmpty else { return nil }
+        let place: ObjectName = ObjectName(kind: kind, name: name)
+        return try target(place) == nil ? place : nil
+    }
+}

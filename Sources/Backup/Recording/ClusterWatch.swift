@@ -1,0 +1,148 @@
+package import APIClient
+internal import BackupService
+internal import Backups
+internal import Logging
+internal import Primitives
+internal import ResourceModel
+internal import Synchronization
+
+/// A cluster as a recorder reaches it.
+package struct RecordedAPI: Sendable {
+    /// The resources that can be listed and watched, and the API groups whose discovery fails.
+    package typealias Discovery = (resources: [RecordedResource], failedGroups: [String])
+
+    let transport: any APITransport
+    let scope: RecordingScope
+    /// Blocks.
+    let discover: @Sendable () throws -> Discovery
+
+    package init(
+        _ transport: any APITransport, scope: RecordingScope,
+        discover: @escaping @Sendable () throws -> Discovery
+    ) {
+        (self.transport, self.scope, self.discover) = (transport, scope, discover)
+    }
+}
+
+/// Follows every resource that a cluster serves, also those that it gets later.
+final class ClusterWatch: Sendable {
+    private struct State {
+        var followed: Set<String> = []
+        /// Those whose first list is still to succeed or fail.
+        var untried: Set<String> = []
+        var lists: Int = 0
+        var failedGroups: [String] = []
+        /// When a CRD or an APIService last changed. Discovery follows a moment later.
+        var kindsChanged: Int64 = 0
+    }
+
+    static let forbidden: String = "forbidden. Grant list and watch, or give --exclude-resources"
+    private static let definitions: String = "customresourcedefinitions.apiextensions.k8s.io"
+    /// Each holds two pages in memory.
+    private static let listsMax: Int = 4
+
+    let mirror: Mirror
+    let isContinuous: Bool
+    private let api: RecordedAPI
+    private let coverage: SharedCoverage
+    private let state: Mutex<State> = Mutex(State())
+
+    var transport: any APITransport { api.transport }
+    var scope: RecordingScope { api.scope }
+
+    init(_ api: RecordedAPI, into mirror: Mirror, _ coverage: SharedCoverage, isContinuous: Bool) {
+        (self.api, self.mirror, self.coverage, self.isContinuous) = (
+            api, mirror, coverage, isContinuous
+        )
+    }
+
+    /// Runs until the task is cancelled; without `isContinuous`, until all is listed.
+    /// - Parameter onListed: called once, when every resource has been tried.
+    func run(_ discovery: RecordedAPI.Discovery, onListed: () -> Void) async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            func follow(_ resources: [RecordedResource]) {
+                for resource in resources where scope.includes(resource: resource.name) {
+                    let isNew: Bool = state.withLock {
+                        $0.followed.insert(resource.name).inserted
+                            && $0.untried.insert(resource.name).inserted
+                    }
+                    guard isNew else { continue }
+                    group.addTask {
+                        defer { self.state.withLock { _ = $0.followed.remove(resource.name) } }
+                        var follower: ResourceFollower = ResourceFollower(resource, of: self)
+                        try await follower.run()
+                    }
+                }
+            }
+            note(discovery)
+            // One that has gone since the last run ends with a 404.
+            follow(discovery.resources + mirror.positions.values.map(\.resource))
+            while !state.withLock({ $0.untried.isEmpty }) {
+                try await Task.sleep(for: .milliseconds(5))
+            }
+            onListed()
+            var last: Int64 = BackupService.now
+            while isContinuous {
+                try await Task.sleep(for: .milliseconds(250))
+                let now: Int64 = BackupService.now
+                guard abs(now - last) > 30_000 || now - state.withLock({ $0.kindsChanged }) < 3_000
+                else { continue }
+                last = now
+                // The followers report a server that is away.
+                guard let found = try? await blocking(api.discover) else { continue }
+                note(found)
+                follow(found.resources)
+            }
+        }
+    }
+
+    private func note(_ discovery: RecordedAPI.Discovery) {
+        // Those of metrics have nothing that could be watched.
+        let failed: [String] = discovery.failedGroups.filter { !$0.hasSuffix("metrics.k8s.io") }
+            .map { "*." + $0 }.filter(scope.includes(resource:))
+        let before: [String] = state.withLock { exchange(&$0.failedGroups, with: failed) }
+        cover { coverage in
+            for name in before { coverage.unreadable[name] = nil }
+            for name in failed { coverage.unreadable[name] = "its APIService is not available" }
+        }
+    }
+
+    /// After a 404: how the resource is served now; nil if it is gone.
+    func rediscover(_ resource: RecordedResource) async -> RecordedResource? {
+        guard let found = try? await blocking(api.discover) else { return resource }
+        if let served = found.resources.first(where: { $0.name == resource.name }) { return served }
+        // A server that is starting does not know its custom resources yet.
+        let isExpected: Bool =
+            mirror.has(ObjectName(kind: Self.definitions, name: resource.name))
+            || found.failedGroups.contains(ObjectName(kind: resource.name, name: "").group)
+        return isExpected ? resource : nil
+    }
+
+    func cover(_ change: (inout Coverage) -> Void) { coverage.value.withLock { change(&$0) } }
+
+    func didTry(_ resource: String) { state.withLock { _ = $0.untried.remove(resource) } }
+
+    func noteChange(of resource: String) {
+        guard resource == Self.definitions || resource == "apiservices.apiregistration.k8s.io"
+        else { return }
+        state.withLock { $0.kindsChanged = BackupService.now }
+    }
+
+    func beginList() async {
+        func take() -> Bool {
+            state.withLock { state in
+                guard state.lists < Self.listsMax || Task.isCancelled else { return false }
+                state.lists += 1
+                return true
+            }
+        }
+        // A cancelled task gets its turn at once.
+        while !take() { try? await Task.sleep(for: .milliseconds(10)) }
+    }
+
+    func endList() { state.withLock { $0.lists -= 1 } }
+}
+
+final class SharedCoverage: Sendable {
+    let value: Mutex<Coverage> = Mutex(Coverage())
+}

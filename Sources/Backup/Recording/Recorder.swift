@@ -1,0 +1,349 @@
+internal import APIClient
+internal import BackupArchive
+internal import BackupService
+internal import Backups
+internal import Dispatch
+internal import Environment
+internal import EtcdAPI
+package import EtcdClient
+package import EtcdServer
+internal import Glibc
+package import Logging
+internal import Primitives
+internal import ResourceModel
+internal import Storage
+internal import Synchronization
+
+/// `keelson backup run`: writes another cluster's changes to a backup location
+/// (docs/reference/RECORDING.md).
+package final class Recorder: Sendable {
+    package enum Source: Sendable {
+        case api(RecordedAPI)
+        case etcd(RemoteSettings)
+    }
+
+    private let source: Source
+    private let name: String
+    private let settings: StoreSettings
+    private let keys: BackupKeys
+    private let log: Logger
+    private let running: Mutex<(service: BackupService, status: RecordingStatus)?> = Mutex(nil)
+
+    /// - Parameters:
+    ///   - name: of the source, for people.
+    ///   - settings: only its name and its backups count.
+    package init(_ source: Source, called name: String, settings: StoreSettings, log: Logger) throws
+    {
+        var keyless: StoreSettings = settings
+        keyless.backups.keyFile = ""
+        // Once: the file may be a pipe.
+        keys = try BackupKeys(
+            file: settings.backups.keyFile.isEmpty ? nil : settings.backups.keyFile)
+        (self.source, self.name, self.settings, self.log) = (source, name, keyless, log)
+        _ = try service()
+    }
+
+    package var isEncrypted: Bool { !keys.isEmpty }
+
+    package var metrics: String {
+        guard let (service, status) = running.withLock({ $0 }) else {
+            return "# TYPE keelson_backup_active gauge\nkeelson_backup_active 0\n"
+        }
+        let gauges: [(name: String, help: String, value: Int)] = [
+            (
+                "unreadable_resources", "Resources that cannot be listed or watched.",
+                status.unreadable.count
+            ),
+            (
+                "open_gaps", "Gaps of the recording that still last.",
+                status.gaps.count { $0.to == nil }
+            ),
+        ]
+        return gauges.reduce(service.metrics) { text, gauge in
+            let name: String = "keelson_backup_" + gauge.name
+            return text
+                + "# HELP \(name) \(gauge.help)\n# TYPE \(name) gauge\n\(name) \(gauge.value)\n"
+        }
+    }
+
+    private func service() throws -> BackupService {
+        try BackupService(recording: settings.backups, keys: keys, member: settings.name, log: log)
+    }
+
+    /// Records until the task is cancelled, or takes one backup.
+    /// - Returns: the last status.
+    @discardableResult
+    package func run() async throws -> RecordingStatus {
+        defer { running.withLock { $0 = nil } }
+        switch source {
+        case .api(let api): return try await record(api)
+        case .etcd(let remote):
+            let client: RemoteClient = RemoteClient(remote)
+            do {
+                let id: UInt64 = try await client.status().header.clusterID
+                let status: RecordingStatus = try await claim("etcd \(id)") { run in
+                    let source: EtcdSource = EtcdSource(client, identity: run.status.cluster)
+                    if let end = run.earlierEnd {
+                        // The revisions since are all there, but are dated as they are read.
+                        run.coverage.value.withLock {
+                            $0.lose("", since: end)
+                            $0.regain("", at: BackupService.now)
+                        }
+                    }
+                    return try await archive(source, run)
+                }
+                await client.close()
+                return status
+            } catch {
+                await client.close()
+                throw error
+            }
+        }
+    }
+
+    private struct Run: Sendable {
+        let file: String
+        var status: RecordingStatus
+        let coverage: SharedCoverage = SharedCoverage()
+        var earlierEnd: Int64?
+    }
+
+    /// Runs `body` as the only recorder of a cluster in the location: the segments of two would
+    /// contradict each other.
+    private func claim(_ cluster: String, _ body: (Run) async throws -> RecordingStatus)
+        async throws -> RecordingStatus
+    {
+        var digest: Digest = Digest()
+        digest.update(Bytes(cluster.utf8))
+        let id: String = String(digest.text.prefix(12))
+        let (file, location): (String, String) = (
+            "\(RecordingStatus.directory)/\(id).status", settings.backups.location
+        )
+        let taken: ArchiveError = .failed(
+            "another recorder is writing this cluster to \(location): stop it, or give both --leader-elect"
+        )
+        var lock: (any DiskFile)?
+        defer { lock?.close() }
+        var earlier: RecordingStatus?
+        if isBucketLocation(location) {
+            earlier = try await status(in: file)
+            // A bucket has no locks: one that was killed is told from one that runs by its silence.
+            while let known = earlier, known.isRunning(now: BackupService.now) {
+                try await Task.sleep(for: .seconds(1))
+                earlier = try await status(in: file)
+                guard earlier?.isStopped == true || earlier == known else { throw taken }
+            }
+        } else {
+            try PosixDisk().createDirectory("\(location)/\(RecordingStatus.directory)")
+            do {
+                lock = try PosixDisk().openLocked(
+                    "\(location)/\(RecordingStatus.directory)/\(id).lock")
+            } catch {
+                guard case .locked = error else { throw error }
+                throw taken
+            }
+            earlier = try await status(in: file)
+        }
+        var run: Run = Run(file: file, status: RecordingStatus(cluster: earlier?.cluster ?? id))
+        (run.status.source, run.status.isContinuous) = (name, settings.backups.isContinuous)
+        run.status.completeMilliseconds = earlier?.completeMilliseconds
+        if let earlier { run.earlierEnd = run.coverage.value.withLock { $0.resume(earlier) } }
+        return try await body(run)
+    }
+
+    private func status(in file: String) async throws -> RecordingStatus? {
+        try await blocking { [self] in
+            do {
+                return try RecordingStatus(
+                    file, in: try openBackupStore(settings.backups.location), keys: keys)
+            } catch let error as SnapshotError {
+                log.warning("the earlier gaps are lost", metadata: ["reason": "\(error)"])
+                return nil
+            }
+        }
+    }
+
+    private func record(_ given: RecordedAPI) async throws -> RecordingStatus {
+        let discovery: RecordedAPI.Discovery = try await blocking(given.discover)
+        var scope: RecordingScope = given.scope
+        try scope.check(against: discovery.resources)
+        do throws(APIFailure) {
+            scope.clusterUID =
+                try await ObjectClient(given.transport, manager: "").call(
+                    APIRequest("GET", "/api/v1/namespaces/kube-system"))[
+                    "metadata"]["uid"].stringValue ?? ""
+        } catch {
+            guard error.code == 403 else { throw error }
+        }
+        let api: RecordedAPI = RecordedAPI(given.transport, scope: scope, discover: given.discover)
+        return try await claim(scope.clusterUID.isEmpty ? name : scope.clusterUID) { run in
+            let mirror: Mirror = try await blocking { try self.mirror(of: run, api.scope) }
+            let watch: ClusterWatch = ClusterWatch(
+                api, into: mirror, run.coverage, isContinuous: settings.backups.isContinuous)
+            if let end = run.earlierEnd {
+                watch.cover {
+                    for name in [""] + mirror.positions.keys { $0.lose(name, since: end) }
+                }
+            }
+            let (listed, didList): (AsyncStream<Void>, AsyncStream<Void>.Continuation) =
+                AsyncStream.makeStream()
+            return try await withThrowingTaskGroup(of: RecordingStatus?.self) { group in
+                group.addTask {
+                    try await watch.run(discovery) { didList.finish() }
+                    return nil
+                }
+                group.addTask {
+                    for await _ in listed {}
+                    try Task.checkCancellation()
+                    guard !mirror.positions.isEmpty else {
+                        let reason: String? = run.coverage.value.withLock {
+                            $0.unreadable.values.min()
+                        }
+                        throw ArchiveError.failed(
+                            "no resource can be read: \(reason ?? "the filters leave none")")
+                    }
+                    watch.cover { $0.regain("", at: BackupService.now) }
+                    mirror.beginQueue()
+                    self.log.info(
+                        "listed the cluster",
+                        metadata: [
+                            "resources": "\(mirror.positions.count)",
+                            "objects": "\(mirror.objectCount)",
+                        ])
+                    return try await self.archive(mirror, run)
+                }
+                defer { group.cancelAll() }
+                for try await case let status? in group { return status }
+                throw CancellationError()
+            }
+        }
+    }
+
+    /// The archive's newest state, so that the watches resume where it ends. Blocks.
+    private func mirror(of run: Run, _ scope: RecordingScope) throws -> Mirror {
+        let store: any BackupStore = try openBackupStore(settings.backups.location)
+        let timeline: Timeline? = try Timeline.all(in: store).first {
+            $0.cluster == run.status.cluster
+        }
+        let mirror: Mirror = try Mirror(
+            identity: run.status.cluster, after: timeline?.newestRevision ?? .zero)
+        if let timeline, settings.backups.isContinuous {
+            let onFault: @Sendable (BackendError) -> Never = { [log] error in
+                log.critical("failed to read the archive", metadata: ["reason": "\(error)"])
+                exit(1)
+            }
+            var image: BackupImage?
+            do {
+                let local: LocalSnapshot = try PointInTime(
+                    store, timeline, keys: keys, onFault: onFault
+                ).rebuild(.newest).snapshot
+                image = try BackupImage(path: local.path, disk: local.disk, onFault: onFault)
+            } catch let error as SnapshotError {
+                log.warning(
+                    "cannot continue the archive; listing again", metadata: ["reason": "\(error)"])
+            } catch ArchiveError.failed(let reason) {
+                log.warning(
+                    "cannot continue the archive; listing again", metadata: ["reason": "\(reason)"])
+            }
+            if let image { try mirror.load(image) }
+            if let image, RecordingScope(of: image) != scope {
+                for (name, position) in mirror.positions {
+                    try mirror.apply([], of: name, reaching: Position(position.resource, at: ""))
+                    if !scope.includes(resource: name) { try mirror.forget(name) }
+                }
+            }
+        }
+        try mirror.apply([(Bytes(RecordingScope.key.utf8), scope.json.encoded)], of: "")
+        return mirror
+    }
+
+    private func archive(_ source: any ChangeSource, _ run: Run) async throws -> RecordingStatus {
+        let service: BackupService = try service()
+        guard settings.backups.isContinuous else {
+            return try await blocking {
+                try service.takeSnapshot(of: source)
+                return try self.publish(run, source, service, isLast: true)
+            }
+        }
+        // Before the first segment, which is dated after the gap that this names.
+        var status: RecordingStatus = try await blocking {
+            try self.publish(run, source, service, isLast: false)
+        }
+        service.start(source)
+        while (try? await Task.sleep(for: .milliseconds(500))) != nil {
+            let (gaps, unreadable): ([RecordingGap], [String: String]) = run.coverage.value.withLock
+            {
+                ($0.gaps(now: BackupService.now), $0.unreadable)
+            }
+            guard
+                abs(BackupService.now - status.writtenMilliseconds)
+                    >= RecordingStatus.intervalMilliseconds
+                    || gaps != status.gaps || unreadable != status.unreadable
+                    || service.progress.snapshot != status.snapshotMilliseconds
+            else { continue }
+            do {
+                status = try await blocking {
+                    try self.publish(run, source, service, isLast: false)
+                }
+            } catch {
+                log.warning("failed to write the status", metadata: ["reason": "\(error)"])
+                try? await Task.sleep(for: .seconds(5))
+            }
+        }
+        return try await blocking {
+            service.stop()
+            return try self.publish(run, source, service, isLast: true)
+        }
+    }
+
+    /// Blocks.
+    private func publish(
+        _ run: Run, _ source: any ChangeSource, _ service: BackupService, isLast: Bool
+    ) throws
+        -> RecordingStatus
+    {
+        let earlier: RecordingStatus? = running.withLock { $0?.status }
+        let store: any BackupStore = try openBackupStore(
+            settings.backups.location, isPersistent: true)
+        let progress: (snapshot: Int64?, archived: Int64?, problems: [String]) = service.progress
+        var status: RecordingStatus = run.status
+        // An etcd that is away keeps its name, and the failures say so.
+        status.cluster = (try? source.state().identity) ?? earlier?.cluster ?? status.cluster
+        (status.writtenMilliseconds, status.isStopped) = (BackupService.now, isLast)
+        (status.snapshotMilliseconds, status.failures) = (progress.snapshot, progress.problems)
+        status.completeMilliseconds =
+            (status.isContinuous ? progress.archived : progress.snapshot)
+            ?? status.completeMilliseconds
+        if progress.snapshot != earlier?.snapshotMilliseconds,
+            let oldest = try store.scheduledSnapshots().first(where: {
+                $0.cluster == status.cluster
+            })
+        {
+            run.coverage.value.withLock { $0.forgetGaps(before: oldest.milliseconds) }
+        }
+        (status.gaps, status.unreadable) = run.coverage.value.withLock {
+            ($0.gaps(now: BackupService.now, isFinal: !status.isContinuous), $0.unreadable)
+        }
+        for line in status.unreadableLines where earlier?.unreadableLines.contains(line) != true {
+            log.warning("resources are not recorded", metadata: ["reason": "\(line)"])
+        }
+        running.withLock { [status] in $0 = (service, status) }
+        try status.save(as: run.file, in: store, keys: keys)
+        return status
+    }
+}
+
+extension RecordingStatus {
+    /// Whether a resource could not be read for another reason than a lack of permission.
+    package var hasFailedLists: Bool { unreadable.values.contains { $0 != ClusterWatch.forbidden } }
+}
+
+/// Runs work outside the cooperative pool.
+func blocking<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value
+{
+    try await withCheckedThrowingContinuation { continuation in
+        DispatchQueue(label: "keelson.recorder").async {
+            continuation.resume(with: Result(catching: work))
+        }
+    }
+}

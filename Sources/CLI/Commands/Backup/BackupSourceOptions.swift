@@ -1,0 +1,90 @@
+internal import APIServer
+internal import ArgumentParser
+internal import BackupArchive
+internal import ClusterAccess
+internal import ClusterHost
+internal import EtcdServer
+internal import HTTPClient
+internal import Logging
+internal import ModelKinds
+internal import NIOCore
+internal import NIOPosix
+internal import ObjectHistory
+internal import Recording
+internal import StoreCommands
+
+/// The flags of the commands that read a backup in place of a cluster.
+struct BackupSourceOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "Read a recording, a backup location, a snapshot or a snapshot of etcd.",
+            valueName: "backup"),
+        completion: .file())
+    var from: String?
+    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    var fromCluster: String?
+    @Option(help: ArgumentHelp("File with the backup's encryption key.", valueName: "file"))
+    var encryptionKeyFile: String?
+    @OptionGroup var providers: ProviderOptions
+
+    /// As they were given.
+    var flags: [String] {
+        [
+            ("--from", from), ("--from-cluster", fromCluster),
+            ("--encryption-key-file", encryptionKeyFile),
+            ("--encryption-provider-config", providers.encryptionProviderConfig),
+        ].flatMap { flag, value in value.map { [flag, $0] } ?? [] }
+    }
+
+    /// Nil without `--from`.
+    func open(at moment: Moment?) throws -> OpenedBackup? {
+        guard let from else {
+            guard let flag = flags.first else { return nil }
+            throw CommandFailure("\(flag) needs --from")
+        }
+        return try OpenedBackup(
+            from, at: moment, cluster: fromCluster, keys: try BackupKeys(file: encryptionKeyFile),
+            providers: try providers.keys())
+    }
+
+    /// With `--from`, a session with an API server in this process, which has the backup's objects.
+    /// No kubeconfig is read then.
+    func session(_ cluster: ClusterOptions, at moment: Moment? = nil, needsHistory: Bool = false)
+        throws -> Session
+    {
+        guard let backup = try open(at: moment) else { return try cluster.session() }
+        let archive: (any HistoryArchive)? = backup.timeline.flatMap {
+            $0.isOfEtcd ? nil : $0.history
+        }
+        guard archive != nil || !needsHistory else {
+            throw CommandFailure(
+                "\(from ?? "") has no history of objects, which takes a recording through the API: "
+                    + "keelson get --from and keelson snapshot diff read it")
+        }
+        for gap in needsHistory ? backup.status?.gaps.suffix(5) ?? [] : [] {
+            Standard.complain(
+                "Warning: the recording has a gap, whose changes are dated at its end: " + gap.text)
+        }
+        let server: ReadOnlyServer = try MultiThreadedEventLoopGroup.singleton.any()
+            .makeFutureWithTask {
+                var surroundings: Surroundings = ProcessClocks.surroundings
+                // Ages are those of then.
+                if moment != nil { surroundings.now = { backup.state.milliseconds / 1_000 } }
+                return try await ReadOnlyServer.start(
+                    backup.objects, at: backup.state, archive: archive,
+                    added: ModelAPI.serverExtension,
+                    surroundings: surroundings, version: ServerVersion.keelson,
+                    log: LineLog.logger(level: "error"))
+            }.wait()
+        var endpoint: ClusterEndpoint = ClusterEndpoint(server: "http://127.0.0.1:\(server.port)")
+        let namespace: String? = ClusterOptions.plain(cluster.namespace).flatMap {
+            $0.isEmpty ? nil : $0
+        }
+        (endpoint.proxy, endpoint.namespace) = ("", namespace ?? "default")
+        endpoint.headers = [HTTPHeader("Authorization", "Bearer " + server.token)]
+        try ObjectPlace.check(endpoint.namespace, as: "namespace")
+        return Session(
+            ClusterClient(endpoint) { Standard.complain("Warning: \($0)") },
+            namespaceIsGiven: namespace != nil)
+    }
+}

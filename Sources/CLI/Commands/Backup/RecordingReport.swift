@@ -1,0 +1,60 @@
+internal import BackupArchive
+internal import HostSystem
+internal import Recording
+internal import ResourceModel
+internal import StoreCommands
+
+/// `keelson backup status --from`.
+enum RecordingReport {
+    static func show(_ location: String, cluster: String?, keys: BackupKeys, asJSON: Bool) throws {
+        let now: Int64 = HostClock.now() / 1_000_000
+        let timelines: [Timeline] = try Timeline.all(in: try openBackupStore(location))
+        let statuses: [RecordingStatus] = try OpenedBackup.statuses(in: location, keys: keys)
+            .filter { $0.cluster == cluster ?? $0.cluster }
+        guard !statuses.isEmpty else {
+            throw CommandFailure("\(location) has no recording: see keelson backup run")
+        }
+        var (items, problems): ([JSON], [String]) = ([], [])
+        for status in statuses {
+            let timeline: Timeline? = timelines.first { $0.cluster == status.cluster }
+            let own: [String] =
+                (timeline == nil ? ["the recording has no snapshot"] : [])
+                + status.problems(now: now)
+            var item: JSON = status.json
+            item["oldestTime"] = timeline.map { .string(ArchiveTime.text($0.oldestMilliseconds)) }
+            items.append(item)
+            problems += own
+            guard !asJSON else { continue }
+            let mode: String =
+                !status.isContinuous
+                ? "single backups" : status.isRunning(now: now) ? "running" : "stopped"
+            let lines: [String] = [
+                "Recording \(status.cluster) of \(status.source): \(mode)",
+                "  From \(item["oldestTime"].stringValue ?? "<none>") to \(item["completeTime"].stringValue ?? "<none>")",
+                "  Last snapshot \(item["snapshotTime"].stringValue ?? "<none>")",
+            ]
+            Standard.say(
+                (lines + status.gaps.map { "  Gap: " + $0.text }).map { PlainText.line($0) })
+        }
+        if asJSON {
+            let document: JSON = [
+                "items": .array(items), "problems": .array(problems.map(JSON.string)),
+            ]
+            Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
+        } else {
+            Standard.say([
+                "", "Not covered: volume contents, container images, and the recording's key.",
+            ])
+            Standard.say(
+                problems.isEmpty
+                    ? []
+                    : [
+                        "",
+                        Colour.red(
+                            problems.count == 1 ? "1 problem" : "\(problems.count) problems"),
+                    ])
+            Standard.say(problems.map { "  " + PlainText.line($0) })
+        }
+        if !problems.isEmpty { throw CommandFailure.told }
+    }
+}
