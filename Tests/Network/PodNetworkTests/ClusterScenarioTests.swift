@@ -25,8 +25,6 @@ struct ClusterScenarioTests {
         try Scenario.run("breakage", "1", "flush_ruleset")
     }
 
-    @Test func `one command brings an application back`() throws { try Scenario.run("undo") }
-
     @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
         try Scenario.run("released", "959ea89")
     }
@@ -49,7 +47,7 @@ struct ClusterScenarioTests {
 struct FullClusterScenarioTests {
     @Test(arguments: [
         "external-store", "pressure", "backup-policy", "volume-failures", "backup-damage",
-        "rehearsal", "mounted-backups",
+        "rehearsal", "mounted-backups", "undo",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -2,8 +2,8 @@
 . "$(dirname "$0")/common.sh"
 . "$HERE/volume-helpers.sh"
 helm() { "$ROOT/.build/tools/helm/bin/helm" "$@"; }
-must helm version
 cluster
+must helm version
 import_hello
 mkdir -p "$T/backups" "$T/chart/templates" "$T/chart/crds"
 policy "$T/backups" 'continuous: true'
