@@ -539,7 +539,7 @@ let backup: [Module] = [
         """),
     module(
         .backup, "VolumeBackupsTests", .tests,
-        "BackupPolicies ResourceModel VolumeBackups VolumeProtocol"),
+        "BackupArchive BackupPolicies Primitives ResourceModel VolumeBackups VolumeProtocol"),
     module(
         .backup, "BackupsTests", .liveTests,
         """
@@ -573,8 +573,8 @@ let models: [Module] = [
         .models, "ModelStorage", .library,
         """
         APIClient Certificates HTTPClient HostSystem Logging ModelKinds ModelSources NIOCore
-        NetworkAgent NodeAgent ObjectStorage PodModel Primitives Reconciliation ResourceModel
-        Runtimes ServiceModel
+        NetworkAgent NodeAgent ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes
+        ServiceModel VolumeProtocol
         """,
         release: "-Osize"),
     module(
@@ -667,10 +667,10 @@ let cli: [Module] = [
         APIClient APIServer ArgumentParser BackupArchive BackupPolicies Backups Certificates
         ClusterAccess ClusterHost Console Containerd DashboardServer Describing Drafting EtcdAPI
         EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork HostSystem KServe Kinds
-        Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting NIOCore
-        NIOPosix ObjectHistory Objects Patching Planning Primitives Printing Reconciliation Recording
-        ResourceModel Runtimes ServiceModel ServiceRules StoreCommands StoreModel Transport
-        VolumeProtocol Wire
+        Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
+        ModelSources NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives Printing
+        Reconciliation Recording ResourceModel Runtimes ServiceModel ServiceRules StoreCommands
+        StoreModel Transport VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

@@ -74,6 +74,9 @@ benchmark-gateway: benchmark-tools $(if $(KEELSON),,keelson) ## Measures the mod
 benchmark-llm: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures prefix routing and API keys on llama.cpp; as root (ONLY=part)
 	bash Tests/Models/ModelServingTests/Scenarios/benchmark_llm.sh '$(PROGRAM)' $(ONLY)
 
+benchmark-serve: benchmark-tools $(if $(KEELSON),,keelson) ## Measures `model serve` of 1 GiB, and the judge's reading of answers; as root (ONLY=part)
+	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark_serve $(ONLY)
+
 benchmark-downloads: test-deps $(if $(KEELSON),,keelson) ## Measures a model's download beside curl's; as root
 	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process download_benchmark
 

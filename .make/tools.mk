@@ -96,12 +96,18 @@ application-tools: tools ## Fetches nginx and Redis for the container scenarios
 	@$(call install,redis-tools)
 	@[ -d $(TOOLS)/nginx ] || (cd $(TOOLS) && apt-get download nginx && dpkg-deb -x nginx_*.deb nginx && rm nginx_*.deb)
 
+SMOLLM := https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/main
 model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
 	@$(call venv,kserve,kserve '$(PYTHON_CLIENT)' scikit-learn joblib)
 	@$(call venv,mlflow,mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
+	@$(call venv,built-in,$(foreach kind,sklearn xgboost lightgbm,mlserver-$(kind)==1.7.1) onnxruntime skl2onnx)
 	@$(call conda,llama,'llama.cpp=*=cpu*')
+	@[ -f $(TOOLS)/smollm/smollm.gguf ] || (mkdir -p $(TOOLS)/smollm && cd $(TOOLS)/smollm \
+	    && curl -fsSL --remote-name-all '$(SMOLLM)/{config.json,tokenizer.json,tokenizer_config.json,model.safetensors}' \
+	    && ../model-clients/bin/python3 $(CURDIR)/Tests/Models/ModelServingTests/Scenarios/smollm_gguf.py . part 2 \
+	    && mv part smollm.gguf && rm model.safetensors)
 
 # Shell that installs Python packages in a virtual environment in $(TOOLS).
 define venv

@@ -5,6 +5,7 @@ package import ResourceModel
 package struct ResourceQuota: Sendable {
     package private(set) var json: JSON
     private let hard: ResourceAmounts
+    private let uploads: GroupName?
 
     private static let countedByName: [String] = [
         "pods", "services", "secrets", "configmaps", "persistentvolumeclaims", "resourcequotas",
@@ -12,8 +13,9 @@ package struct ResourceQuota: Sendable {
     ]
     private static let classSuffix: String = ".storageclass.storage.k8s.io/"
 
-    package init(_ json: JSON) {
-        self.json = json
+    /// - Parameter uploads: the resource whose `spec.sizeBytes` counts as `requests.storage`.
+    package init(_ json: JSON, uploads: GroupName? = nil) {
+        (self.json, self.uploads) = (json, uploads)
         hard = ResourceAmounts(json["spec"]["hard"])
     }
 
@@ -27,7 +29,11 @@ package struct ResourceQuota: Sendable {
     }
 
     /// The resources whose objects it counts.
-    package var resources: Set<GroupName> { Set(hard.amounts.keys.map(Self.resource)) }
+    package var resources: Set<GroupName> {
+        var all: Set<GroupName> = Set(hard.amounts.keys.map(Self.resource))
+        if let uploads, hard["requests.storage"] != nil { all.insert(uploads) }
+        return all
+    }
 
     private static func resource(of limit: String) -> GroupName {
         if limit.hasPrefix("count/") {
@@ -44,6 +50,9 @@ package struct ResourceQuota: Sendable {
     package func usage(of object: JSON?, _ resource: GroupName) -> ResourceAmounts {
         guard let object, isInScope(object, resource) else { return ResourceAmounts() }
         var usage: ResourceAmounts = Self.usage(of: object, resource)
+        if resource == uploads, let bytes = object["spec"]["sizeBytes"].integerValue {
+            usage["requests.storage"] = Quantity(bytes)
+        }
         usage.amounts = usage.amounts.filter { hard[$0.key] != nil }
         return usage
     }

@@ -148,7 +148,13 @@ package final class HTTPConnection: @unchecked Sendable {
         }
         // An empty list leaves no host out, whatever the environment says.
         set(CURLOPT_NOPROXY, request.proxy == nil ? direct : "")
-        if let proxy = request.proxy { set(CURLOPT_PROXY, proxy) }
+        var proxy: String? = request.proxy
+        if case let host = Self.host(of: request.address), let address = identity.addresses[host] {
+            unsafe route = curl_slist_append(route, "\(host)::\(address):")
+            unsafe keelson_curl_set_pointer(easy, CURLOPT_CONNECT_TO, route)
+            proxy = ""
+        }
+        if let proxy { set(CURLOPT_PROXY, proxy) }
         set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
         set(CURLOPT_CUSTOMREQUEST, request.method)
         if request.method == "HEAD" { set(CURLOPT_NOBODY, 1) }
@@ -160,7 +166,7 @@ package final class HTTPConnection: @unchecked Sendable {
             guard code == CURLE_OK else { throw .invalid("no memory for the body") }
         }
         prepareTrust()
-        gate = identity.addressFilter.map { unsafe SocketGate($0, on: easy, proxy: request.proxy) }
+        gate = identity.addressFilter.map { unsafe SocketGate($0, on: easy, proxy: proxy) }
         let context = unsafe Unmanaged.passUnretained(exchange).toOpaque()
         unsafe keelson_curl_set_pointer(easy, CURLOPT_HEADERDATA, context)
         unsafe keelson_curl_set_pointer(easy, CURLOPT_WRITEDATA, context)

@@ -86,6 +86,8 @@ package struct HTTPIdentity: Sendable {
     package var serverName: String?
     /// Where it may connect; nil for anywhere.
     package var addressFilter: AddressFilter?
+    /// The IP addresses of hosts that the system's resolver does not know. They get no proxy.
+    package var addresses: [String: String] = [:]
 
     /// Describes a client; as it is, it shows nothing and believes whom the system believes.
     package init(

@@ -43,6 +43,8 @@ package final class ClusterClient {
         package var contentType = "application/json"
         /// Nothing for methods without one.
         package var body: Bytes?
+        /// Further headers.
+        package var headers: [HTTPHeader] = []
 
         /// Asks for JSON, with nothing but a path.
         package init(_ method: String, _ path: String) {
@@ -191,7 +193,7 @@ package final class ClusterClient {
         if !pairs.isEmpty {
             address += (request.path.contains("?") ? "&" : "?") + pairs.joined(separator: "&")
         }
-        var headers = [HTTPHeader("Accept", request.accept)]
+        var headers = [HTTPHeader("Accept", request.accept)] + request.headers
         if request.body != nil { headers.append(HTTPHeader("Content-Type", request.contentType)) }
         return HTTPRequest(
             request.method, address, headers: headers, body: request.body, timeout: timeout)

@@ -42,12 +42,13 @@ final class ClusterRelay: Sendable {
     /// - Throws: 502 if the server cannot be reached.
     func send(
         _ method: String, _ target: String, accept: String = "application/json",
-        body: [UInt8]? = nil
+        body: [UInt8]? = nil, headers: [HTTPHeader] = []
     ) async throws(APIFailure) -> HTTPAnswer {
         var request: HTTPRequest = HTTPRequest(
             method, endpoint.server + target,
             headers: [HTTPHeader("Accept", accept), HTTPHeader("User-Agent", "keelson-dashboard")],
             body: body, timeout: nil)
+        request.headers += headers
         if body != nil { request.headers.append(HTTPHeader("Content-Type", "application/json")) }
         var attempts: RequestAttempts = RequestAttempts(request, to: endpoint)
         do throws(HTTPFailure) {

@@ -91,24 +91,28 @@ struct Routes: Sendable {
         }
     }
 
-    /// Sends a request to a pod. The first line of the response is the pod's status code.
+    /// Sends a request to port 80 of a Service. The first line of the response is its status code.
     private func ask(_ request: JSON, _ response: Response) async throws {
         guard !settings.isReadOnly else { throw Self.readOnly }
         func text(_ field: String) -> String { request[field].stringValue ?? "" }
         let (method, path): (String, String) = (text("method"), text("path"))
-        let pod: String =
-            "/api/v1/namespaces/\(ObjectClient.escaped(text("namespace")))/pods/"
-            + ObjectClient.escaped(text("pod"))
-        guard ["GET", "POST"].contains(method), text("namespace") != "", text("pod") != "",
-            let port = request["port"].integerValue, ClusterRelay.onlyReads(pod),
-            ClusterRelay.segments(of: path) != nil
+        let service: String =
+            "/api/v1/namespaces/\(ObjectClient.escaped(text("namespace")))/services/"
+            + ObjectClient.escaped(text("service"))
+        let headers: [HTTPHeader] = [
+            HTTPHeader("x-keelson-revision", text("revision")),
+            HTTPHeader("x-api-key", text("key")),
+        ].filter { !$0.value.isEmpty }
+        guard ["GET", "POST"].contains(method), text("namespace") != "", text("service") != "",
+            ClusterRelay.onlyReads(service), ClusterRelay.segments(of: path) != nil,
+            headers.allSatisfy({ $0.value.utf8.allSatisfy { (0x21...0x7E).contains($0) } })
         else {
             throw APIFailure.badRequest(
-                "expected GET or POST, a pod with its port, and a path without spaces or ..")
+                "expected GET or POST, a Service, a path without spaces or .., and a key in ASCII")
         }
         let answer: HTTPAnswer = try await cluster.send(
-            method, "\(pod):\(port)/proxy\(path)", accept: "*/*",
-            body: method == "POST" ? Array(text("body").utf8) : nil)
+            method, "\(service):80/proxy\(path)", accept: "*/*",
+            body: method == "POST" ? Array(text("body").utf8) : nil, headers: headers)
         try await response.start(type: "application/octet-stream")
         try await response.write(Array("\(answer.status)\n".utf8))
         while let piece = try await answer.next() { try await response.write(piece) }

@@ -9,8 +9,8 @@ package import Reconciliation
 internal import ResourceModel
 
 /// Follows MLflow's registry for the ModelDeployments and Models that name it: pins the version that
-/// an alias has, records its lineage, and writes a rollout's verdict back. It is no planner because
-/// the registry cannot be watched.
+/// an alias has, records its lineage, and writes a rollout's verdict back. It also pins the hub's
+/// branches and OCI tags. It is no planner because the registries cannot be watched.
 package actor RegistryFollower {
     private static let component: String = "registry-controller"
     private static let periodMilliseconds: Int64 = 5_000
@@ -75,15 +75,18 @@ package actor RegistryFollower {
     }
 
     private func enqueue(_ object: Resource) {
-        guard RegistryURI.hasScheme(Self.source(of: object)["uri"].stringValue ?? ""),
-            !object.isTerminating,
-            object.json["spec"]["lineage"]["registryURI"] == nil, busy.insert(object.uid).inserted
+        let isFollowed: Bool =
+            RegistryURI.hasScheme(Self.source(of: object)["uri"].stringValue ?? "")
+            && object.json["spec"]["lineage"]["registryURI"] == nil
+        guard isFollowed || SourcePin(of: object)?.isPending == true, !object.isTerminating,
+            busy.insert(object.uid).inserted
         else { return }
         queue.yield(object)
     }
 
     private func visit(_ object: Resource) async {
         defer { busy.remove(object.uid) }
+        if let pin = SourcePin(of: object) { return await resolve(pin, of: object) }
         let text: String = Self.source(of: object)["uri"].stringValue ?? ""
         guard let uri = RegistryURI(text) else { return }
         do {
@@ -107,6 +110,45 @@ package actor RegistryFollower {
             await report(
                 "cannot resolve \(text): \((error as? APIFailure)?.message ?? "\(error)")", text,
                 of: object)
+        }
+    }
+
+    /// A source that does not answer stays unpinned, since nodes may reach it or have it cached.
+    private func resolve(_ pin: SourcePin, of object: Resource) async {
+        let status: JSON? = object.json["status"]
+        // Nodes have it under its plain URI, from an earlier release.
+        let isInUse: Bool =
+            object.annotation(SourcePin.annotation) == nil
+            && (status["firstServedTime"] != nil || status["prefetch"] != nil
+                || status["latestReadyRevision"] != nil
+                    && status["observedGeneration"] == .integer(object.generation)
+                    && status["latestReadyRevision"] == status["latestCreatedRevision"])
+        var revision: String?
+        do {
+            if !isInUse { revision = try await ask(about: pin, of: object) }
+        } catch {
+            guard !Task.isCancelled else { return }
+            await warn(
+                "SourceNotPinned",
+                "cannot resolve \(ModelVolume.redacted(pin.uri)), so each node takes what it has then: "
+                    + ((error as? APIFailure)?.message ?? "\(error)"), object)
+        }
+        // The next period tries again.
+        try? await annotate(object, pin.text(revision: revision), as: SourcePin.annotation)
+    }
+
+    private func ask(about pin: SourcePin, of object: Resource) async throws -> String? {
+        var volume: ModelVolume = ModelVolume(uri: pin.uri)
+        volume.secretName = Self.source(of: object)["secretName"].stringValue ?? ""
+        let access: ModelAccess = try await access(for: object)
+        return try await withThrowingTaskGroup(of: String.self) { [volume, clockwork] group in
+            group.addTask { try await SourceClient.revision(of: volume, access) }
+            group.addTask {
+                await clockwork.pause(milliseconds: 15_000)
+                throw ModelFailure.unavailable("no response within 15 seconds")
+            }
+            defer { group.cancelAll() }
+            return try await group.next()
         }
     }
 
@@ -190,18 +232,22 @@ package actor RegistryFollower {
     }
 
     private func connect(for object: Resource) async throws -> MLflowClient {
+        try MLflowClient(try await access(for: object))
+    }
+
+    private func access(for object: Resource) async throws -> ModelAccess {
         var labels: JSON? = object.json["spec"]["template"]["metadata"]["labels"]
         if object.kind == .modelDeployment {
             labels[GatewayContract.deploymentLabel] = .string(object.name)
         }
         var access: ModelAccess = try await outbound.access(in: object.namespace, labels: labels)
+        guard let name = Self.source(of: object)["secretName"].stringValue else { return access }
         let secret: JSON = try await client.get(
             ObjectClient.Address(
                 GroupVersionKind(group: "", version: "v1", kind: "Secret"),
-                namespace: object.namespace,
-                name: Self.source(of: object)["secretName"].stringValue ?? "-"))
+                namespace: object.namespace, name: name))
         await access.read(secret, client)
-        return try MLflowClient(access)
+        return access
     }
 
     /// A version that is pinned stays so.
@@ -225,9 +271,11 @@ package actor RegistryFollower {
                 component: Self.component))
     }
 
-    private func annotate(_ deployment: Resource, _ text: String) async throws(APIFailure) {
+    private func annotate(
+        _ deployment: Resource, _ text: String, as key: String = RegistryPin.annotation
+    ) async throws(APIFailure) {
         let metadata: JSON = [
-            "uid": .string(deployment.uid), "annotations": [RegistryPin.annotation: .string(text)],
+            "uid": .string(deployment.uid), "annotations": [key: .string(text)],
         ]
         _ = try await client.patch(Self.address(of: deployment), ["metadata": metadata])
     }

@@ -35,6 +35,7 @@ extension KindDefinition {
             validate: { object, old in
                 Findings.collect { findings in
                     findings.modelSpec(object["spec"])
+                    findings.modelUpload(object, old: old)
                     if let old { findings.modelUpdate(object, old) }
                 }
             },
@@ -46,7 +47,7 @@ extension KindDefinition {
 }
 
 /// How the files of a model may be fetched.
-let modelSchemes = ["file", "https", "http", "hf", "s3", "pvc", "oci", "gs"]
+let modelSchemes = ["file", "https", "http", "hf", "s3", "pvc", "oci", "gs", "upload"]
 
 extension Findings {
     fileprivate mutating func modelSpec(_ spec: JSON?) {
@@ -105,7 +106,7 @@ extension Findings {
         for (field, schemes) in [
             ("secretName", ["gs", "hf", "http", "https", "models", "oci", "runs", "s3"]),
             ("include", ["file", "gs", "hf", "models", "pvc", "runs", "s3"]),
-            ("unpack", ["data", "file", "gs", "http", "https", "pvc", "s3"]),
+            ("unpack", ["data", "file", "gs", "http", "https", "pvc", "s3", "upload"]),
         ] where source[field] != nil && source[field] != false && !schemes.contains(String(scheme)) {
             forbidden("\(path).\(field)", "applies only to \(schemes.joined(separator: ", ")) URIs")
         }
@@ -161,7 +162,7 @@ extension Findings {
 
 extension String {
     /// Whether this is the text of such a hash: 64 lower-case hexadecimal digits.
-    fileprivate var isSHA256: Bool {
+    var isSHA256: Bool {
         utf8.count == 64
             && utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x66).contains($0) }
     }
@@ -185,7 +186,7 @@ extension ObjectSchema {
             Field(2, "version", .text, "Its version, as in `1` or `2026-05-01`.", isRequired: true),
             Field(
                 3, "uri", .text,
-                "An `hf`, `s3`, `gs`, `oci`, `models`, `runs`, `pvc`, `https`, `file` or `data` URI.",
+                "An `hf`, `s3`, `gs`, `oci`, `models`, `runs`, `pvc`, `https`, `file`, `data` or `upload` URI.",
                 isRequired: true),
             Field(4, "sha256", .text, "The SHA-256 of its files, in hexadecimal."),
             Field(
@@ -201,6 +202,9 @@ extension ObjectSchema {
                 10, "aliases", .list(.text),
                 "Names such as `champion` by which deployments can select this version."),
             Field(20, "prefetch", .object(.modelPrefetch), "Fills nodes' caches with it ahead."),
+            Field(
+                21, "sizeBytes", .int64,
+                "The size of an upload. It counts against the quota's requests.storage."),
         ] + sourceFields(from: 11))
 
     static let modelPrefetch: ObjectSchema = ObjectSchema(
@@ -264,5 +268,8 @@ extension ObjectSchema {
                 7, "firstServedTime", .time(isMicro: false),
                 "When a deployment first loaded it. Its source is immutable from then on."),
             Field(8, "prefetch", .object(.modelPrefetchStatus), "How far `spec.prefetch` is."),
+            Field(
+                9, "upload", .oneOf("BackedUp", "Stored"),
+                "Set once a server has all of an upload, and again once the backups have it."),
         ])
 }

@@ -75,6 +75,9 @@ extension Findings {
             }
         case (true, false):
             modelSource("spec.model", model)
+            if ModelUpload.modelName(in: model["uri"].stringValue ?? "") != nil {
+                forbidden("spec.model.uri", "an upload belongs to a Model: give its `name`")
+            }
             if !hasContainers || model["format"] != nil {
                 modelFormat("spec.model.format", model["format"])
             }

@@ -12,7 +12,7 @@ package struct ModelVolume: Sendable, Hashable {
     package static let fileName = "model"
     /// How nodes can fetch.
     package static let schemes = [
-        "data", "file", "gs", "hf", "http", "https", "models", "oci", "pvc", "runs", "s3",
+        "data", "file", "gs", "hf", "http", "https", "models", "oci", "pvc", "runs", "s3", "upload",
     ]
     /// If `true`, a model that is one file is a directory that holds it under its own name.
     package static let keepsNameAttribute: String = "keepFileName"
@@ -75,6 +75,7 @@ package struct ModelVolume: Sendable, Hashable {
     /// Names the source. It is the same in all namespaces unless the source is known only within one.
     package var cacheKey: String {
         let isScoped: Bool = !version.isEmpty || !secretName.isEmpty || claimName != nil
+            || ModelUpload.modelName(in: uri) != nil
         let scope: JSON = [
             .string(isScoped ? namespace : ""), .string(version), .string(secretName),
             .string(include.joined(separator: ",")), .bool(unpacks),

@@ -71,6 +71,7 @@ extension Findings {
                 duplicate(path, format)
             }
         }
+        pythonPackages(of: spec)
         notNegative("spec.replicas", spec["replicas"])
         labels("spec.nodeSelector", spec["nodeSelector"])
         var volumes = self.volumes("spec.volumes", spec["volumes"])
@@ -133,6 +134,9 @@ extension ObjectSchema {
             Field(
                 10, "unpackArchives", .boolean,
                 "Unpack models whose URI ends in .tar, .tar.gz, .tgz or .zip."),
+            Field(
+                11, "pythonPackages", .list(.text),
+                "As NAME==VERSION. Each node installs them once, for containers without an image."),
         ])
 
     static let supportedModelFormat = ObjectSchema(

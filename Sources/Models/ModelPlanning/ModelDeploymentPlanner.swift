@@ -26,7 +26,9 @@ package struct ModelDeploymentPlanner: Planner {
         "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt", "template",
     ]
 
-    package init() {}
+    private let settings: ServingSettings
+
+    package init(_ settings: ServingSettings = ServingSettings()) { self.settings = settings }
 
     /// The model deployment itself, that to which an object belongs, or those that may use a
     /// model or a runtime.
@@ -66,7 +68,8 @@ package struct ModelDeploymentPlanner: Planner {
         {
             return plan
         }
-        var rollout = ModelRollout(of: ModelDeployment(object.json), in: observed, at: now)
+        var rollout = ModelRollout(
+            of: ModelDeployment(object.json), in: observed, at: now, settings: settings)
         rollout.step()
         return rollout.plan
     }

@@ -12,8 +12,10 @@ package struct ModelPlanner: Planner {
         .model, .modelDeployment, .pod, .node, .servingRuntime, .clusterServingRuntime,
     ]
 
+    private let settings: ServingSettings
+
     /// Makes a planner.
-    package init() {}
+    package init(_ settings: ServingSettings = ServingSettings()) { self.settings = settings }
 
     /// The version that a pod serves; else all versions of the model, as which of them is the
     /// newest may have changed.
@@ -67,7 +69,9 @@ package struct ModelPlanner: Planner {
             plan.emit(.warning, "AliasShadowed", shadowed, about: model, by: Self.name)
         }
         status["conditions"] = conditions(of: model, users, shadowed: shadowed, at: now)
-        status["prefetch"] = ModelPrefetch.step(model, in: observed, &plan)
+        if !settings.pinsSources || SourcePin(of: model)?.isPending != true {
+            status["prefetch"] = ModelPrefetch.step(model, in: observed, &plan)
+        }
         plan.updateStatus(of: model, to: status)
         return plan
     }

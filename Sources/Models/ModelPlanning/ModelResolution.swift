@@ -8,6 +8,8 @@ struct ModelResolution {
     struct Failure: Error, Equatable {
         var reason: String
         var message: String
+        /// Nothing is wrong: a registry has not answered yet.
+        var isPending: Bool = false
     }
 
     /// The model's name.
@@ -25,10 +27,14 @@ struct ModelResolution {
     let mountPath: String?
     /// The Model's spec, or the deployment's `spec.model`: both have the fields of a source.
     private var source: JSON?
+    private(set) var pin: SourcePin?
 
-    /// - Parameter pinned: a version to take instead of the one that the spec selects.
+    /// - Parameters:
+    ///   - pinned: a version to take instead of the one that the spec selects.
+    ///   - runsImages: false for a cluster on the process runtime.
     init(
-        _ deployment: ModelDeployment, version pinned: String?, in observed: Observed
+        _ deployment: ModelDeployment, version pinned: String?, in observed: Observed,
+        runsImages: Bool = true
     ) throws(Failure) {
         let wanted = deployment.json.value(at: "spec.model")
         let format: JSON?
@@ -38,7 +44,7 @@ struct ModelResolution {
                 alias: pinned == nil ? wanted["alias"].stringValue : nil,
                 observed[.model].inNamespace(deployment.namespace))
             let spec = model.json["spec"]
-            source = spec
+            (source, pin) = (spec, SourcePin(of: model))
             self.name = name
             self.version = spec["version"].stringValue ?? ""
             uri = spec["uri"].stringValue ?? ""
@@ -51,14 +57,15 @@ struct ModelResolution {
         } else if let given = wanted["uri"].stringValue, RegistryURI.hasScheme(given) {
             throw Failure(
                 reason: "InvalidPredictorSpec",
-                message: RegistryPin.problem(of: deployment) ?? "waiting for MLflow to resolve \(given)")
+                message: RegistryPin.problem(of: deployment) ?? "waiting for MLflow to resolve \(given)",
+                isPending: RegistryPin.problem(of: deployment) == nil)
         } else {
             name = deployment.name
             version = wanted["version"].stringValue ?? ""
             uri = wanted["uri"].stringValue ?? ""
             sha256 = wanted["sha256"].stringValue
             object = nil
-            source = wanted
+            (source, pin) = (wanted, SourcePin(of: deployment))
             format = wanted["format"]
         }
         self.format = format["name"].stringValue ?? ""
@@ -72,7 +79,9 @@ struct ModelResolution {
         var merged: JSON =
             format == nil && named == nil
             ? .emptyObject
-            : try Self.runtime(named, for: format, in: deployment.namespace, observed).json
+            : try Self.runtime(
+                named, for: format, in: deployment.namespace, observed, runsImages: runsImages
+            ).json
         if let pod = deployment.json.value(at: "spec.template.spec") {
             merged["spec"] = ModelPodTemplate.merge(merged["spec"], pod)
         }
@@ -109,9 +118,10 @@ struct ModelResolution {
     /// What pods ask of their node.
     var volume: ModelVolume { Self.volume(uri, source, runtime) }
 
-    /// With the version, which keeps it apart in the cache and is not part of a revision's name.
+    /// With the version and the pin, which keep it apart in the cache and are not part of a revision's name.
     var versionedVolume: ModelVolume {
         var result: ModelVolume = volume
+        result.uri = pin?.pinnedURI ?? uri
         if !version.isEmpty { result.version = "\(name):\(version)" }
         return result
     }
@@ -122,6 +132,7 @@ struct ModelResolution {
         // Without a runtime it is not unpacked.
         let chosen: Resource? = try? runtime(nil, for: spec["format"], in: model.namespace, observed)
         var result: ModelVolume = volume(spec["uri"].stringValue ?? "", spec, chosen)
+        result.uri = SourcePin(of: model)?.pinnedURI ?? result.uri
         result.version = "\(sharedName(of: model)):\(spec["version"].stringValue ?? "")"
         return result
     }
@@ -163,12 +174,18 @@ struct ModelResolution {
         _ name: String, _ version: String?, alias: String?, _ models: [Resource]
     ) throws(Failure) -> Resource {
         func label(_ model: Resource) -> String { model.json["spec"]["version"].stringValue ?? "" }
-        let candidates = models.filter { model in
+        let matching = models.filter { model in
             let aliases: [JSON] = model.json["spec"]["aliases"].arrayValue ?? []
             // The record of what one deployment took from a registry is no version for another.
             guard model.controller?.kind != .modelDeployment else { return false }
             return sharedName(of: model) == name && (version == nil || label(model) == version)
                 && (alias.map { aliases.contains(.string($0)) } ?? true)
+        }
+        let candidates: [Resource] = matching.filter { ModelUpload($0.json).map { $0.phase != nil } ?? true }
+        if candidates.isEmpty, let pending = matching.first {
+            throw Failure(
+                reason: "InvalidPredictorSpec",
+                message: "the file of Model \(pending.name) has not been uploaded: run keelson model serve")
         }
         let isOrdered: Bool = VersionOrder.canOrder(candidates.map(label))
         let newest = candidates.max { left, right in
@@ -187,16 +204,22 @@ struct ModelResolution {
         return newest
     }
 
-    /// A namespace's own runtimes come before the cluster's, and hide those of the same name.
+    /// A namespace's own runtimes come before the cluster's, and those before the built-in ones. Each
+    /// hides later ones of the same name.
     private static func runtime(
-        _ name: String?, for format: JSON?, in namespace: String, _ observed: Observed
+        _ name: String?, for format: JSON?, in namespace: String, _ observed: Observed,
+        runsImages: Bool = true
     ) throws(Failure) -> Resource {
         let own: [Resource] = observed[.servingRuntime].inNamespace(namespace)
         if let found = try? runtime(name, for: format, own) { return found }
         let shared: [Resource] = observed[.clusterServingRuntime].all.filter { other in
             !own.contains { $0.name == other.name }
         }
-        return try runtime(name, for: format, own + shared)
+        let stored: [Resource] = own + shared
+        if let found = try? runtime(name, for: format, stored) { return found }
+        let builtIn: [Resource] = BuiltInRuntimes.all(runsImages: runsImages).map { Resource($0) }
+            .filter { other in !stored.contains { $0.name == other.name } }
+        return try runtime(name, for: format, stored + builtIn)
     }
 
     /// The runtime that is asked for, or the one that serves the format best.

@@ -21,12 +21,15 @@ struct ModelRevision {
     let name: String
     /// The fields of the spec that make this revision, with the version that was resolved.
     let pinnedSpec: JSON
+    /// Whether its source has not been pinned yet.
+    let awaitsPin: Bool
     private let template: JSON
     private let mergesResources: Bool
 
     /// - Parameter existing: the Deployments of the revisions that have one, by name.
     init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: [String: JSON]) {
         owner = deployment
+        awaitsPin = resolution.isFetched && resolution.pin?.isPending == true
         var template = Self.template(of: deployment, resolution)
         Self.applyTemplate(to: &template, of: deployment, resolution)
         mergesResources = Self.mergeResources(into: &template, of: deployment, resolution, existing)
@@ -79,10 +82,22 @@ struct ModelRevision {
                 containers[index]["terminationMessagePolicy"] = "FallbackToLogsOnError"
             }
         }
+        // A Service named `vllm` would set VLLM_PORT to a URL, at which vLLM exits.
+        if template["spec"]["enableServiceLinks"] == nil,
+            given.contains(where: { [$0["image"], $0["command"]].contains(where: Self.namesVLLM) })
+        {
+            template["spec"]["enableServiceLinks"] = false
+        }
         template["metadata"]["annotations"][uriAnnotation] = .string(
             ModelVolume.redacted(resolution.uri))
         guard resolution.isFetched else { return }
         template["spec"]["volumes"]?.withItems { $0[$0.count - 1] = resolution.versionedVolume.json }
+    }
+
+    /// KServe's Hugging Face server has vLLM inside.
+    private static func namesVLLM(_ field: JSON?) -> Bool {
+        let text: String = field?.encodedText.lowercased() ?? ""
+        return text.contains("vllm") || text.contains("huggingfaceserver")
     }
 
     private static func completeLifecycle(
@@ -230,6 +245,13 @@ struct ModelRevision {
         let hasRuntime: Bool = !resolution.runtime.name.isEmpty
         let added = (hasRuntime ? own : []).map { name, word -> JSON in
             ["name": .string("MODEL_" + name), "value": .string(words[word] ?? "")]
+        }
+        if container["image"] == nil, let command = container["command"].arrayValue,
+            let packages = resolution.runtime.json["spec"]["pythonPackages"].arrayValue,
+            !packages.isEmpty
+        {
+            container["command"] = .array(
+                PythonEnvironment.command(installing: packages, before: command))
         }
         // A runtime may be a program of the node itself; pods must name an image all the same.
         container["image"] = container["image"] ?? .string(resolution.runtime.name)

@@ -194,7 +194,12 @@ extension ModelRollout {
     /// Why the candidate must go now; nil if nothing speaks against it.
     func objection(to name: String) -> Trouble? {
         if isRequested(ModelDeploymentPlanner.abortAnnotation) {
-            return Trouble(reason: "RolloutAborted", message: "the rollout was aborted")
+            // Its pods go, and with them the only other record of why it did not start.
+            let isItsOwn: Bool = failure["modelRevisionName"].stringValue == name
+            let cause: String? = isItsOwn && !isBlocked ? failure["message"].stringValue : nil
+            return Trouble(
+                reason: "RolloutAborted",
+                message: "the rollout was aborted" + (cause.map { ": " + $0 } ?? ""))
         }
         guard let start = progress?.startTime else { return nil }
         return crashes(of: name, since: start).compactMap { $0 }.first ?? verdict(on: trialReport)

@@ -29,7 +29,7 @@ extension ModelRollout {
 
     /// Says so once, when it begins.
     private mutating func tellOfInvalidSpec() {
-        guard case .failure(let problem) = target else { return }
+        guard case .failure(let problem) = target, !problem.isPending else { return }
         let before = deployment.json.value(at: "status.modelStatus.lastFailureInfo.message")
         guard before.stringValue != problem.message else { return }
         tell(.warning, problem.reason, problem.message)
@@ -47,6 +47,7 @@ extension ModelRollout {
 
     /// How far the change is, in KServe's words.
     private var transition: String {
+        if case .failure(let problem) = target, problem.isPending { return "InProgress" }
         guard case .success(let revision) = target else { return "InvalidSpec" }
         if isBlocked { return "BlockedByFailedLoad" }
         let isDone: Bool = stable == revision.name && !preparesStable
@@ -104,6 +105,8 @@ extension ModelRollout {
             conditions.set(type, status, reason, message, at: now)
         }
         switch target {
+        case .failure(let problem) where problem.isPending:
+            set("RuntimeReady", "Unknown", "Resolving", problem.message)
         case .failure(let problem): set("RuntimeReady", "False", problem.reason, problem.message)
         case .success: set("RuntimeReady", "True", "RuntimeFound", "A runtime serves the format")
         }
@@ -113,6 +116,8 @@ extension ModelRollout {
             set("ModelLoaded", "False", reason, failure["message"].stringValue ?? reason)
         } else if let name = targetName, isAsleep(name) {
             set("ModelLoaded", "False", "ScaledToZero", "The deployment is scaled to zero")
+        } else if case .failure(let problem) = target {
+            set("ModelLoaded", "Unknown", "Resolving", problem.message)
         } else if let progress = targetName.flatMap(download(of:)) {
             set("ModelLoaded", "Unknown", "Fetching", "Downloading \(progress)")
         } else {

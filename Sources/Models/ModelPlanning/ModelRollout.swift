@@ -28,6 +28,7 @@ struct ModelRollout {
     let deployment: ModelDeployment
     let observed: Observed
     let now: WallTime
+    let settings: ServingSettings
     /// By name.
     let revisions: [String: Revision]
     /// The sum of the gateways' reports.
@@ -54,7 +55,12 @@ struct ModelRollout {
     /// Nil unless requests need a key.
     var apiKeys: (annotation: JSON, status: JSON)?
 
-    init(of deployment: ModelDeployment, in observed: Observed, at now: WallTime) {
+    init(
+        of deployment: ModelDeployment, in observed: Observed, at now: WallTime,
+        settings: ServingSettings
+    ) {
+        self.settings = settings
+        let runsImages: Bool = settings.runsImages
         self.deployment = deployment
         self.observed = observed
         self.now = now
@@ -73,22 +79,24 @@ struct ModelRollout {
             of: observed[.leaseResource].owned(by: deployment.uid),
             trial: Self.trialID(progress: progress, fallback: fallback), at: now)
         scaling = ModelScaling(deployment, load: load, at: now)
-        target = Self.revision(of: deployment, version: nil, among: revisions, in: observed)
+        target = Self.revision(
+            of: deployment, version: nil, among: revisions, in: observed, runsImages)
         if let version = deployment.stableVersion, case .success = target,
             stable.flatMap({ revisions[$0] })?.version != version
         {
             preparesStable = true
-            target = Self.revision(of: deployment, version: version, among: revisions, in: observed)
+            target = Self.revision(
+                of: deployment, version: version, among: revisions, in: observed, runsImages)
         }
     }
 
     private static func revision(
         of deployment: ModelDeployment, version: String?, among known: [String: Revision],
-        in observed: Observed
+        in observed: Observed, _ runsImages: Bool
     ) -> Result<ModelRevision, ModelResolution.Failure> {
         do throws(ModelResolution.Failure) {
             let resolution: ModelResolution = try ModelResolution(
-                deployment, version: version, in: observed)
+                deployment, version: version, in: observed, runsImages: runsImages)
             try ModelRevision.checkSize(of: deployment, resolution)
             return .success(
                 ModelRevision(of: deployment, resolution, existing: known.mapValues(\.json)))
@@ -113,6 +121,7 @@ struct ModelRollout {
                 "time": failure["message"].stringValue == problem.message
                     ? failure["time"] ?? now.json : now.json,
             ]
+            if problem.isPending { failure = nil }
             progress = nil
             if let stable {
                 traffic = [stable: 100]
@@ -178,6 +187,7 @@ struct ModelRollout {
     }
 
     mutating func create(_ revision: ModelRevision, replicas: Int) {
+        guard !revision.awaitsPin || !settings.pinsSources else { return }
         plan.append(.create(revision.deployment(replicas: replicas)))
         tell(.normal, "RevisionCreated", "Created revision \(revision.name)")
     }

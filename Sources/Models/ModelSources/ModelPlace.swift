@@ -20,6 +20,8 @@ package enum ModelPlace: Sendable, Equatable {
     case googleBucket(String, key: String)
     case image(ImageReference)
     case registry(RegistryURI)
+    /// What the servers keep for a Model of the pod's namespace.
+    case upload(model: String)
 
     /// Reads what a volume asks for.
     /// - Throws: `.invalid` if it is no address of these kinds, or the hash is none.
@@ -45,6 +47,11 @@ package enum ModelPlace: Sendable, Equatable {
         case "models", "runs":
             guard let parsed = RegistryURI(uri) else { throw .invalid("it must be \(RegistryURI.forms)") }
             self = .registry(parsed)
+        case ModelUpload.scheme:
+            guard let name = ModelUpload.modelName(in: uri), NameRule.dns1123Subdomain.allows(name),
+                !volume.sha256.isEmpty
+            else { throw .invalid("it must be upload://MODEL/FILE, with a sha256") }
+            self = .upload(model: name)
         case "gs", "hf", "s3", "pvc":
             guard RedactedURL(uri).userInfo == nil else {
                 throw .invalid("a \(scheme):// URI cannot hold credentials: name a Secret in secretName")

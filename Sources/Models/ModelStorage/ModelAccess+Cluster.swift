@@ -39,7 +39,12 @@ extension ModelAccess {
             "MLFLOW_TRACKING_URI",
         ] {
             guard let url = self[key] else { continue }
-            secret[key] = await Self.resolvingService(in: url, from: namespace, client)
+            let resolved: String = await Self.resolvingService(in: url, from: namespace, client)
+            let hosts: [String] = [url, resolved].map {
+                String(RedactedURL($0).authority.prefix { $0 != ":" })
+            }
+            // The URL keeps the name, which a server may check in `Host`.
+            if hosts[0] != hosts[1] { serviceAddresses[hosts[0]] = hosts[1] }
         }
     }
 

@@ -21,6 +21,8 @@ package actor ModelCache {
     static let defaultGCS: String =
         ProcessInfo.processInfo.environment["STORAGE_EMULATOR_HOST"] ?? "https://storage.googleapis.com"
 
+    /// Those of this machine's server, if it is one.
+    let uploads: ModelFolder?
     private let folder: ModelFolder
     private let bounds: ModelShelf.Bounds
     private let web: HTTPConnectionPool
@@ -43,9 +45,10 @@ package actor ModelCache {
     ///   - web: asks web servers.
     package init(
         folder: String, bounds: ModelShelf.Bounds, web: HTTPConnectionPool, clockwork: Clockwork,
-        log: Logger
+        log: Logger, uploads: String? = nil
     ) {
         self.folder = ModelFolder(folder)
+        self.uploads = uploads.map(ModelFolder.init)
         self.bounds = bounds
         self.web = web
         self.clockwork = clockwork
@@ -252,7 +255,8 @@ package actor ModelCache {
     private func receive(_ volume: ModelVolume, to draft: ModelDraft) async throws(ModelFailure) {
         let access: ModelAccess = accesses[volume] ?? ModelAccess()
         // A connection that one filter has allowed must serve no other.
-        let isShared: Bool = access.secret["ca.crt"] == nil && access.addressFilter == nil
+        let isShared: Bool = 
+            access.secret["ca.crt"] == nil && access.addressFilter == nil && access.serviceAddresses.isEmpty
         let pool: HTTPConnectionPool? = isShared ? nil : HTTPConnectionPool(access.identity)
         do {
             try await ModelDownload(

@@ -15,6 +15,10 @@ extension ModelDownload {
         var key: String
         var sizeBytes: Int64
         var generation: String
+        /// Big-endian, in base64. Every object has one, unlike an MD5.
+        var crc: String?
+        /// It is sent unpacked, so that neither its size nor its checksum applies.
+        var isTranscoded: Bool
 
         init(_ json: JSON, below prefix: String) throws(ModelFailure) {
             key = json["name"].stringValue ?? ""
@@ -22,6 +26,7 @@ extension ModelDownload {
                 String(decoding: key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self))
             sizeBytes = json["size"].stringValue.flatMap { Int64($0) } ?? 0
             generation = json["generation"].stringValue ?? ""
+            (crc, isTranscoded) = (json["crc32c"].stringValue, json["contentEncoding"] == "gzip")
         }
     }
 
@@ -35,7 +40,7 @@ extension ModelDownload {
         let prefix: String = key.isEmpty || BytePath(key).hasTrailingSlash ? key : key + "/"
         var files: [Object] = []
         if prefix != key {
-            let (status, json): (Int, JSON) = try await json(
+            let (status, json): (Int, JSON) = try await source.json(
                 api + "/" + ObjectClient.escaped(key), headers)
             if status == 200 {
                 try refusePatterns()
@@ -46,13 +51,36 @@ extension ModelDownload {
             files = try ModelFiles.select(
                 try await list(api, prefix, headers), by: volume.include, name: \.name)
         }
+        let current: Token = Token(headers)
         try await downloadAll(files, size: \.sizeBytes) { lane, file in
             let pin: String? = file.generation.isEmpty ? nil : file.generation
             let version: String = pin.map { "&generation=" + ObjectClient.escaped($0) } ?? ""
-            try await lane.download(
-                "\(api)/\(ObjectClient.escaped(file.key))?alt=media\(version)", headers: headers,
-                to: file.name, pin: pin, size: file.sizeBytes)
+            // A token lasts an hour.
+            try await lane.renewing(after: headers.isEmpty ? [] : [401]) { renews in
+                if renews { await current.set(try await googleCredentials()) }
+                try await lane.download(
+                    "\(api)/\(ObjectClient.escaped(file.key))?alt=media\(version)",
+                    headers: await current.headers, to: file.name, pin: pin, size: file.sizeBytes,
+                    sumsCRC: true)
+            }
+            guard !file.isTranscoded else { return }
+            try await lane.checkSize(file.sizeBytes, of: file.key)
+            let sum: UInt32 = await lane.draft.partCRC ?? 0
+            let found: String = Base64.encode(
+                [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: sum >> $0) })
+            guard let crc = file.crc, crc != found else { return }
+            throw ModelFailure.invalid(
+                "\(GoText.quoted(file.key)) does not have the bucket's CRC32C: expected \(crc), found \(found)"
+            )
         }
+    }
+
+    private actor Token {
+        private(set) var headers: [HTTPHeader]
+
+        init(_ headers: [HTTPHeader]) { self.headers = headers }
+
+        func set(_ new: [HTTPHeader]) { headers = new }
     }
 
     private func list(_ api: String, _ prefix: String, _ headers: [HTTPHeader]) async throws
@@ -61,7 +89,7 @@ extension ModelDownload {
         var files: [Object] = []
         var next: String = ""
         for _ in 0..<2_000 {
-            let (status, page): (Int, JSON) = try await json(
+            let (status, page): (Int, JSON) = try await source.json(
                 api + "?prefix=" + ObjectClient.escaped(prefix) + next, headers)
             guard status != 401, status != 403 else {
                 throw ModelFailure.unavailable(

@@ -72,6 +72,8 @@ extension ModelDownload {
                 client.base + api + "/" + Self.escaped(root + "/" + file.name),
                 headers: client.headers,
                 to: file.name, pin: nil, size: file.name.isEmpty ? nil : file.sizeBytes)
+            // MLflow publishes no hashes, and some of its stores no sizes.
+            if file.sizeBytes > 0 { try await lane.checkSize(file.sizeBytes, of: file.name) }
         }
     }
 }

@@ -7,21 +7,16 @@ internal import ResourceModel
 /// The OCI distribution protocol. Of an image the model is `/models`, as in KServe's modelcars; of
 /// an artifact it is the files that its layers name.
 extension ModelDownload {
-    private static let manifestTypes: String = [
-        "oci.image.manifest.v1", "oci.image.index.v1", "docker.distribution.manifest.v2",
-        "docker.distribution.manifest.list.v2",
-    ].map { "application/vnd.\($0)+json" }.joined(separator: ", ")
-
     func download(_ image: ImageReference) async throws {
         var headers: [HTTPHeader] = []
-        var manifest: JSON = try await manifest(image.reference, of: image, &headers)
+        var manifest: JSON = try await source.manifest(image.reference, of: image, &headers).json
         if let all = manifest["manifests"].arrayValue {
             // Weights are the same on every platform. Attestations have the platform `unknown`.
             guard
                 let digest = all.first(where: { $0["platform"]["os"] != "unknown" })["digest"]
                     .stringValue
             else { throw ModelFailure.invalid("the image index lists no image") }
-            manifest = try await self.manifest(digest, of: image, &headers)
+            manifest = try await source.manifest(digest, of: image, &headers).json
         }
         // Of Ollama's layers only the weights are a model server's.
         let all: [JSON] = manifest["layers"].arrayValue ?? []
@@ -57,14 +52,13 @@ extension ModelDownload {
             guard !name.isEmpty || !weights.isEmpty else {
                 throw ModelFailure.invalid("a layer has an empty title")
             }
-            let address: String = image.address + "/blobs/" + Self.escapedDigest(digest)
-            do {
-                try await download(address, headers: headers, to: name, pin: digest)
-            } catch ModelFailure.answer(status: 401) {
-                // Tokens last minutes.
-                headers = []
-                _ = try await self.manifest(image.reference, of: image, &headers)
-                try await cache.account(-Int(await draft.abandonPart()), for: volume)
+            let address: String = image.address + "/blobs/" + SourceClient.escapedDigest(digest)
+            // Tokens last minutes.
+            try await renewing(after: [401]) { renews in
+                if renews {
+                    headers = []
+                    _ = try await source.manifest(image.reference, of: image, &headers)
+                }
                 try await download(address, headers: headers, to: name, pin: digest)
             }
             guard "sha256:" + (await draft.digest) == digest else {
@@ -76,20 +70,29 @@ extension ModelDownload {
             while let piece = try await draft.nextOfLayer() { try await keep(piece) }
             try await cache.account(-Int(packedBytes), for: volume)
         }
+        try await draft.resolveLinks()
         guard await draft.hasFiles else {
             throw ModelFailure.invalid(
                 isImage ? "the image has no files in /models" : "it has no files")
         }
     }
+}
 
-    private static func escapedDigest(_ text: String) -> String {
+/// The manifests and the tokens of a registry.
+extension SourceClient {
+    private static let manifestTypes: String = [
+        "oci.image.manifest.v1", "oci.image.index.v1", "docker.distribution.manifest.v2",
+        "docker.distribution.manifest.list.v2",
+    ].map { "application/vnd.\($0)+json" }.joined(separator: ", ")
+
+    fileprivate static func escapedDigest(_ text: String) -> String {
         ObjectClient.escaped(text).replacing("%3A", with: ":")
     }
 
-    private func manifest(
+    func manifest(
         _ reference: String, of image: ImageReference, _ headers: inout [HTTPHeader]
     )
-        async throws -> JSON
+        async throws -> (json: JSON, digest: String)
     {
         let address: String = image.address + "/manifests/" + Self.escapedDigest(reference)
         let accept: HTTPHeader = HTTPHeader("Accept", Self.manifestTypes)
@@ -110,7 +113,7 @@ extension ModelDownload {
         guard !reference.contains(":") || reference == "sha256:" + digest.text,
             let json = try? JSON(parsing: body)
         else { throw ModelFailure.invalid("the registry sent another manifest than \(reference)") }
-        return json
+        return (json, "sha256:" + digest.text)
     }
 
     private func authorize(_ challenge: String, _ image: ImageReference) async throws

@@ -53,7 +53,7 @@ extension ModelDownload {
         async throws -> Bytes
     {
         let span: String = "\(start)-\(start + Int64(count) - 1)"
-        let answer: HTTPAnswer = try await get(
+        let answer: HTTPAnswer = try await source.get(
             address, headers + [HTTPHeader("Range", "bytes=" + span)])
         defer { answer.close() }
         guard answer.status == 206, answer.header("content-range") == "bytes \(span)/\(size)" else {

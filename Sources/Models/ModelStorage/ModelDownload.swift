@@ -1,4 +1,4 @@
-internal import APIClient
+package import APIClient
 package import HTTPClient
 internal import ModelKinds
 internal import ModelSources
@@ -16,13 +16,17 @@ package struct ModelAccess: Sendable {
     /// Whether the pod must not get what the node has fetched for other namespaces.
     package var isConfined: Bool = false
     package var namespaceUID: String?
+    /// Of the Services that the Secret's endpoints name, by host.
+    package var serviceAddresses: [String: String] = [:]
+    /// The way to the servers, which have the uploads.
+    package var api: (any APITransport)?
 
     package init() {}
 
     var identity: HTTPIdentity {
         var identity: HTTPIdentity = HTTPIdentity(
             authorities: secret["ca.crt"].map { Bytes($0.utf8) })
-        identity.addressFilter = addressFilter
+        (identity.addressFilter, identity.addresses) = (addressFilter, serviceAddresses)
         return identity
     }
 
@@ -34,8 +38,6 @@ package struct ModelAccess: Sendable {
 
 /// One attempt to bring a model from its source into a draft.
 struct ModelDownload {
-    private static let redirectsMax: Int = 5
-
     let volume: ModelVolume
     let access: ModelAccess
     let draft: ModelDraft
@@ -61,6 +63,7 @@ struct ModelDownload {
         case .googleBucket(let bucket, let key): try await downloadFromGCS(bucket: bucket, key: key)
         case .image(let image): try await download(image)
         case .registry(let uri): try await download(uri)
+        case .upload(let model): try await download(upload: model)
         }
     }
 
@@ -107,18 +110,27 @@ struct ModelDownload {
         return []
     }
 
-    func get(_ address: String, _ headers: [HTTPHeader]) async throws -> HTTPAnswer {
-        try await web.send(
-            HTTPRequest(
-                "GET", address, headers: headers + [HTTPHeader("User-Agent", "keelson")],
-                redirectsMax: Self.redirectsMax))
+    var source: SourceClient {
+        SourceClient(volume: volume, access: access, web: web, activity: draft.activity)
     }
 
-    func json(_ address: String, _ headers: [HTTPHeader]) async throws -> (status: Int, json: JSON)
+    /// Repeats a download with a new token or address when the old one has expired. It goes on where it
+    /// broke off.
+    /// - Parameter attempt: is told whether to renew them.
+    func renewing(after statuses: Set<Int>, _ attempt: (_ renews: Bool) async throws -> Void)
+        async throws
     {
-        let answer: HTTPAnswer = try await get(address, headers)
-        defer { draft.activity.note() }
-        return (answer.status, try await answer.json())
+        var reached: Int64?
+        while true {
+            do {
+                return try await attempt(reached != nil)
+            } catch ModelFailure.answer(let status) where statuses.contains(status) {
+                let written: Int64 = await draft.abandonPart()
+                try await cache.account(-Int(written), for: volume)
+                guard written > reached ?? -1 else { throw ModelFailure.answer(status: status) }
+                reached = written
+            }
+        }
     }
 
     /// Continues where a connection or an earlier attempt broke off, if the content is known to be
@@ -126,10 +138,10 @@ struct ModelDownload {
     /// - Parameter size: from a list of files, whose sum the cache expects already.
     func download(
         _ address: String, headers: [HTTPHeader], to name: String, pin: String?, size: Int64? = nil,
-        hashesAsGit: Bool = false
+        hashesAsGit: Bool = false, sumsCRC: Bool = false
     ) async throws {
         var (offset, validator): (Int64, String) = try await draft.open(
-            name, gitSize: hashesAsGit ? size : nil)
+            name, gitSize: hashesAsGit ? size : nil, sumsCRC: sumsCRC)
         try await cache.account(Int(offset), for: volume)
         var mayResume: Bool = pin == nil || pin == validator
         var maySplit: Bool = true
@@ -138,7 +150,7 @@ struct ModelDownload {
             let resumes: Bool = mayResume && offset > 0
             if resumes { asked.append(HTTPHeader("Range", "bytes=\(offset)-")) }
             if resumes, pin == nil { asked.append(HTTPHeader("If-Range", validator)) }
-            let answer: HTTPAnswer = try await get(address, asked)
+            let answer: HTTPAnswer = try await source.get(address, asked)
             defer { answer.close() }
             if answer.status == 200 {
                 let tag: String? = answer.header("etag").flatMap { $0.hasPrefix("W/") ? nil : $0 }
@@ -147,7 +159,7 @@ struct ModelDownload {
                 try await cache.account(-Int(offset), for: volume)
                 (offset, mayResume) = (0, true)
             } else if !resumes || (answer.status != 206 && answer.status != 416) {
-                throw Self.refusal(answer)
+                throw SourceClient.refusal(answer)
             } else if answer.header("content-range")?.hasPrefix("bytes \(offset)-") != true {
                 mayResume = false
                 continue
@@ -191,24 +203,22 @@ struct ModelDownload {
         }
     }
 
+    /// - Parameter sizeBytes: what the list of files says of the one that was just written.
+    func checkSize(_ sizeBytes: Int64, of name: String) async throws {
+        let found: Int64 = await draft.partBytes
+        guard found != sizeBytes else { return }
+        throw ModelFailure.invalid(
+            "\(GoText.quoted(name)) has \(found) bytes, and is listed with \(sizeBytes)")
+    }
+
     // MARK: The Hugging Face hub
 
     /// Resolves the revision once, so that all files are of one commit.
     private func download(_ repository: String, at revision: String) async throws {
-        let hub: String = Self.withoutTrailingSlashes(
-            access["HF_ENDPOINT"] ?? ModelCache.defaultHub)
-        let token: String? = access["HF_TOKEN"] ?? access["token"]
-        guard token != nil || volume.secretName.isEmpty || access["HF_ENDPOINT"] != nil else {
-            throw ModelFailure.unavailable("Secret \(volume.secretName) has no key HF_TOKEN")
-        }
-        let headers: [HTTPHeader] = token.map { [.bearer($0)] } ?? []
+        let (hub, headers): (String, [HTTPHeader]) = try source.hub()
         let api: String = "\(hub)/api/models/\(Self.escaped(repository))"
-        let facts: JSON = try await page(
-            api + "/revision/" + ObjectClient.escaped(revision), headers
-        ).json
-        guard let commit = facts["sha"].stringValue.map(ObjectClient.escaped) else {
-            throw ModelFailure.unavailable("the hub names no commit for revision \(revision)")
-        }
+        let commit: String = ObjectClient.escaped(
+            try await source.commit(of: repository, at: revision))
         var all: [HubFile] = []
         var next: String? = "\(api)/tree/\(commit)?recursive=true"
         var visited: Set<String> = []
@@ -216,57 +226,30 @@ struct ModelDownload {
             guard visited.insert(address).inserted, visited.count < 2_000 else {
                 throw ModelFailure.unavailable("the hub's file list never ends")
             }
-            let listing: (json: JSON, next: String?) = try await page(address, headers)
+            let listing: (json: JSON, next: String?) = try await source.page(address, headers)
             all += try HubFile.all(in: listing.json)
             // A mirror's link may name the origin, and the token goes nowhere but to the hub.
             next = listing.next.map { "\(api)/tree/\(commit)" + $0.drop { $0 != "?" } }
         }
         let files: [HubFile] = try ModelFiles.select(all, by: volume.include, name: \.path)
         try await downloadAll(files, size: \.sizeBytes) { lane, file in
-            try await lane.download(
-                "\(hub)/\(Self.escaped(repository))/resolve/\(commit)/\(Self.escaped(file.path))",
-                headers: headers, to: file.path, pin: file.digest, size: file.sizeBytes,
-                hashesAsGit: !file.isLarge)
+            let address: String =
+                "\(hub)/\(Self.escaped(repository))/resolve/\(commit)/\(Self.escaped(file.path))"
+            // The hub counts each request for that address against a limit, and its CDN does not.
+            try await lane.renewing(after: [403, 410]) { _ in
+                let (place, sent): (String, [HTTPHeader]) =
+                    file.sizeBytes < Self.splitBytesMin
+                    ? (address, headers) : try await lane.source.locate(address, headers)
+                try await lane.download(
+                    place, headers: sent, to: file.path, pin: file.digest, size: file.sizeBytes,
+                    hashesAsGit: !file.isLarge)
+            }
             let found: String = await lane.draft.digest
             guard found == file.digest else {
                 throw ModelFailure.invalid(
                     "\(file.path) does not have the hub's hash: expected \(file.digest), found \(found)"
                 )
             }
-        }
-    }
-
-    private func page(_ address: String, _ headers: [HTTPHeader]) async throws -> (
-        json: JSON, next: String?
-    ) {
-        let answer: HTTPAnswer = try await get(address, headers)
-        defer { answer.close() }
-        guard
-            answer.status != 401 && answer.status != 403
-                || answer.header("x-error-code") == "GatedRepo"
-        else {
-            throw ModelFailure.unavailable(
-                "\(ModelFailure.answer(status: answer.status)): the repository does not exist, or "
-                    + "needs a Secret with an HF_TOKEN that may read it")
-        }
-        guard answer.status == 200 else { throw Self.refusal(answer) }
-        let link: Substring? = answer.header("link")?.split(separator: "<")
-            .first { $0.contains("rel=\"next\"") }?.prefix { $0 != ">" }
-        let body: Bytes = try await answer.body(bytesMax: 64 << 20)
-        return ((try? JSON(parsing: body)) ?? .null, link.map(String.init))
-    }
-
-    /// The hub names its reason in a header.
-    private static func refusal(_ answer: HTTPAnswer) -> ModelFailure {
-        let plain: ModelFailure = .answer(status: answer.status)
-        switch answer.header("x-error-code") {
-        case "GatedRepo":
-            return .unavailable(
-                "\(plain): the repository is gated; accept its terms on the hub, and name a Secret "
-                    + "with an HF_TOKEN of that account")
-        case "RevisionNotFound":
-            return .unavailable("\(plain): the repository has no such revision")
-        default: return plain
         }
     }
 

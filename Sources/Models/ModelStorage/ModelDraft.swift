@@ -15,10 +15,12 @@ package actor ModelDraft {
         var hash: Digest = Digest()
         var gitHash: Digest?
         var gitHeader: Bytes?
+        var crc: CRC32C?
         var sizeBytes: Int64 = 0
 
         mutating func reset() {
             (hash, sizeBytes) = (Digest(), 0)
+            crc = crc.map { _ in CRC32C() }
             gitHash = gitHeader.map { header in
                 var digest: Digest = Digest(.sha1)
                 digest.update(header)
@@ -29,6 +31,7 @@ package actor ModelDraft {
         mutating func count(_ bytes: Bytes) {
             hash.update(bytes)
             gitHash?.update(bytes)
+            crc?.update(bytes)
             sizeBytes += Int64(bytes.count)
         }
     }
@@ -46,6 +49,8 @@ package actor ModelDraft {
     private var layer: (reader: ModelArchive, prefix: String, written: Set<String>)?
     private var archive: (reader: ModelArchive, sha256: String)?
     private var entries: Int = 0
+    /// The symbolic links of an image's layers: their targets by their names.
+    private var links: [String: String] = [:]
     private let executor = QueueExecutor(label: "keelson.model")
     let activity: DraftActivity
 
@@ -76,6 +81,10 @@ package actor ModelDraft {
     /// Leaves the present file for another `open`. - Returns: its size.
     func abandonPart() -> Int64 { part.take()?.sizeBytes ?? 0 }
 
+    var partBytes: Int64 { part?.sizeBytes ?? 0 }
+    /// Of the present file, if `open` asked for it.
+    var partCRC: UInt32? { part?.crc?.value }
+
     var hasFiles: Bool { part != nil || !finished.isEmpty }
 
     /// Goes on to the next file.
@@ -85,13 +94,11 @@ package actor ModelDraft {
     /// - Returns: the bytes that an earlier attempt left, and the validator that it gave `restart`.
     @discardableResult
     package func open(
-        _ name: String, gitSize: Int64? = nil
+        _ name: String, gitSize: Int64? = nil, sumsCRC: Bool = false
     ) throws(ModelFailure) -> (offset: Int64, validator: String) {
         activity.changeBusy(by: 1)
         defer { activity.changeBusy(by: -1) }
-        var hash: Digest = Digest()
-        hash.update(Bytes(((archive == nil ? "" : "/") + name).utf8))
-        let place: String = path + "/" + hash.text
+        let place: String = place(of: name)
         let note: String = HostFiles.text(place + ".validator") ?? ""
         let validator: String = note.hasPrefix(Self.boot) ? String(note.dropFirst(Self.boot.count)) : ""
         try disk { () throws(HostFailure) in
@@ -101,6 +108,7 @@ package actor ModelDraft {
             var next: Part = Part(
                 name: name, path: place, file: try HostFiles.open(place, O_RDWR | O_CREAT | O_APPEND))
             next.gitHeader = gitSize.map { Bytes("blob \($0)\0".utf8) }
+            next.crc = sumsCRC ? CRC32C() : nil
             next.reset()
             while !validator.isEmpty {
                 let bytes: Bytes = try HostFiles.read(
@@ -111,6 +119,12 @@ package actor ModelDraft {
             part = next
         }
         return (part?.sizeBytes ?? 0, validator)
+    }
+
+    private func place(of name: String) -> String {
+        var hash: Digest = Digest()
+        hash.update(Bytes(((archive == nil ? "" : "/") + name).utf8))
+        return path + "/" + hash.text
     }
 
     /// Empties the present file.
@@ -129,6 +143,35 @@ package actor ModelDraft {
         guard let file = part?.file else { return }
         try disk { () throws(HostFailure) in try HostFiles.write(bytes, to: file.number, path: path) }
         part?.count(bytes)
+    }
+
+    /// Writes the present file out so far. One sync of all of it would hold up the disk for others.
+    func sync() throws(ModelFailure) {
+        guard let file = part?.file else { return }
+        try disk { () throws(HostFailure) in
+            _ = try HostCalls.check("fdatasync", path) { fdatasync(file.number) }
+        }
+    }
+
+    /// Takes a file that is synced, and whose digest is known, as the whole model.
+    func link(_ file: String, as model: StoredModel) throws(ModelFailure) {
+        let place: String = path + "/linked"
+        try disk { () throws(HostFailure) in
+            try HostFiles.makeFolder(path)
+            try HostFiles.remove(place)
+            try hardLink(place, to: file)
+        }
+        finished = [place: ("", model.sha256, model.sizeBytes)]
+    }
+
+    /// Has a blocking call write and sync the whole model at a path, and check its digest.
+    /// - Returns: false if the call has no such model.
+    func fill(with model: StoredModel, by write: @Sendable (_ path: String) throws -> Bool) throws -> Bool {
+        let place: String = path + "/filled"
+        try HostFiles.makeFolder(path)
+        guard try write(place) else { return false }
+        finished = [place: ("", model.sha256, model.sizeBytes)]
+        return true
     }
 
     /// Of the present file: its git hash if `open` asked for that, otherwise its SHA-256.
@@ -215,15 +258,49 @@ package actor ModelDraft {
                 finished = finished.filter {
                     layer?.written.contains($1.name) == true || !BytePath($1.name + "/").starts(with: gone)
                 }
+                links = links.filter { name, _ in
+                    layer?.written.contains(name) == true || !BytePath(name + "/").starts(with: gone)
+                }
+            } else if let link = entry.link, !name.text.isEmpty {
+                let target: String = try ModelFiles.target(
+                    ofLink: whole, to: link.isHard ? "/" + link.target : link.target, below: prefix)
+                layer?.written.insert(name.text)
+                try remove(name.text)
+                links[name.text] = target
+                // A hard link keeps its content when a later layer replaces the target.
+                if link.isHard, let file = finished[place(of: target)] { try copy(file, to: name.text) }
             } else if entry.isRegularFile, !name.text.isEmpty {
                 layer?.written.insert(name.text)
+                try remove(name.text)
                 try open(name.text)
                 try restart(validator: "")
             } else {
-                throw .invalid("\(whole.debugDescription) in the image is a link or a device")
+                throw .invalid("\(whole.debugDescription) in the image is a device")
             }
         }
         throw .unwanted
+    }
+
+    /// Turns the layers' links into the files that they lead to, so that a model has none.
+    func resolveLinks() throws(ModelFailure) {
+        guard !links.isEmpty else { return }
+        try disk { () throws(HostFailure) in try finishPart() }
+        let names: [(name: String, original: String)] = try ModelFiles.resolve(
+            links, among: finished.values.map(\.name))
+        for (name, original) in names {
+            if let file = finished[place(of: original)] { try copy(file, to: name) }
+        }
+    }
+
+    private func remove(_ name: String) throws(ModelFailure) {
+        (finished[place(of: name)], links[name]) = (nil, nil)
+        try disk { () throws(HostFailure) in try HostFiles.remove(place(of: name)) }
+    }
+
+    private func copy(_ file: File, to name: String) throws(ModelFailure) {
+        try remove(name)
+        try disk { () throws(HostFailure) in try hardLink(place(of: name), to: place(of: file.name)) }
+        finished[place(of: name)] = (name, file.sha256, file.sizeBytes)
     }
 
     /// Makes the model one of those that are there, if it is the one that is asked for.

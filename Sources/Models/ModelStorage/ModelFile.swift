@@ -79,6 +79,16 @@ package actor ModelFile {
         return file
     }
 
+    /// A range of the file; shorter at its end.
+    func read(from offset: Int64, count: Int) throws(ModelFailure) -> Bytes {
+        let file: Descriptor = try opened(path)
+        defer { withExtendedLifetime(file) {} }
+        return try disk { () throws(HostFailure) in
+            _ = try HostCalls.check("lseek", path) { lseek(file.number, Int(offset), SEEK_SET) }
+            return try HostFiles.read(from: file.number, path: path, bytesMax: count)
+        }
+    }
+
     /// The next piece; nil at the end.
     package func next() throws(ModelFailure) -> Bytes? {
         guard let file else { return nil }

@@ -76,7 +76,7 @@ package struct ModelFolder: Sendable {
     /// The folder that holds a file and nothing else.
     package func folder(of sha256: String) -> String { path + "/" + sha256 }
 
-    private func file(_ sha256: String) -> String { folder(of: sha256) + "/" + Self.fileName }
+    func file(_ sha256: String) -> String { folder(of: sha256) + "/" + Self.fileName }
 
     var space: (freeBytes: Int64, totalBytes: Int64)? { diskSpace(at: path) }
 
@@ -166,6 +166,9 @@ package struct ModelFolder: Sendable {
         hash.update(Bytes(key.utf8))
         return "\(path)/\(Self.partial)/\(hash.text)"
     }
+
+    /// The digests of the models that are one file.
+    var digests: [String] { HostFiles.names(in: path).filter { $0.utf8.count == 64 } }
 
     /// Begins a file. - Parameter id: its own among those that are being written.
     package func draft(_ id: String) -> ModelDraft {

@@ -1,4 +1,5 @@
 package import APIClient
+internal import FoundationEssentials
 package import ModelKinds
 internal import ModelSources
 package import NetworkAgent
@@ -20,13 +21,27 @@ package actor ModelVolumeDriver: VolumeDriver {
 
     private let cache: ModelCache
     private let client: ObjectClient
+    private let transport: any APITransport
     private let network: ServiceAgent
     private let node: String
+    /// The value of `PythonEnvironment.variable`.
+    private let python: String
     /// By UID.
     private var pods: [String: PodModels] = [:]
 
-    package init(_ cache: ModelCache, _ transport: any APITransport, network: ServiceAgent, node: String) {
+    /// - Parameter environments: the directory for runtimes' Python packages.
+    package init(
+        _ cache: ModelCache, _ transport: any APITransport, network: ServiceAgent, node: String,
+        environments: String
+    ) {
+        var settings: JSON = ["directory": .string(environments), "variables": .emptyObject]
+        for (name, value) in ProcessInfo.processInfo.environment
+        where PythonEnvironment.pipVariables.contains(where: name.uppercased().hasPrefix) {
+            settings["variables"][name] = .string(value)
+        }
+        python = settings.encodedText
         (self.cache, self.network, self.node) = (cache, network, node)
+        self.transport = transport
         client = ObjectClient(transport, manager: "kubelet")
     }
 
@@ -114,7 +129,11 @@ package actor ModelVolumeDriver: VolumeDriver {
         guard let name = ModelVolume.all(of: pod).first?.name,
             let directory = volumes.directories[name]
         else { return [:] }
-        return ["MODEL_PATH": ModelVolume.path(in: container, volume: name, folder: directory)]
+        var all: [String: String] = [
+            "MODEL_PATH": ModelVolume.path(in: container, volume: name, folder: directory)
+        ]
+        if PythonEnvironment.isUsed(by: container) { all[PythonEnvironment.variable] = python }
+        return all
     }
 
     private static func has(_ attribute: String, _ volume: String, _ pod: JSON) -> Bool {
@@ -152,6 +171,7 @@ package actor ModelVolumeDriver: VolumeDriver {
                 throw .unavailable(isMissing ? "Secret \(GoText.quoted(volume.secretName)) not found" : error.message)
             }
         }
+        access.api = transport
         access.namespaceUID = namespace["metadata"]["uid"].stringValue
         try access.confine(to: namespace, reach)
         return access

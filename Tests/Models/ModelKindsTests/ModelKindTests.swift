@@ -28,7 +28,7 @@ import Testing
         #expect(
             found(["uri": "ftp://x/y", "format": ["name": "onnx"]]) == [
                 #"spec.model.uri: Invalid value: "ftp://x/y": its scheme must be one of file, "#
-                    + "https, http, hf, s3, pvc, oci, gs"
+                    + "https, http, hf, s3, pvc, oci, gs, upload"
             ])
     }
 
@@ -97,5 +97,48 @@ import Testing
             errors(model, moved, was: ["spec": spec]) == [
                 #"spec.uri: Invalid value: "file:///models/other": field is immutable"#
             ])
+    }
+
+    @Test func `an upload belongs to its Model, and keeps its size and digest`() {
+        let model: JSON = [
+            "metadata": ["name": "a-1"],
+            "spec": [
+                "version": "1", "format": ["name": "onnx"], "uri": "upload://a-1/a.onnx",
+                "sha256": .string(String(repeating: "0", count: 64)), "sizeBytes": 5,
+            ],
+        ]
+        #expect(errors(kind("Model"), model) == [])
+        let changes: [(String, JSON?)] = [
+            ("uri", "upload://other/a.onnx"), ("uri", "s3://a/b"), ("sha256", nil),
+            ("sizeBytes", nil), ("sizeBytes", -1),
+        ]
+        for (field, value) in changes {
+            var changed = model
+            changed["spec"][field] = value
+            #expect(errors(kind("Model"), changed).count == 1, "\(field)")
+        }
+        var smaller = model
+        smaller["spec"]["sizeBytes"] = 1
+        #expect(errors(kind("Model"), smaller, was: model).first?.contains("immutable") == true)
+        let inline: JSON = ["uri": "upload://a-1/a.onnx", "format": ["name": "onnx"]]
+        #expect(errors(kind("ModelDeployment"), ["spec": ["model": inline]]).count == 1)
+    }
+
+    @Test(arguments: [true, false])
+    func `each built-in runtime is valid, and pinned`(runsImages: Bool) {
+        for runtime in BuiltInRuntimes.all(runsImages: runsImages) {
+            #expect(errors(kind("ClusterServingRuntime"), runtime) == [])
+            let image = runtime["spec"]["containers"][0]["image"].stringValue
+            #expect(
+                (image?.split(separator: ":").dropFirst().last?.contains(where: \.isNumber) == true)
+                    == runsImages)
+        }
+    }
+
+    @Test(arguments: ["numpy", "numpy>=2", "--index-url==x", "a==1 b==2", "a @ file:///x==1"])
+    func `a Python package has a name and one version`(package: String) {
+        var runtime = BuiltInRuntimes.all(runsImages: false)[0]
+        runtime["spec"]["pythonPackages"] = [.string(package)]
+        #expect(errors(kind("ServingRuntime"), runtime).count == 1)
     }
 }

@@ -50,6 +50,10 @@ struct ModelServingTests {
         try passes("run.sh", "process", "llm")
     }
 
+    @Test func `one command uploads, serves and rolls back a local model`() throws {
+        try passes("run.sh", "process", "serve")
+    }
+
     @Test func `a server on all addresses does not answer for its successor`() throws {
         try passes("run.sh", "process", "cases", "all_addresses")
     }
@@ -76,6 +80,16 @@ struct FullModelServingTests {
     func `nor by MLServer from an image, under restricted`() throws { try passes("mlserver.sh") }
 
     @Test func `a tenant serves models on two nodes`() throws { try passes("tenant.sh") }
+
+    @Test(.enabled(if: areInstalled("built-in", "llama"), "needs `make model-servers`"))
+    func `a tenant's files run on the built-in runtimes, and outlive all disks`() throws {
+        try passes("serve-tenant.sh")
+    }
+
+    @Test(.enabled(if: areInstalled("built-in", "mlflow"), "needs `make model-servers`"))
+    func `the guide works as it stands, and a node installs each runtime's packages`() throws {
+        try passes("guide.sh")
+    }
 
     @Test func `the LLM gateway works on the pod network too`() throws {
         try passes("run.sh", "containerd", "llm")

@@ -5,12 +5,15 @@ internal import VolumeProtocol
 
 extension ClusterService {
     /// Hands a request under `/keelson/v1/volumes` to the volume service, which authorizes it by
-    /// the claim or the volume that it names.
+    /// the claim or the volume that it names; and one under `uploads` to theirs.
     func volumeAnswer(
         to request: HTTPRequest, from user: UserInfo, _ cluster: ClusterState
     ) async throws(APIFailure) -> Answer {
         guard user.groups.contains(UserInfo.authenticatedGroup) else { throw .unauthorized }
-        guard let respond = cluster.hooks.volumes else { throw .pageNotFound }
+        let isUpload: Bool = request.segments[2] == "uploads"
+        guard let respond = isUpload ? cluster.hooks.uploads : cluster.hooks.volumes else {
+            throw .pageNotFound
+        }
         guard let transport = cluster.changing.withLock({ $0.transport }) else {
             throw .serviceUnavailable("the server is starting")
         }
@@ -20,9 +23,13 @@ extension ClusterService {
             node: NodeRules.node(ofUser: user.name, groups: user.groups),
             isAdministrator: user.isMaster
         ) { verb, resource, namespace, name in
+            // `RESOURCE.GROUP` for one outside the core group.
+            let plain: Substring = resource.prefix { $0 != "." }
             try await authorizer.require(
                 AccessAttributes(
-                    verb: verb, version: "v1", resource: resource, namespace: namespace, name: name),
+                    verb: verb, group: String(resource[plain.endIndex...].dropFirst()),
+                    version: "v1",
+                    resource: String(plain), namespace: namespace, name: name),
                 user)
         }
         var answer: Answer = Answer(body: try await respond(call, transport))
@@ -32,9 +39,11 @@ extension ClusterService {
 }
 
 extension HTTPRequest {
-    /// Whether it is for a file of a restic repository, which may be larger than any object.
+    /// Whether it is for a file of a restic repository or a piece of an upload, which may be larger
+    /// than any object.
     var isVolumeFile: Bool {
         segments.count > 6 && segments.starts(with: ["keelson", "v1", "volumes", "node"])
+            || segments.count == 6 && segments.starts(with: ["keelson", "v1", "uploads"])
     }
 
     /// What the limits on memory and concurrency go by: such a file is only passed on.

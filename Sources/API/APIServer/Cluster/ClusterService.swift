@@ -27,7 +27,7 @@ struct ClusterService: Sendable {
         }
         let path: [String] = Array(request.segments.dropFirst(2))
         let route: String = "\(request.method) \(path.first ?? "")" + (path.count > 1 ? "/" : "")
-        if path.first == "volumes" {
+        if path.first == "volumes" || path.first == "uploads" {
             return try await volumeAnswer(to: request, from: user, cluster)
         }
         guard path.count <= 2 else { throw .pageNotFound }
@@ -103,8 +103,10 @@ struct ClusterService: Sendable {
     /// Tells the other servers and the agents where this server is.
     func publishServer(_ cluster: ClusterState) async throws(APIFailure) {
         let own: JSON = try await servers(cluster)[0]
-        try await store.records(.servers).set(own["member"].stringValue ?? cluster.way.address, own)
-        if let node = facts.nodeName { try await cluster.way.publish(for: node, store) }
+        let id: String = own["member"].stringValue ?? cluster.way.address
+        try await store.records(.servers).set(id, own)
+        // A server without a node is still asked for its uploads.
+        try await cluster.way.publish(for: facts.nodeName ?? "@" + id, store)
         for case let name? in [facts.nodeName, cluster.hooks.memberName] {
             try await noteReturn(of: name)
         }
@@ -212,6 +214,7 @@ struct ClusterService: Sendable {
         for (id, record) in try await store.records(.servers).all()
         where record["node"].stringValue == name || id == result["member"].stringValue {
             try await store.records(.servers).delete(id)
+            try await store.records(.nodes).delete("@" + id)
         }
         cluster.changing.withLock { $0.checkIns[name] = nil }
         try await revokeAgents(named: name)

@@ -81,6 +81,11 @@ package struct ClusterHooks: Sendable {
     /// Serves volume backups, with an administrator's access to the API.
     package var volumes:
         (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
+    /// Serves uploaded files in the same way.
+    package var uploads:
+        (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
+    /// The objects that uploads belong to. Their `spec.sizeBytes` counts as `requests.storage`.
+    package var uploadResource: GroupName?
     /// Set in a rehearsal. `refusal` says why a pod may not be created.
     package var rehearsal: (allowsEgress: Bool, refusal: @Sendable (JSON) -> String?)?
     /// Restores objects into the store, with the same access.

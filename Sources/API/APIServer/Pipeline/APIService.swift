@@ -79,7 +79,7 @@ final class APIService: Sendable {
             admission: admission, registry: registry, store: store, writeQueues: writeQueues,
             loop: loop, eventLeases: eventLeases,
             split: (store.client as? SplitStore).map { [eventLeases] in ($0, eventLeases.leases(in: $0.events)) },
-            surroundings: surroundings, log: log)
+            surroundings: surroundings, log: log, uploadResource: facts.cluster?.hooks.uploadResource)
         observer = WriteObserver(
             admission: admission, registry: registry, store: store, caches: caches,
             wakeHousekeeper: wakeHousekeeper)

@@ -20,6 +20,7 @@ struct ObjectCommitter: Sendable {
     let split: (store: SplitStore, leases: EventLeases)?
     let surroundings: Surroundings
     let log: Logger
+    let uploadResource: GroupName?
     let openNamespaces: OpenNamespaces = OpenNamespaces()
 
     private typealias StoredQuota = (key: Bytes, revision: Revision, quota: ResourceQuota)
@@ -202,7 +203,8 @@ struct ObjectCommitter: Sendable {
         try await store.forEachObject(AdmissionState.Source.quotas.keys, in: namespace) {
             keyValue in
             guard let json = try? JSON(parsing: keyValue.value) else { return }
-            found.append((keyValue.key, keyValue.modRevision, ResourceQuota(json)))
+            found.append(
+                (keyValue.key, keyValue.modRevision, ResourceQuota(json, uploads: uploadResource)))
         }
         return found
     }

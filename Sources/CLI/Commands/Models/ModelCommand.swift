@@ -8,8 +8,11 @@ internal import ResourceModel
 
 struct ModelCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "model", abstract: "Prefetch models, and serve KServe's kinds.",
-        subcommands: [PrefetchCommand.self, EnableKServeCommand.self])
+        commandName: "model", abstract: "Serve, call and prefetch models.",
+        subcommands: [
+            ServeCommand.self, CallCommand.self, RuntimesCommand.self, PrefetchCommand.self,
+            EnableKServeCommand.self,
+        ])
 }
 
 struct PrefetchCommand: ClusterCommand {

@@ -32,7 +32,9 @@ final class ControllerComponent: ComponentWork {
             api, instance: instance, cluster: cluster,
             isAlone: { [context] in context.fact("isAlone") == true }, clockwork: clockwork,
             log: log)
-        controllers.addedPlanners = [ModelDeploymentPlanner(), ModelPlanner()]
+        let serving: ServingSettings = ServingSettings(
+            runsImages: network.network.mode == .pod, pinsSources: true)
+        controllers.addedPlanners = [ModelDeploymentPlanner(serving), ModelPlanner(serving)]
         controllers.addedKinds = ModelAPI.kinds
         controllers.onLoop = { new in
             self.loop.withLock { $0 = new }

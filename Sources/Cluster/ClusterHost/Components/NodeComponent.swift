@@ -173,11 +173,13 @@ struct NodeComponent: ComponentWork {
         bounds.followsDisk = machine.modelBytesMax == nil
         let models: ModelCache = ModelCache(
             folder: directory + "/models", bounds: bounds, web: HTTPConnectionPool(),
-            clockwork: clockwork, log: log)
+            clockwork: clockwork, log: log,
+            uploads: UploadService.directory(in: context.dataDirectory))
         let node: NodeService = NodeService(
             settings, cache, runtime: runtime,
             driver: ModelVolumeDriver(
-                models, cache, network: services, node: machine.nodeName),
+                models, cache, network: services, node: machine.nodeName,
+                environments: directory + "/python"),
             services: services, clockwork: clockwork, log: log)
         pods.serve(node, runtime, engine?.daemon)
         await kubelet.awaitFirstAttempt()

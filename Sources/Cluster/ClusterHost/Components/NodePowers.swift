@@ -67,6 +67,10 @@ package struct NodePower: Sendable {
             safeguard: "[each connection is checked](#model-downloads)",
             covers: ["gs", "hf", "http", "https", "oci", "s3"].map(Mechanism.modelScheme)),
         NodePower(
+            name: "model-uploads", power: "an `upload://` model is read from a server",
+            safeguard: "only what the pod's namespace has sent; a digest opens nothing",
+            covers: [.modelScheme("upload")]),
+        NodePower(
             name: "model-registry", power: "the controller asks MLflow in its server's network",
             safeguard: "as for a download", covers: ["models", "runs"].map(Mechanism.modelScheme)),
         NodePower(

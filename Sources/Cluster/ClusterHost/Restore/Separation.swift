@@ -6,6 +6,7 @@ internal import Joining
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
+internal import VolumeBackups
 
 /// Separates a restored cluster from its original, which may still run: it gets a directory of its
 /// own for volume backups, and forgets the addresses of all machines until they connect to it.
@@ -77,8 +78,11 @@ struct Separation {
         let found: Bool? = try? await HostCommand.offload {
             let store: any BackupStore = try openBackupStore(location)
             return try ancestors.contains {
-                try !store.list(ClusterLineage.volumeDirectory(of: $0.id) + "/claims", after: nil)
-                    .isEmpty
+                let volumes: String = ClusterLineage.volumeDirectory(of: $0.id)
+                return try [volumes + "/claims", UploadBackups.directory(beside: volumes)].contains
+                {
+                    try !store.list($0, after: nil).isEmpty
+                }
             }
         }
         return found ?? true

@@ -12,6 +12,7 @@ internal import HostSystem
 internal import Logging
 internal import ModelKinds
 internal import ModelPlanning
+internal import ModelStorage
 internal import NIOCore
 internal import Planning
 internal import ResourceModel
@@ -78,6 +79,12 @@ struct APIHost: Sendable {
             service.obstacle = { NodeFit.obstacle(to: $0, on: $1) }
             return try await service.respond(to: call)
         }
+        let uploads: UploadService = .ofServer(
+            dataDirectory: api.dataDirectory, store: store, log: log)
+        hooks.uploads = { call, transport throws(APIFailure) in
+            try await uploads.respond(to: call, transport)
+        }
+        hooks.uploadResource = KindDefinition.model.groupVersionResource.groupResource
         hooks.restore = { call, transport throws(APIFailure) in
             try await RestoreService(store: store, transport: transport, addedKinds: ModelAPI.kinds)
                 .respond(to: call)
@@ -103,6 +110,7 @@ struct APIHost: Sendable {
                 onReady(options)
                 async let sweeping: Void = VolumeService(store: store, transport: transport)
                     .sweepRegularly(log)
+                async let keepingUploads: Void = uploads.run(transport)
                 if wasRestored { await RestoredCluster.inviteServers(transport) }
                 if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
                     await ServerCAPublisher(
@@ -112,6 +120,7 @@ struct APIHost: Sendable {
                     ).run()
                 }
                 await sweeping
+                await keepingUploads
             }
             group.addTask { await Succession(settings: options).exitWhenSuperseded(store, log) }
             group.addTask { await keepEgressBlocked(options) }

@@ -78,7 +78,7 @@ export function modelsView(scope) {
   return () => [
     heading("Models"),
     card("Deployments", pending(deployments, "model deployments") || (deployments.items.size ? deploymentTable() :
-      empty("No model is served here", "Choose another namespace, or serve one with ", code("keelson create modeldeployment NAME --uri URI --format FORMAT"), "."))),
+      empty("No model is served here", "Choose another namespace, or serve one with ", code("keelson model serve FILE"), "."))),
     card("Versions and lineage", pending(models, "models") || (models.items.size ? versionTable(models.all, models.all, !scope.namespace) :
       empty("No registered versions", "Apply a Model to record a version with its metrics and lineage."))),
   ];
@@ -143,7 +143,7 @@ export function modelView(scope) {
       rolloutCard(deployment, [...trials.values()].filter(({ id }) => String(id).startsWith(get(deployment, "status.rollout.id") || "-")), history.items.size > 1),
       leases.error || history.error ? card("Traffic", pending(leases.error ? leases : history, "traffic")) : trafficCard(traffic, revisions()),
       versions.length > 0 && card("Versions and lineage", versionTable(versions, models.all, false)),
-      h("div.columns", null, !session.isReadOnly && box(pods.all, source.name || name, format), card("Events", eventTable(events))));
+      h("div.columns", null, !session.isReadOnly && box(deployment, pods.all, source.name || name, format), card("Events", eventTable(events))));
   }
 
   return () => {

@@ -107,7 +107,15 @@ struct IngressRules {
     ) -> GatewayListener.Target {
         let name: String = backend["service"]["name"].stringValue ?? ""
         let wanted: JSON? = backend["service"]["port"]
-        let service: Resource? = services[ObjectKey(ingress.namespace, name)]
+        var service: Resource? = services[ObjectKey(ingress.namespace, name)]
+        // An alias of a Service in the same namespace leads nowhere that the Ingress could not name.
+        let alias: [Substring] =
+            service?.json["spec"]["externalName"].stringValue?.split(separator: ".") ?? []
+        if service?.json["spec"]["type"] == "ExternalName",
+            alias.dropFirst() == [ingress.namespace[...], "svc", "cluster", "local"]
+        {
+            service = services[ObjectKey(ingress.namespace, String(alias[0]))] ?? service
+        }
         let problem: String
         if name.isEmpty {
             problem = "Only Services are supported as backends"

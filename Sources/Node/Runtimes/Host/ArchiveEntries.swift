@@ -13,6 +13,8 @@ package final class ArchiveEntries {
         package var isDirectory: Bool
         /// Not a link, a device or a directory.
         package var isRegularFile: Bool
+        /// A hard link's target is a name in the archive.
+        package var link: (target: String, isHard: Bool)?
     }
 
     package enum Failure: Error {
@@ -86,10 +88,13 @@ package final class ArchiveEntries {
         }
         let kind: mode_t = mode_t(
             truncatingIfNeeded: unsafe function("archive_entry_filetype", Call.self)(entry))
-        let isLink: Bool = unsafe text("archive_entry_hardlink", of: entry) != nil
+        let hard: String? = unsafe text("archive_entry_hardlink", of: entry)
+        let symbolic: String? = unsafe text("archive_entry_symlink", of: entry)
+        let isLink: Bool = hard != nil
         return Entry(
             name: name, isDirectory: kind == S_IFDIR && !isLink,
-            isRegularFile: kind == S_IFREG && !isLink)
+            isRegularFile: kind == S_IFREG && !isLink,
+            link: (hard ?? symbolic).map { ($0, isLink) })
     }
 
     /// The next bytes of the entry; none at its end.

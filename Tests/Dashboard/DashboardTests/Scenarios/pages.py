@@ -213,7 +213,7 @@ def read_only_offers_no_change_and_a_lost_server_is_told(_):
         same(page.locator("main button").count(), 0)
         is_accessible(page)
         same(call(own, "POST", "/run", {"action": "restore", "namespace": "default", "at": "1s"})[0], 403)
-        same(call(own, "POST", "/request", {"namespace": "default", "pod": "talker", "port": 80, "method": "GET", "path": "/"})[0], 403)
+        same(call(own, "POST", "/request", {"namespace": "default", "service": "chat", "method": "GET", "path": "/"})[0], 403)
         visit(page, "objects?kind=configmaps")
         shows(page, "kube-root-ca.crt")
         own.crash()

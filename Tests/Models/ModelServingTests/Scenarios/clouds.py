@@ -17,11 +17,14 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from serving import SCRATCH
 
 LARGE = os.urandom(3 << 20)
-BUCKET = {"one/iris.joblib": b"first", "two/iris.joblib": b"second", "tree/": b"", "tree/a b": b"1", "tree/d/large": LARGE, "tree2/x": b"2"}
+BUCKET = {"one/iris.joblib": b"first", "two/iris.joblib": b"second", "tree/": b"", "tree/a b": b"1", "tree/d/large": LARGE, "tree2/x": b"2",
+          "digits": b"123456789"}
 KEY = SCRATCH + "/google.key"
 subprocess.run(["openssl", "genpkey", "-quiet", "-algorithm", "RSA", "-out", KEY], check=True)
 blobs, manifests, events, tags, aliases, ranges = {}, {}, [], {}, {}, []
-state = {"mlflow": "up", "rate": None}
+state = {"mlflow": "up", "rate": None, "commit": "c0"}
+# The Host and path of each request.
+seen = []
 sink_is_open = threading.Event()
 
 
@@ -32,15 +35,15 @@ def blob(data, **fields):
 
 
 def layer(files):
-    """None stands for a symbolic link."""
+    """A text is the target of a symbolic link, or after `=` of a hard link."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w:gz") as packed:
         for name, data in files.items():
             entry = tarfile.TarInfo(name)
-            if data is None:
-                entry.type, entry.linkname = tarfile.SYMTYPE, "/etc"
-            entry.size = len(data or b"")
-            packed.addfile(entry, io.BytesIO(data or b""))
+            if isinstance(data, str):
+                entry.type, entry.linkname, data = tarfile.LNKTYPE if data[0] == "=" else tarfile.SYMTYPE, data.lstrip("="), b""
+            entry.size = len(data)
+            packed.addfile(entry, io.BytesIO(data))
     return blob(buffer.getvalue(), mediaType="application/vnd.oci.image.layer.v1.tar+gzip")
 
 
@@ -48,6 +51,7 @@ def image(tag, *layers, config="application/vnd.oci.image.config.v1+json"):
     entry = blob(json.dumps({"config": {"mediaType": config}, "layers": layers}).encode(), platform={"os": "linux"})
     manifests[entry["digest"]] = blobs[entry["digest"]]
     manifests[tag] = json.dumps({"manifests": [entry]}).encode()
+    manifests[blob(manifests[tag])["digest"]] = manifests[tag]
     return entry["digest"]
 
 
@@ -85,9 +89,13 @@ class Handler(BaseHTTPRequestHandler):
         self.query, self.key = dict(urllib.parse.parse_qsl(url.query)), self.headers.get("Authorization", "")
         self.body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         service, _, rest = urllib.parse.unquote(url.path[1:]).partition("/")
+        seen.append((self.headers["Host"], url.path))
         getattr(self, "serve_" + service)(rest)
 
     do_POST = do_HEAD = do_GET
+
+    def is_first(self):
+        return [path for _, path in seen].count(self.path.split("?")[0]) == 1
 
     def serve_web(self, path):
         if path == "private.bin" and self.headers["X-Key"] != "sesame":
@@ -110,7 +118,11 @@ class Handler(BaseHTTPRequestHandler):
         _, _, bucket, _, *name = path.split("/", 4)
         if bucket == "private" and self.key != "Bearer google":
             return self.say(status=401)
-        items = [{"name": key, "size": str(len(data)), "generation": "7"} for key, data in BUCKET.items()]
+        if bucket == "expiring" and "alt" in self.query and self.is_first():
+            return self.say(status=401)
+        items = [{"name": key, "size": str(len(data) + (bucket == "short")), "generation": "7"} for key, data in BUCKET.items()]
+        # The check value of CRC32C.
+        items[-1]["crc32c"] = "AAAAAA==" if bucket == "damaged" else "4waSgw=="
         if not name:
             start, found = int(self.query.get("pageToken", 0)), [item for item in items if item["name"].startswith(self.query.get("prefix", ""))]
             return self.say({"items": found[start:start + 2], **({"nextPageToken": str(start + 2)} if found[start + 2:] else {})})
@@ -135,9 +147,22 @@ class Handler(BaseHTTPRequestHandler):
             return self.say(status=401, WWW_Authenticate=f'Bearer realm="{URL}/v2/token",service="mock"')
         self.file((manifests if "/manifests/" in path else blobs)[path.split("/")[-1]])
 
-    def serve_hub(self, path):
+    def serve_limited(self, path):
+        """A hub that has each request wait once, and whose first address on its CDN has expired."""
+        if self.is_first():
+            return self.say(status=429, **({"RateLimit": '"api";r=0;t=1'} if "api/" in path else {"Retry_After": 1}))
         if "/revision/" in path:
             return self.say({"sha": "c0"})
+        if "/tree/" in path:
+            return self.say([{"type": "file", "path": "large", "lfs": {"oid": hashlib.sha256(LARGE).hexdigest(), "size": len(LARGE)}}])
+        self.say(status=302, Location=f"http://localhost:{server.server_port}/cdn/large")
+
+    def serve_cdn(self, _):
+        self.say(status=403) if self.key or self.is_first() else self.file(LARGE)
+
+    def serve_hub(self, path):
+        if "/revision/" in path:
+            return self.say({"sha": state["commit"] if path.endswith("moving/revision/main") else path.split("/")[-1].replace("main", "c0")})
         if "/resolve/" in path:
             return self.say(status=403, X_Error_Code="GatedRepo") if "gated" in path else self.say(b"w")
         entry = {"type": "file", "path": self.query.get("cursor", "a"), "lfs": {"oid": hashlib.sha256(b"w").hexdigest(), "size": 1}}
@@ -161,7 +186,7 @@ class Handler(BaseHTTPRequestHandler):
             tags[tag["version"], tag["key"]] = tag["value"]
             return self.say({})
         if name == "artifacts":
-            return self.say({"files": [{"path": "picky" if self.query["path"] == "3" else "good", "file_size": 1}]})
+            return self.say({"files": [{"path": "picky" if self.query["path"] == "3" else "good", "file_size": 2 if self.query["path"] == "7" else 1}]})
         self.file(b"w")
 
     def log_message(self, *_):

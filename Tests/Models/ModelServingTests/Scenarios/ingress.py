@@ -53,6 +53,10 @@ def hosts_and_paths_choose_the_backend():
     }.items():
         gives("http://" + url, text)
     gives("http://a.test/headers", "x-forwarded-for: " + ("192.0.2.1" if HAS_POD_NETWORK else "127."))
+    # The name of an InferenceService is such an alias.
+    k("create", "service", "externalname", "alias", "--external-name", "model.default.svc.cluster.local")
+    ingress("any", "alias.test", ("/", "Prefix", backend("alias")))
+    gives("http://alias.test/", "the model")
     k("delete", "ingress", "any")
     gives("http://other.test/", "no Ingress rule")
 

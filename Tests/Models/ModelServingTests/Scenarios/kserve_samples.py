@@ -1,4 +1,5 @@
-"""Applies the runtimes and sample InferenceServices of a checkout of KServe, unchanged, and checks their pods:
+"""Applies the runtimes and sample InferenceServices of a checkout of KServe, unchanged, and checks their pods. Each is
+in a namespace like a tenant's, under Pod Security `restricted`:
 
     bash run.sh PATH/TO/keelson containerd kserve_samples PATH/TO/kserve
 """
@@ -44,6 +45,8 @@ def outcome(service, status, pods):
     """None until there is one."""
     if at(status, "modelStatus.transitionStatus") == "InvalidSpec":
         return "invalid: " + status["modelStatus"]["lastFailureInfo"]["message"]
+    if "PodSecurity" in (at(status, "modelStatus.lastFailureInfo.message") or ""):
+        return "forbidden: " + status["modelStatus"]["lastFailureInfo"]["message"]
     pods = {pod["metadata"]["labels"]["component"]: pod["spec"] for pod in pods if pod["metadata"]["namespace"] == service["metadata"]["namespace"]}
     if set(pods) != set(service["spec"]):
         return None
@@ -70,7 +73,8 @@ for path in sorted(glob.glob(checkout + "/docs/samples/**/*.y*ml", recursive=Tru
         namespace = service["metadata"]["namespace"] = f"n{len(samples)}"
         samples[namespace] = path.removeprefix(checkout), service
         accounts = [at(part, "serviceAccountName") or at(part, "serviceAccount") for part in service["spec"].values()]
-        needed += [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}]
+        needed += [{"apiVersion": "v1", "kind": "Namespace", "metadata": {
+            "name": namespace, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}]
         needed += [{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": name, "namespace": namespace}} for name in accounts if name]
 apply(*needed)
 # An unknown version stops a whole file.
@@ -93,4 +97,4 @@ for name, result in results.items():
         print(samples[name][0], result)
 good = list(results.values()).count("ok")
 print(f"{good} of {len(results)} InferenceServices give the right pods")
-sys.exit(0 if good >= 75 and not any(result.startswith("WRONG") for result in results.values()) else 1)
+sys.exit(0 if good >= 67 and not any(result.startswith("WRONG") for result in results.values()) else 1)

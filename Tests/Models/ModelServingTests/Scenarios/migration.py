@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import subprocess
+import threading
 
 import clouds
 from clouds import HOST, LARGE, URL
@@ -139,17 +140,23 @@ def google_storage_is_read():
     same(fetched("gs://public/tree", secretName=anonymous, sha256=TREE), "fetched")
     contains(fetched("gs://private/tree", secretName=anonymous), "not public")
     contains(fetched("gs://public/none", secretName=anonymous), "no such object")
+    contains(fetched("gs://short/digits", secretName=anonymous), "has 9 bytes, and is listed with 10")
+    contains(fetched("gs://damaged/digits", secretName=anonymous), "CRC32C")
+    same(fetched("gs://expiring/digits", secretName=secret("expiring", {"key.json": clouds.google_key(), "STORAGE_EMULATOR_HOST": URL})), "fetched")
     damaged = secret("damaged", {"key.json": '{"private_key": "s3cr3t"}', "STORAGE_EMULATOR_HOST": URL})
     contains(fetched("gs://private/tree", secretName=damaged), "JSON key of a service account")
 
 
 def images_and_artifacts_are_read():
     pull = secret("pull", {".dockerconfigjson": json.dumps({"auths": {HOST: {"username": "jane", "password": "s3cr3t"}}})})
-    pinned = clouds.image("car", clouds.layer({"bin/sh": None, "etc/x": b"x", "models/old/x": b"0", "models/a b": b"0"}),
+    pinned = clouds.image("car", clouds.layer({"bin/sh": "/etc", "etc/x": b"x", "models/old/x": b"0", "models/a b": b"0"}),
                           clouds.layer({"models/.wh.old": b"", "./models/a b": b"1", "models/d/large": LARGE}))
     clouds.image("raw", *(clouds.blob(data, annotations={"org.opencontainers.image.title": name})
                           for name, data in [("a b", b"1"), ("d/large", LARGE)]), config="application/vnd.oci.empty.v1+json")
-    clouds.image("link", clouds.layer({"models/x": None}))
+    clouds.image("link", clouds.layer({"models/x": "/etc"}))
+    clouds.image("cache", clouds.layer({"models/blobs/1": b"1", "models/hard": "=models/blobs/1", "models/s/w": "../blobs/1", "models/main": "s"}),
+                 clouds.layer({"models/blobs/1": b"2"}))
+    gives(f"oci://{HOST}/m:cache", digest({"blobs/1": b"2", "hard": b"1", "s/w": b"2", "main/w": b"2"}), secretName=pull)
     clouds.image("climbing", clouds.layer({"models/../../x": b"1"}))
     for reference in ":car", "@" + pinned, ":raw":
         gives(f"oci://{HOST}/m{reference}", TREE, secretName=pull)
@@ -171,6 +178,37 @@ def kserves_secrets_and_the_sources_quirks_are_understood():
     contains(fetched("hf://o/gated", secretName=mirror), "is gated")
 
 
+def the_hubs_limits_are_kept():
+    same(fetched("hf://o/m", secretName=secret("limited", {"HF_ENDPOINT": URL + "/limited", "HF_TOKEN": "s3cr3t"})), "fetched")
+    # One is told to wait, and one gets the address that has expired.
+    same([path for _, path in clouds.seen].count("/limited/o/m/resolve/c0/large"), 3)
+
+
+def a_revision_keeps_its_commit():
+    def asked(served):
+        return {at(pod, "spec.volumes.0.csi.volumeAttributes.uri") for pod in served.pods() if "deletionTimestamp" not in pod["metadata"]}
+
+    served = Served("moving", "hf://o/moving", source={"secretName": secret("moving", {"HF_ENDPOINT": URL + "/hub"})}).settled()
+    clouds.state["commit"] = "c1"
+    served.change(replicas=2)
+    until(lambda: len(served.pods()) == 2)
+    same(asked(served), {"hf://o/moving:c0"})
+    same(fetched("hf://o/moving", secretName="moving"), "fetched")
+    assert "/hub/o/moving/resolve/c1/a" in [path for _, path in clouds.seen]
+
+
+def an_endpoint_may_name_a_service():
+    address = node()["status"]["addresses"][0]["address"]
+    relay = clouds.Server((address, 0), clouds.Handler)
+    threading.Thread(target=relay.serve_forever, daemon=True).start()
+    apply(thing("Service", "store", {"ports": [{"port": 9000}]}, "v1"),
+          {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4", "ports": [{"port": relay.server_port}],
+           "metadata": {"name": "store", "labels": {"kubernetes.io/service-name": "store"}}, "endpoints": [{"addresses": [address]}]})
+    keys = secret("store", {"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "key", "AWS_ENDPOINT_URL": "http://store.default:9000"})
+    until(lambda: same(fetched("s3://bucket/digits", secretName=keys), "fetched"))
+    same({host for host, path in clouds.seen if path == "/bucket/digits"}, {"store.default:9000"})
+
+
 def gives(uri, sha256, **source):
     """With the right digest, a model that the namespace has already would not be downloaded."""
     contains(fetched(uri, sha256="0" * 64, **source), "found " + sha256)
@@ -182,6 +220,7 @@ def an_alias_in_mlflow_is_followed():
     gives("models:/iris/8", TREE, secretName=registry)
     gives("runs:/r1/model", digest({"good": b"w"}), secretName=registry)
     contains(fetched("models:/iris/9", secretName=registry), "which a node cannot read")
+    contains(fetched("models:/iris/7", secretName=registry), "is listed with 2")
     served = Served.__new__(Served)
     served.name, served.what = "followed", "modeldeployment/followed"
     apply(thing("ModelDeployment", "followed", {
@@ -245,4 +284,5 @@ if __name__ == "__main__":
         "containers": [{**SERVER, "args": ["--model_name", "{{.Name}}"]}]}, KSERVE))
     run([a_service_follows_kserves_canary, a_transformer_comes_first_and_payloads_are_logged, what_is_not_supported_is_refused,
          google_storage_is_read, images_and_artifacts_are_read, kserves_secrets_and_the_sources_quirks_are_understood,
+         the_hubs_limits_are_kept, a_revision_keeps_its_commit, an_endpoint_may_name_a_service,
          an_alias_in_mlflow_is_followed, a_prefetched_model_is_found_in_the_cache], [the_real_kserve_is_left_alone])

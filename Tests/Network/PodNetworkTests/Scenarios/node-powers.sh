@@ -159,6 +159,20 @@ try_model_downloads() {
     must team delete pod web hub bucket own google image --wait=false
 }
 
+try_model_uploads() {
+    must team model serve "$T/www/page" --name sent --format none --timeout 0
+    local sent; sent=$(sha256sum < "$T/www/page" | cut -c1-64)
+    # Another namespace names the same digest, and sends nothing.
+    must other model serve "$T/www/page" --name sent --format none --dry-run -o yaml
+    cp "$T/said" "$T/sent.yaml"; must other apply -f "$T/sent.yaml"
+    for user in team other; do reader $user sent "uri: 'upload://sent-1/page', sha256: $sent"; done
+    fetches team sent "sha256 $sent"; fetches other sent 'no complete upload'
+    must fails_with Forbidden other patch model sent-1 --subresource status --type merge -p '{"status": {"upload": "Stored"}}'
+    must fails_with 'has not finished' other get --raw '/keelson/v1/uploads/other/sent-1/content?offset=0'
+    must fails_with Forbidden other get --raw '/keelson/v1/uploads/team/sent-1/content?offset=0'
+    must fails_with Forbidden k get --raw '/keelson/v1/uploads/team/sent-1/content?offset=0' --as system:node:a2 --as-group system:nodes
+}
+
 try_model_registry() {
     must other create secret generic mlflow --from-literal=MLFLOW_TRACKING_URI=http://127.0.0.1:8000
     reader other version "uri: 'models:/a/1', secretName: mlflow"

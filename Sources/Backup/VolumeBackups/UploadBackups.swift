@@ -1,0 +1,155 @@
+internal import BackupArchive
+internal import BackupPolicies
+internal import Backups
+internal import Glibc
+internal import HostSystem
+internal import Primitives
+package import StoreModel
+internal import VolumeProtocol
+
+/// Uploaded files in the cluster's backup location: a pack for each, named by its SHA-256. As with
+/// volumes, a restored cluster writes to a directory of its own and also reads its ancestors'.
+/// Every call but `read` blocks.
+package struct UploadBackups: Sendable {
+    /// Beside a file that nothing uses any more. Its time is when that was noticed.
+    private static let goneSuffix: String = ".gone"
+
+    private let locations: VolumeLocations
+
+    /// Nil if the cluster has no policy.
+    package static func read(from store: any KeyValueClient) async throws -> UploadBackups? {
+        guard let settings = try await ResolvedBackupPolicy.read(from: store) else { return nil }
+        return UploadBackups(locations: try await VolumeLocations.read(settings, store))
+    }
+
+    /// - Parameter volumes: the same cluster's directory of volumes.
+    package static func directory(beside volumes: String) -> String {
+        "uploads" + volumes.drop { $0 != "/" }
+    }
+
+    package var isReadOnly: Bool { locations.own.isReadOnly }
+
+    package var identity: String {
+        let settings: ResolvedBackupPolicy = locations.own.settings
+        return Base64.encode(
+            Digest.sha256(Bytes((settings.policy.location + settings.keys.text).utf8)))
+    }
+
+    private var directory: String { Self.directory(beside: locations.own.directory) }
+
+    private static func open(_ place: VolumeLocation, _ isStopped: @escaping () -> Bool) throws
+        -> any BackupStore
+    {
+        try openBackupStore(
+            place.settings.policy.location, isPersistent: true, isStopped: isStopped,
+            s3: place.settings.s3Configuration)
+    }
+
+    /// Writes it again if the location has it under another key than the first.
+    package func save(_ digest: String, from path: String, isStopped: @escaping () -> Bool) throws {
+        let store: any BackupStore = try Self.open(locations.own, isStopped)
+        let (name, keys): (String, BackupKeys) = (
+            directory + "/" + digest, locations.own.settings.keys
+        )
+        if try store.size(of: name + Self.goneSuffix) != nil {
+            try store.remove([name + Self.goneSuffix])
+        }
+        // A damaged header is a reason to write it again.
+        if try store.size(of: name) != nil, case let start = try store.start(of: name),
+            (try? PackHeader(start, path: name))?.isCurrent(keys) == true
+        {
+            return
+        }
+        let file: Descriptor = try HostFiles.open(path, O_RDONLY)
+        let sink: any BackupSink = try store.create(name, replaces: true)
+        defer { withExtendedLifetime(file) { sink.abort() } }
+        // Weights hardly compress.
+        var writer: PackWriter = PackWriter(keys: keys, compresses: false, output: sink.write)
+        var found: Digest = Digest()
+        while case let piece = try HostFiles.read(from: file.number, path: path, bytesMax: 1 << 20),
+            !piece.isEmpty
+        {
+            if isStopped() { throw CancellationError() }
+            found.update(piece)
+            try writer.write(piece)
+        }
+        guard found.text == digest else {
+            throw VolumeError("\(path) is damaged: remove its directory, and it is copied again")
+        }
+        try writer.finish()
+        try sink.finish()
+    }
+
+    /// - Returns: false if no location has it.
+    package func restore(_ digest: String, to path: String, isStopped: @escaping () -> Bool) throws
+        -> Bool
+    {
+        var failure: (any Error)?
+        for place in [locations.own] + locations.ancestors {
+            do {
+                if try restore(digest, from: place, to: path, isStopped) { return true }
+            } catch {
+                failure = failure ?? error
+            }
+        }
+        if let failure { throw failure }
+        return false
+    }
+
+    private func restore(
+        _ digest: String, from place: VolumeLocation, to path: String,
+        _ isStopped: @escaping () -> Bool
+    ) throws -> Bool {
+        let store: any BackupStore = try Self.open(place, isStopped)
+        let name: String = Self.directory(beside: place.directory) + "/" + digest
+        guard try store.size(of: name) != nil else { return false }
+        let file: Descriptor = try HostFiles.open(path, O_WRONLY | O_CREAT | O_TRUNC)
+        var (found, frames): (Digest, Int) = (Digest(), 0)
+        var reader: PackReader = PackReader(path: store.path(of: name), keys: place.settings.keys) {
+            if isStopped() { throw CancellationError() }
+            found.update($0)
+            try HostFiles.write($0, to: file.number, path: path)
+            frames += 1
+            // One sync at the end would hold up the disk for the store's log.
+            if frames % 32 == 0 { try HostFiles.sync(path) }
+        }
+        try store.read(name, count: nil) { try reader.write($0) }
+        try reader.finish()
+        guard found.text == digest else {
+            throw VolumeError("\(store.path(of: name)) has another digest")
+        }
+        try HostFiles.sync(path)
+        return true
+    }
+
+    /// An unused file stays as long as a snapshot that may name it, and for the policy's `keepDeleted`.
+    package func expire(keeping digests: Set<String>, isStopped: @escaping () -> Bool) throws {
+        try Self.expire(
+            directory, in: try Self.open(locations.own, isStopped), keeping: digests,
+            goneBeforeSeconds: (VolumeService.nowMilliseconds
+                - locations.own.settings.policy.keepDeletedMilliseconds) / 1_000)
+    }
+
+    static func expire(
+        _ directory: String, in store: any BackupStore, keeping digests: Set<String>,
+        goneBeforeSeconds: Int64
+    ) throws {
+        let files: [StoredFile] = try store.list(directory, after: nil)
+        let unused: [String] = files.map(\.name).filter {
+            $0.utf8.count == 64 && !digests.contains($0)
+        }
+        guard !unused.isEmpty else { return }
+        let oldest: Int64 =
+            try store.scheduledSnapshots().map { $0.milliseconds / 1_000 }.min() ?? 0
+        for digest in unused {
+            let name: String = directory + "/" + digest
+            guard let mark = files.first(where: { $0.name == digest + goneSuffix }) else {
+                try store.create(name + goneSuffix, replaces: true).finish()
+                continue
+            }
+            if mark.writtenSeconds < min(oldest, goneBeforeSeconds) {
+                try store.remove([name, name + goneSuffix])
+            }
+        }
+    }
+}

@@ -1,0 +1,250 @@
+internal import ClusterAccess
+internal import HTTPClient
+internal import ModelPlanning
+internal import ModelSources
+internal import Objects
+internal import Primitives
+internal import ResourceModel
+
+/// A ModelDeployment as `model serve` and `model call` use it.
+struct ServedModel {
+    /// How long a failure other than a crash may last, such as a full node or a download that is retried.
+    private static let graceTime: Duration = .seconds(20)
+
+    let place: ObjectPlace
+    let session: Session
+    var apiKey: String? = Standard.variable("KEELSON_API_KEY")
+
+    init(_ place: ObjectPlace, _ session: Session) { (self.place, self.session) = (place, session) }
+
+    static func place(_ kind: String, _ name: String, _ session: Session) throws -> ObjectPlace {
+        guard
+            let served = try session.directory.kind(
+                apiVersion: "models.keelson.dev/v1alpha1", kind: kind)
+        else {
+            throw CommandFailure("the server does not serve models: it is not Keelson's")
+        }
+        return ObjectPlace(served, namespace: session.namespace, name: name)
+    }
+
+    /// The name by which its server knows the model, and its format.
+    static func identify(_ deployment: JSON, _ session: Session) throws -> (
+        model: String, format: String
+    ) {
+        let source: JSON? = deployment["spec"]["model"]
+        guard let name = source["name"].stringValue else {
+            return (deployment.objectName, source["format"]["name"].stringValue ?? "")
+        }
+        let versions: [JSON] = try session.list(
+            try place("Model", name, session).kind, namespace: session.namespace
+        )
+        .items.filter { $0["spec"]["modelName"].stringValue ?? $0.objectName == name }
+        let chosen: JSON? =
+            versions.first { $0["spec"]["version"] == source["version"] } ?? versions.last
+        return (name, chosen["spec"]["format"]["name"].stringValue ?? "")
+    }
+
+    /// Sends a request through the API server and its node's gateway.
+    /// - Throws: `APIFailure` with the status and the body, for a response other than 2xx.
+    func send(
+        _ path: String, body: Bytes?, revision: String? = nil, onPiece: @escaping (Bytes) -> Void
+    ) throws {
+        let service: String = GatewayContract.serviceName(of: place.name)
+        var request: ClusterClient.Request = ClusterClient.Request(
+            body == nil ? "GET" : "POST",
+            "/api/v1/namespaces/\(place.namespace)/services/\(service):80/proxy\(path)")
+        (request.body, request.accept) = (body, "*/*")
+        if let apiKey { request.headers.append(HTTPHeader("x-api-key", apiKey)) }
+        if let revision { request.headers.append(HTTPHeader("x-keelson-revision", revision)) }
+        try session.client.stream(request, timeout: session.client.requestTimeout) {
+            onPiece($0)
+            return true
+        }
+    }
+
+    // MARK: The rollout
+
+    /// Returns once the requested revision serves, or waits as a canary. One that fails is given up.
+    func awaitVerdict(within patience: Duration, isSaid: Bool) throws {
+        let line: LiveLine? = isSaid ? LiveLine(isSaidOnPipes: true) : nil
+        defer { line?.end() }
+        let deadline: ContinuousClock.Instant = .now + patience
+        var failingSince: ContinuousClock.Instant?
+        while ContinuousClock.now < deadline {
+            var seen: JSON = .null
+            // Time alone can decide, so the watch ends every few seconds.
+            _ = try Waiting(session, timeout: min(.seconds(3), patience)).follow(place) { object in
+                guard let object else { throw CommandFailure("\(place.printed) has been deleted") }
+                seen = object
+                guard case .waiting(let text) = ModelRollouts.progress(object) else { return true }
+                if Self.failure(of: object)["exitCode"] != nil { return true }
+                line?.show(PlainText.line(text))
+                return false
+            }
+            let failure: JSON? = Self.failure(of: seen)
+            failingSince = failure == nil ? nil : failingSince ?? .now
+            let lasted: Duration = failingSince?.duration(to: .now) ?? .zero
+            let isInvalid: Bool = seen["status"]["modelStatus"]["transitionStatus"] == "InvalidSpec"
+            switch ModelRollouts.progress(seen) {
+            case .done(let text): return line?.end(text) ?? ()
+            // The controller may hear of the deployment before it hears of the Model.
+            case .failed where isInvalid && lasted < .seconds(2): Standard.pause(.milliseconds(200))
+            case .failed(let text): throw verdict(text, seen)
+            default:
+                guard failure["exitCode"] != nil || lasted > Self.graceTime else { continue }
+                throw try giveUp(seen, failure["message"].stringValue ?? "")
+            }
+        }
+        throw CommandFailure(
+            "timed out; follow the rollout with: keelson rollout status modeldeployment/\(place.name)"
+        )
+    }
+
+    /// Nil unless the status is about the present spec.
+    private static func failure(of object: JSON) -> JSON? {
+        object["status"]["observedGeneration"] == object["metadata"]["generation"]
+            ? object["status"]["modelStatus"]["lastFailureInfo"] : nil
+    }
+
+    /// The controller would retry a revision that does not start until its deadline.
+    private func giveUp(_ object: JSON, _ cause: String) throws -> CommandFailure {
+        guard object["status"]["latestReadyRevision"] != nil,
+            let id = object["status"]["rollout"]["id"]
+        else {
+            return verdict(
+                "modeldeployment \(GoText.quoted(place.name)) does not start: \(cause)", object)
+        }
+        _ = try session.patch(
+            place, ["metadata": ["annotations": [ModelDeploymentPlanner.abortAnnotation: id]]],
+            type: .merge,
+            manager: "kubectl-serve")
+        let hasEnded: Bool = try Waiting(session, timeout: .seconds(60)).follow(place) {
+            $0["status"]["rollout"]["phase"] == "RolledBack" || $0["status"]["rollout"]["id"] != id
+        }
+        let outcome: String = hasEnded ? "was rolled back" : "is being rolled back"
+        return verdict("modeldeployment \(GoText.quoted(place.name)) \(outcome): \(cause)", object)
+    }
+
+    private func verdict(_ text: String, _ object: JSON) -> CommandFailure {
+        var lines: [String] = text.split(separator: "\n").map(String.init)
+        let (stable, failure): (JSON?, JSON?) = (
+            object["status"]["latestReadyRevision"], Self.failure(of: object)
+        )
+        if failure["exitCode"] == 137 {
+            lines.append("If it ran out of memory, give it more with --memory.")
+        }
+        if failure["message"].stringValue?.hasPrefix("check ") == true,
+            object["spec"]["rollout"]["checks"][0] == ExampleRequest(of: object)?.json
+        {
+            lines.append(
+                "The previous version answers that request. If the inputs are meant to change, add --no-check."
+            )
+        }
+        if let name = stable.stringValue, stable != object["status"]["latestCreatedRevision"] {
+            lines.append("Revision \(name) keeps serving.")
+        } else if stable == nil {
+            lines.append(
+                "It is retried until you run: keelson delete modeldeployment \(place.name)")
+        }
+        return CommandFailure(lines.joined(separator: "\n"))
+    }
+
+    // MARK: The example
+
+    /// Finds a request that the model answers, keeps it on the deployment, and says how to send it.
+    func introduce(trying given: [ExampleRequest], isSaid: Bool) throws {
+        let object: JSON = try session.get(place)
+        let (model, format): (String, String) = try Self.identify(object, session)
+        let known: ExampleRequest? = ExampleRequest(of: object)
+        var (example, problem): (ExampleRequest?, String?) = (nil, nil)
+        // A canary's example is that of the stable version, and a sleeping model stays asleep.
+        let isOwn: Bool =
+            object["status"]["rollout"] == nil
+            && object["status"]["readyReplicas"].integerValue ?? 0 > 0
+        if isOwn {
+            do {
+                example = try findExample((known.map { [$0] } ?? []) + given, model, format)
+            } catch let failure as APIFailure where failure.code == 401 {
+                (example, problem) = (known, "It needs an API key: set KEELSON_API_KEY.")
+            } catch let failure as APIFailure {
+                // The model itself has not seen it.
+                if [403, 429, 503].contains(failure.code) { example = known }
+                problem =
+                    "A test request got status \(failure.code): \(PlainText.line(String(failure.message.prefix(300))))"
+            }
+            if example != known {
+                let note: JSON = example.map { .string($0.json.encodedText) } ?? .null
+                _ = try session.patch(
+                    place, ["metadata": ["annotations": [ExampleRequest.annotation: note]]],
+                    type: .merge,
+                    manager: "kubectl-serve")
+            }
+        }
+        guard isSaid else { return }
+        let shown: ExampleRequest? = isOwn ? example : known
+        let url: String =
+            (object["status"]["url"].stringValue ?? "")
+            + (shown?.path ?? ExampleRequest.path(format: format, model: model))
+        var command: String = "keelson model call \(place.name)"
+        if session.namespaceIsGiven { command += " -n \(place.namespace)" }
+        if let shown {
+            if shown.body.utf8.count <= 400 {
+                command += " -d '\(shown.body.replacing("'", with: "'\\''"))'"
+            }
+        } else {
+            command += " -d @request.json"
+        }
+        Standard.say(
+            ["URL in the cluster: " + url] + (problem.map { [$0] } ?? []) + [
+                "Try it:", "  " + command,
+            ])
+    }
+
+    /// - Throws: the last refusal, if there is something to try and nothing works.
+    private func findExample(_ given: [ExampleRequest], _ model: String, _ format: String) throws
+        -> ExampleRequest?
+    {
+        var candidates: [ExampleRequest] = given
+        if ExampleRequest.speaksOpenAI(format) {
+            candidates += ExampleRequest.openAI(model: model)
+        } else if format != "mlflow" {
+            var metadata: JSON?
+            do {
+                metadata = try JSON(parsing: ask("/v2/models/\(model)", body: nil))
+            } catch {
+                // A server of another protocol has no such page.
+                if [401, 403, 503].contains((error as? APIFailure)?.code) { throw error }
+            }
+            if let example = metadata.flatMap({ ExampleRequest(metadata: $0, model: model) }) {
+                candidates.append(example)
+            }
+        }
+        var refusal: APIFailure?
+        for example in candidates {
+            do {
+                _ = try ask(example.path, body: Bytes(example.body.utf8))
+                return example
+            } catch let failure as APIFailure {
+                refusal = failure
+            }
+        }
+        if let refusal { throw refusal }
+        return nil
+    }
+
+    /// A gateway hears of a ready replica a moment after the controller does.
+    private func ask(_ path: String, body: Bytes?) throws -> Bytes {
+        let deadline: ContinuousClock.Instant = .now + Self.graceTime
+        while true {
+            var response: Bytes = []
+            do {
+                try send(path, body: body) { if response.count < 1 << 20 { response += $0 } }
+                return response
+            } catch let failure as APIFailure
+                where failure.code == 503 && ContinuousClock.now < deadline
+            {
+                Standard.pause(.milliseconds(200))
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+"""`keelson model serve` and `model call`, with a runtime that is quick to start."""
+
+import hashlib
+import json
+import os
+import subprocess
+
+from serving import ROOT, SCRATCH, apply, at, attempt, get, k, patch, run, runtime, same, thing, until
+
+UPLOADS = os.environ["DATA"] + "/uploads"
+ROW = '{"inputs": [{"shape": [1, 2], "data": [4.7, 1.4]}]}'
+
+
+def write(name, content):
+    os.makedirs(os.path.dirname(f"{SCRATCH}/{name}"), exist_ok=True)
+    with open(f"{SCRATCH}/{name}", "wb") as file:
+        file.write(content if isinstance(content, bytes) else content.encode())
+    return file.name
+
+
+def fails(expected, *words):
+    code, text = attempt(*words)
+    assert code != 0 and expected in text, (code, text)
+    return text
+
+
+def weights(name, **changes):
+    return write(name, json.dumps({"weights": [1.5, 2.3], "bias": -5.75, "classes": ["setosa", "versicolor"], **changes}))
+
+
+def bad_input_changes_nothing():
+    fails("no such file", "model", "serve", SCRATCH + "/absent.onnx")
+    fails("is empty", "model", "serve", write("empty.onnx", ""))
+    fails("does not begin like a file of format gguf", "model", "serve", write("page.gguf", "<html>"))
+    fails("none of the schemes", "model", "serve", "ftp://host/a.onnx")
+    fails("--format", "model", "serve", "s3://bucket/prefix")
+    fails("invalid name", "model", "serve", write("a.gguf", "GGUF"), "--name", "A/b")
+    fails("quantities must match", "model", "serve", SCRATCH + "/a.gguf", "--memory", "much")
+    manifests = k("model", "serve", SCRATCH + "/a.gguf", "--dry-run", "-o", "yaml")
+    assert hashlib.sha256(b"GGUF").hexdigest() in manifests and "name: gguf" in manifests, manifests
+    fails("not found", "get", "model", "a-1")
+    # The manifests apply, and wait for their file.
+    k("apply", "-f", "-", given=manifests)
+    fails("has not been uploaded", "rollout", "status", "modeldeployment/a")
+    k("delete", "modeldeployment/a", "model/a-1")
+
+
+def versions_are_checked_and_rolled_back():
+    serve = ["model", "serve", "--name", "iris", "--format", "logistic"]
+    assert "model.models.keelson.dev/iris-1 uploaded" in k(*serve, weights("1.json"))
+    assert "versicolor" in k("model", "call", "iris", "-d", ROW)
+    fails("got status 400", "model", "call", "iris", "-d", "{}")
+    fails("must begin with /", "model", "call", "iris", "--path", "/../../../secrets")
+    assert "unchanged" in k(*serve, SCRATCH + "/1.json")
+    # This server publishes no inputs, from which `serve` would have made an example.
+    example = json.dumps({"path": "/v2/models/iris/infer", "body": ROW})
+    patch("modeldeployment/iris", {"metadata": {"annotations": {"models.keelson.dev/example": example}},
+                                   "spec": {"rollout": {"verifySeconds": 0}}})
+    text = fails("was rolled back", *serve, write("2.json", "cut short"))
+    assert "JSONDecodeError" in text and "keeps serving" in text, text
+    assert "--no-check" in fails("expected status 200, got 400", *serve, weights("3.json", bias="none"))
+    same(json.loads(k("model", "call", "iris"))["model_version"], "1")
+    assert "keelson model call iris -d" in k(*serve, weights("4.json", bias=-5))
+    same(json.loads(k("model", "call", "iris"))["model_version"], "4")
+    key = k("create", "apikey", "reader", "--model", "iris").split()[-1]
+    until(lambda: fails("got status 401", "model", "call", "iris"))
+    assert "versicolor" in k("model", "call", "iris", "--api-key", key)
+
+
+def a_directory_arrives_whole_and_is_backed_up():
+    long = "sub/" + "n" * 150
+    for name, content in {"big": os.urandom((9 << 20) + 1), long: "x", "empty": "", ".git/secret": "x"}.items():
+        write("tree/" + name, content)
+    assert "does not start" not in k("model", "serve", SCRATCH + "/tree", "--format", "stub")
+    same(k("model", "call", "tree", "--path", "/"), "big empty sub\n")
+    inside = k("model", "call", "tree", "--path", "/env/MODEL_PATH").strip()
+    subprocess.run(["diff", "-r", "-x", ".git", SCRATCH + "/tree", inside], check=True)
+    until(lambda: same(at(get("model", "tree-1"), "status.upload"), "BackedUp"))
+    # The server's copy is lost, and comes back.
+    stored = f"{UPLOADS}/{get('model', 'tree-1')['spec']['sha256']}"
+    os.rename(stored, SCRATCH + "/lost")
+    k("annotate", "model", "tree-1", "touched=yes")
+    until(lambda: os.path.exists(stored + "/model"))
+    subprocess.run(["cmp", stored + "/model", SCRATCH + "/lost/model"], check=True)
+
+
+def uploads_count_against_the_quota():
+    k("create", "namespace", "small")
+    apply(thing("ResourceQuota", "storage", {"hard": {"requests.storage": "1500"}}, "v1", namespace="small"))
+    serve = ["model", "serve", "-n", "small", "--format", "none", "--name", "m", "--timeout", "0"]
+    k(*serve, write("first", "1" * 1000))
+    fails("exceeded quota", *serve, write("second", "2" * 1000))
+    fails("immutable", "patch", "model", "m-1", "-n", "small", "--type=merge", "-p", '{"spec": {"sizeBytes": 1}}')
+    k("delete", "model", "m-1", "-n", "small")
+    until(lambda: k(*serve, SCRATCH + "/second"))
+
+
+def a_first_version_that_fails_shows_its_last_lines():
+    fails("the weights are corrupt", "model", "serve", write("bad", "corrupt"), "--format", "stub")
+    fails("no runtime serves", "model", "serve", write("odd", "odd"), "--format", "odd")
+    k("delete", "modeldeployment", "bad", "odd")
+
+
+apply(runtime("stub"))
+for line in k("model", "runtimes").splitlines()[1:]:
+    k("apply", "--dry-run=server", "-f", "-", given=k("model", "runtimes", line.split()[0], "--process"))
+k("apply", "-f", "-", given=open(ROOT + "/manifests/quickstart/2-model.yaml").read().split("\n---\n")[1])
+run([bad_input_changes_nothing, versions_are_checked_and_rolled_back, a_directory_arrives_whole_and_is_backed_up,
+    uploads_count_against_the_quota, a_first_version_that_fails_shows_its_last_lines])
