@@ -97,4 +97,4 @@ for name, result in results.items():
         print(samples[name][0], result)
 good = list(results.values()).count("ok")
 print(f"{good} of {len(results)} InferenceServices give the right pods")
-sys.exit(0 if good >= 67 and not any(result.startswith("WRONG") for result in results.values()) else 1)
+sys.exit(0 if good >= 75 and not any(result.startswith("WRONG") for result in results.values()) else 1)
