@@ -12,7 +12,7 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 # What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
 test: test-deps ## Runs everything that a commit must pass; ends with `N passed, N failed`
 	@KEELSON='$(or $(KEELSON),$(CURDIR)/.build-test/release/keelson)' .ci/tally --first test-build --with tools lint \
-	    --then test-reference test-live test-e2e --beside test-cores simulate determinism canary
+	    --then test-reference test-live test-e2e --and test-scenarios --beside test-cores simulate determinism canary
 
 package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package
 	@$(call install,dpkg-dev)

@@ -12,6 +12,8 @@ PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade test-co
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
+# These run one at a time and mostly wait, so `make test` runs them beside all others.
+CLUSTER_SCENARIOS := ^PodNetworkTests\.ClusterScenarioTests/
 END_TO_END_MODULES := $(notdir $(wildcard Tests/*/*EndToEndTests))
 # A pattern for the suites with a tag of Tests/Base/TestThreads/Tags.swift.
 tagged = ($(shell grep -rlE --include='*.swift' '\.tags.*\.$(1)' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
@@ -36,7 +38,7 @@ check: tools ## Builds and tests one subject (AREA=store|api|cluster|controllers
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
 	    $(if $(filter %Tests,$(AREA)),,--skip '\.$(call tagged,allSubjects)'))
 
-test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/internals/STYLE.md included
+test-unit: test-cores test-live test-scenarios ## Runs all unit tests, the rules of docs/internals/STYLE.md included
 
 test-cores: test-deps ## Runs those that need nothing but the processor (FILTER=pattern)
 	@$(call build_only,tests)
@@ -45,7 +47,11 @@ test-cores: test-deps ## Runs those that need nothing but the processor (FILTER=
 test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
 	@$(call build_only,tests keelson)
 	$(TEST) $(LIVE_WIDTH) --filter '$(LIVE_TESTS)$(FILTER)' --skip '$(END_TO_END)' \
-	    --skip '$(FULL_TESTS)'
+	    --skip '$(FULL_TESTS)' --skip '$(CLUSTER_SCENARIOS)'
+
+test-scenarios: test-deps ## Runs the scenarios of joined clusters; as root (FILTER=pattern)
+	@$(call build_only,PodNetworkTests keelson)
+	$(TEST) --filter '$(CLUSTER_SCENARIOS)$(FILTER)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
 	@$(call build_only,$(END_TO_END_MODULES))
