@@ -78,6 +78,7 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	    $(TOOLS)/pluginregistration.proto '*/staging/src/k8s.io/kubelet/pkg/apis/pluginregistration/v1/api.proto'
 	@[ -s $(TOOLS)/csi.pb.go ] || $(MACHINE)/debian.py trixie docker.io \
 	    $(TOOLS)/csi.pb.go '*/container-storage-interface/spec/lib/go/csi/csi.pb.go'
+	@/usr/bin/python3 -B manifests/system/sources.py containerd runc containernetworking-plugins restic
 
 seaweedfs: ## Fetches the S3 server for the suites named Full...
 	@$(call conda,seaweedfs,seaweedfs)

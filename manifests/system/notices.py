@@ -7,8 +7,10 @@ import json
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from pathlib import Path
+
+import sources
 
 ROOT: Path = Path(__file__).resolve().parents[2]
 FIELDS: str = "${Package}\t${Version}\t${source:Package} ${source:Version}\t${Built-Using}\n"
@@ -19,7 +21,7 @@ def add_versions(directory: Path, lines: Iterable[str]) -> None:
         file.writelines(f"{line}\n" for line in lines)
 
 
-def add_debian(directory: Path, packages: Iterable[str]) -> None:
+def add_debian(directory: Path, packages: Collection[str]) -> None:
     """Debian's copyright files refer to the common licences."""
     shutil.copytree("/usr/share/common-licenses", directory / "common-licenses", dirs_exist_ok=True)
     query: list[str] = ["dpkg-query", "-W", "-f", FIELDS, *sorted(packages)]
@@ -28,6 +30,8 @@ def add_debian(directory: Path, packages: Iterable[str]) -> None:
         shutil.copy(f"/usr/share/doc/{name}/copyright", directory / f"{name}.copyright")
         add_versions(directory, [f"{name} {version} (Debian's source package {source})"])
         add_versions(directory, [f"    built with {each}" for each in inside.split(", ") if each])
+    for file in sources.copyrights(sources.go_libraries(packages)):
+        shutil.copy(file, directory)
 
 
 def swift_workspace() -> Path:

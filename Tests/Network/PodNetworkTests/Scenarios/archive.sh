@@ -17,6 +17,7 @@ must tar -C "$R/some place" --strip-components 1 -xf "$R"/tmp/keelson-*.tar.gz
 for line in '^containerd [0-9]' '^libc6 [0-9]' '^swift-nio [0-9]'; do
     must grep "$line" "$R/some place/share/doc/keelson/third-party/VERSIONS"
 done
+must grep '^License: ' "$R/some place/share/doc/keelson/third-party/golang-google-grpc.copyright"
 
 step "it runs where it was unpacked, even without /proc"
 must says '^keelson [0-9]' chroot "$R" "/some place/bin/keelson" --version
@@ -63,6 +64,32 @@ eventually k exec image -c store -- keelson endpoint health
 eventually k exec image -c api -- keelson get namespace default --kubeconfig data/kubeconfig
 must says '^2$' pgrep --count --uid 65532 --exact catatonit
 must k delete pod image --timeout="${PATIENCE}s"
+
+step "it takes etcd's place in the pod that kubeadm writes, with the changes that the docs name"
+cat > "$R/tmp/kubeadm.yaml" <<END
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: InitConfiguration
+localAPIEndpoint: {advertiseAddress: 192.0.2.2}
+nodeRegistration: {name: one, criSocket: "unix:///none"}
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: v1.34.0
+END
+for phase in "certs etcd-"{ca,server,peer,healthcheck-client} "etcd local"; do
+    # shellcheck disable=SC2086 # a phase is two words
+    must "$ROOT/.build/tools/kubernetes/bin/kubeadm" init phase $phase --rootfs "$R" --config /tmp/kubeadm.yaml
+done
+sed -e "s|image: .*|image: localhost/keelson:$version|; s|- command:|- args:|; s|^    - etcd$|    - store|" \
+    -e 's|^  securityContext:|&\n    runAsUser: 0|' "$R/etc/kubernetes/manifests/etcd.yaml" > "$T/etcd.yaml"
+must k apply -f - < "$T/etcd.yaml"
+must k wait --namespace kube-system --for condition=Ready pod/etcd --timeout="${PATIENCE}s"
+pki=$R/etc/kubernetes/pki/etcd
+must etcdctl --endpoints https://192.0.2.2:2379 --cacert "$pki/ca.crt" --cert "$pki/healthcheck-client.crt" \
+    --key "$pki/healthcheck-client.key" put key value
+must test -d "$R/var/lib/etcd/member"
+must k delete --namespace kube-system pod etcd --timeout="${PATIENCE}s"
+rm -r "$R/etc/kubernetes" "$R/var/lib/etcd"
 
 step "it uses the machine's host names and CA certificates, at Red Hat's path"
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=files.test \

@@ -24,8 +24,10 @@ def archive(lab: Lab) -> None:
     machine: Machine = lab.boot(2, "dist")
     follow(machine, "archive")
     lab.connect()
-    follow(machine, "quickstart")
+    # First, since the quickstart's probes leave an emulated processor no time for a pull.
     lab.api.apply(*workloads.served("pulled", workloads.web_server(workloads.PULLED)))
+    expect_in(GREETING, workloads.response(lab, "pulled"))
+    follow(machine, "quickstart")
     expect_responses()
     machine.shut_down()
     lab.power_on()
