@@ -386,7 +386,8 @@ let node: [Module] = [
         """,
         release: "-Osize"),
     module(
-        .node, "MachineChecks", .pure, "Primitives ResourceModel ServiceModel ServiceRules",
+        .node, "MachineChecks", .pure,
+        "Objects Primitives ResourceModel ServiceModel ServiceRules",
         release: "-Osize"),
     module(
         .node, "MachineInspection", .library,
@@ -405,7 +406,7 @@ let node: [Module] = [
     module(
         .node, "Mounting", .library,
         """
-        APIClient Environment HostSystem Logging Planning PodModel Primitives Reconciliation
+        APIClient Environment HostSystem Logging Objects Planning PodModel Primitives Reconciliation
         ResourceModel Runtimes Wire
         """,
         release: "-Osize"),

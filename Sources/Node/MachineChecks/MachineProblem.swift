@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// Something on a node's machine that keeps pods from working. The node reports each kind as a
@@ -39,20 +40,22 @@ package struct MachineProblem: Sendable, Hashable {
     package static func conditions(
         _ old: [JSON], reporting problems: [MachineProblem], at now: JSON
     ) -> [JSON] {
-        var conditions: [JSON] = old
+        var conditions: Conditions = Conditions(old)
         for kind in Kind.allCases {
             let type: JSON = .string(kind.rawValue)
             let lines: [String] = problems.filter { $0.kind == kind }.map(\.message)
             let message: JSON = .string(lines.joined(separator: "\n"))
-            let before: JSON? = old.first { $0["type"] == type }
+            let before: JSON? = conditions[kind.rawValue]
             if before["message"] == message, before["status"] == "True" { continue }
-            conditions.removeAll { $0["type"] == type }
-            guard !lines.isEmpty else { continue }
-            conditions.append([
+            guard !lines.isEmpty else {
+                conditions.remove(kind.rawValue)
+                continue
+            }
+            conditions.put([
                 "type": type, "status": "True", "reason": type, "message": message,
-                "lastHeartbeatTime": now, "lastTransitionTime": before["lastTransitionTime"] ?? now,
+                "lastHeartbeatTime": now, "lastTransitionTime": now,
             ])
         }
-        return conditions
+        return conditions.list
     }
 }

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import Objects
 internal import Planning
 internal import ResourceModel
 internal import Runtimes
@@ -12,7 +13,7 @@ extension VolumeMounter {
         case awaited
     }
 
-    private static let conditions: [JSON?] = [
+    private static let conditions: [String] = [
         "Resizing", "FileSystemResizePending", "NodeResizeError", "ControllerResizeError",
     ]
 
@@ -24,11 +25,11 @@ extension VolumeMounter {
             .persistentVolumeClaim, namespace: request.pod.namespace,
             name: volume.json["spec"]["claimRef"]["name"].stringValue ?? "")
         var claim: JSON = try await node.client.get(address)
-        let conditions: [JSON] = claim["status"]["conditions"].arrayValue ?? []
+        var conditions: Conditions = Conditions(of: claim)
         let isBehind: Bool =
             PersistentVolume.amount(claim["status"]["capacity"]["storage"]) < volume.capacity
         let isHandedOver: Bool =
-            conditions.contains { $0["type"] == "FileSystemResizePending" }
+            conditions["FileSystemResizePending"] != nil
             || claim["status"]["allocatedResourceStatuses"]["storage"].stringValue?.hasPrefix(
                 "NodeResize") == true
         if isBehind, !isHandedOver { return .awaited }
@@ -54,9 +55,9 @@ extension VolumeMounter {
         }
         size = volume.capacity
         guard isBehind else { return .none }
-        let others: [JSON] = conditions.filter { !Self.conditions.contains($0["type"]) }
+        for type in Self.conditions { conditions.remove(type) }
         claim["status"]["capacity"]["storage"] = volume.json["spec"]["capacity"]["storage"]
-        claim["status"]["conditions"] = others.isEmpty ? nil : .array(others)
+        claim["status"]["conditions"] = conditions.list.isEmpty ? nil : conditions.json
         claim["status"]["allocatedResourceStatuses"] = nil
         address.subresource = "status"
         _ = try await node.client.update(claim, at: address)

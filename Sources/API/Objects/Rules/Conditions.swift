@@ -11,6 +11,8 @@ public struct Conditions: Sendable {
         list = object["status"]["conditions"].arrayValue ?? []
     }
 
+    package init(_ list: [JSON]) { self.list = list }
+
     public subscript(type: String) -> JSON? { list.first { $0["type"].stringValue == type } }
 
     public func isTrue(_ type: String) -> Bool { self[type]["status"] == "True" }

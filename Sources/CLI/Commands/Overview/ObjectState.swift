@@ -52,9 +52,9 @@ enum ObjectState {
             return [reason, waiting["message"].stringValue].compactMap { $0 }
                 .joined(separator: ": ") + ended
         }
-        let conditions = status["conditions"].arrayValue ?? []
-        let unplaced = conditions.first { $0["type"] == "PodScheduled" && $0["status"] == "False" }
-        return unplaced.map { $0["message"].stringValue ?? "unschedulable" }
+        let scheduled: JSON? = Conditions(of: pod)["PodScheduled"]
+        return scheduled["status"] == "False"
+            ? scheduled["message"].stringValue ?? "unschedulable" : nil
     }
 
     /// Names a container that has started and is not ready; nil if there is none.

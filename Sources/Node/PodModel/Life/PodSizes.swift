@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// The resources of a pod's containers during an in-place resize, by container: what the spec
@@ -74,23 +75,17 @@ struct PodSizes: Sendable {
                 }
             }
         }
-        var conditions: [JSON] = status["conditions"].arrayValue ?? []
+        var conditions: Conditions = Conditions(of: pod)
         func set(_ type: String, holds: Bool, reason: String?, message: String?) {
-            let index: Int? = conditions.firstIndex { $0["type"].stringValue == type }
-            guard holds else {
-                if let index { conditions.remove(at: index) }
-                return
-            }
-            var condition: JSON =
-                index.map { conditions[$0] }
-                ?? [
-                    "type": .string(type), "status": "True", "lastProbeTime": .null,
-                    "lastTransitionTime": .string(time),
-                ]
+            guard holds else { return conditions.remove(type) }
+            var condition: JSON = [
+                "type": .string(type), "status": "True", "lastProbeTime": .null,
+                "lastTransitionTime": .string(time),
+            ]
             condition["reason"] = reason.map(JSON.string)
             condition["message"] = message.map(JSON.string)
             condition["observedGeneration"] = generation
-            if let index { conditions[index] = condition } else { conditions.append(condition) }
+            conditions.put(condition)
         }
         set(
             "PodResizePending", holds: desired != allocated && refusal != nil,
@@ -101,11 +96,12 @@ struct PodSizes: Sendable {
         set(
             "PodResizeInProgress", holds: !behind.isEmpty, reason: failure.map { _ in "Error" },
             message: failure)
-        for index in conditions.indices
-        where PodStatusReport.conditionTypes.contains(conditions[index]["type"].stringValue ?? "") {
-            conditions[index]["observedGeneration"] = generation
+        for type in PodStatusReport.conditionTypes {
+            guard var condition = conditions[type] else { continue }
+            condition["observedGeneration"] = generation
+            conditions.put(condition)
         }
-        status["conditions"] = .array(conditions)
+        status["conditions"] = conditions.json
         status["observedGeneration"] = generation
         pod["status"] = status
     }
