@@ -69,6 +69,8 @@ public struct KindTraits: Sendable {
     public var countsGenerations: Bool?
     /// Whether the kind's strategy applies its schema's defaults and constraints itself.
     public var strategyCoversSchema: Bool = false
+    /// Lists and objects, at any depth, that no column of a built-in kind reads: a table skips them.
+    package var unreadByColumns: [String] = ["managedFields"]
 
     public init() {}
 }

@@ -122,6 +122,10 @@ extension Quantity: CustomStringConvertible {
 extension Quantity {
     /// Reads an amount.
     public init(parsing text: String) throws(Failure) {
+        if let plain = Self.plain(text) {
+            self = plain
+            return
+        }
         var rest = Substring(text)
         let isNegative = rest.first == "-"
         if isNegative || rest.first == "+" { rest.removeFirst() }
@@ -138,6 +142,29 @@ extension Quantity {
         let scale = try Self.scale(String(rest))
         let amount = Self.billionths(whole: whole, fraction: fraction, scale)
         self.init(billionths: isNegative ? -amount : amount, form: scale.form)
+    }
+
+    /// Up to nine digits with a usual suffix, as nearly all are; that cannot overflow.
+    private static func plain(_ text: String) -> Quantity? {
+        var (whole, digits, suffix): (Int128, Int, UInt32) = (0, 0, 0)
+        guard text.utf8.count <= 11 else { return nil }
+        for byte in text.utf8 {
+            if suffix == 0, byte &- 0x30 < 10 {
+                whole = whole * 10 + Int128(byte - 0x30)
+                digits += 1
+            } else {
+                guard byte != 0, suffix < 1 << 8 else { return nil }
+                suffix = suffix << 8 | UInt32(byte)
+            }
+        }
+        guard (1...9).contains(digits) else { return nil }
+        switch suffix {
+        case 0: return Quantity(billionths: whole * billion, form: .decimal)
+        case 0x6D: return Quantity(billionths: whole * 1_000_000, form: .decimal)  // m
+        case 0x4D69: return Quantity(billionths: (whole * billion) << 20, form: .binary)  // Mi
+        case 0x4769: return Quantity(billionths: (whole * billion) << 30, form: .binary)  // Gi
+        default: return nil
+        }
     }
 
     private struct Scale {

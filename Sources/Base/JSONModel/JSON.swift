@@ -31,8 +31,8 @@ public struct JSONObject: Sendable {
 
     /// The members in order.
     public private(set) var members: [Member] = []
-    /// Where names are in `members`; empty up to `scanMax` members.
-    private var positions: [ExactText: Int] = [:]
+    /// Where names are in `members`; nil up to `scanMax` members, which makes a copy cheaper.
+    private var positions: [ExactText: Int]?
 
     /// Makes an empty object.
     public init() {}
@@ -84,7 +84,7 @@ public struct JSONObject: Sendable {
     public func contains(_ name: String) -> Bool { position(of: name) != nil }
 
     private func position(of name: String) -> Int? {
-        if members.count > Self.scanMax { return positions[name.exact] }
+        if members.count > Self.scanMax { return positions?[name.exact] }
         for index in members.indices where members[index].name.hasSameBytes(as: name) {
             return index
         }
@@ -102,17 +102,17 @@ public struct JSONObject: Sendable {
             if members.count == Self.scanMax + 1 {
                 indexMembers()
             } else if members.count > Self.scanMax {
-                positions[name.exact] = members.count - 1
+                positions?[name.exact] = members.count - 1
             }
         case (nil, nil): break
         }
     }
 
     private mutating func indexMembers() {
-        positions.removeAll(keepingCapacity: false)
+        positions = nil
         guard members.count > Self.scanMax else { return }
-        positions.reserveCapacity(members.count)
-        for index in members.indices { positions[members[index].name.exact] = index }
+        positions = Dictionary(minimumCapacity: members.count)
+        for index in members.indices { positions?[members[index].name.exact] = index }
     }
 }
 

@@ -17,6 +17,8 @@ struct JSONParser {
     var duplicates: [String] = []
     /// Whether a whole number beyond `Int64` becomes its digits as a string, not a `Double`.
     var keepsDigits = false
+    /// Lists and objects of these names are checked and left out, at any depth.
+    var omitted: [String] = []
 
     init(_ bytes: Bytes) {
         self.bytes = bytes
@@ -72,6 +74,11 @@ struct JSONParser {
             let name = try string()
             skipSpace()
             guard take(UInt8(ascii: ":")) else { throw unexpected("after object key") }
+            if !omitted.isEmpty, isAtContainer, omitted.containsExactly(name) {
+                try passValue(depth: depth)
+                skipSpace()
+                continue
+            }
             let known = duplicates.count
             let value = try value(depth: depth)
             if duplicates.count > known { qualify(from: known) { "\(name)\($0)" } }
@@ -85,6 +92,11 @@ struct JSONParser {
         } while take(UInt8(ascii: ","))
         guard take(UInt8(ascii: "}")) else { throw unexpected("after object key:value pair") }
         return .object(JSONObject(uniqueMembers: members))
+    }
+
+    private var isAtContainer: Bool {
+        position < bytes.count
+            && (bytes[position] == UInt8(ascii: "{") || bytes[position] == UInt8(ascii: "["))
     }
 
     private mutating func array(depth: Int) throws(JSONError) -> JSON {
@@ -219,12 +231,21 @@ extension JSONParser {
     }
 
     private mutating func passString() throws(JSONError) {
-        let (end, isASCII) = plainEnd(of: bytes.span, from: position + 1)
-        if isASCII, end < bytes.count, bytes[end] == UInt8(ascii: "\"") {
-            position = end + 1
-        } else {
-            _ = try string()
+        var start: Int = position + 1
+        while true {
+            let (end, isASCII) = plainEnd(of: bytes.span, from: start)
+            guard isASCII, end < bytes.count else { break }
+            if bytes[end] == UInt8(ascii: "\"") {
+                position = end + 1
+                return
+            }
+            // The keys of managed fields are full of escaped quotes.
+            guard bytes[end] == UInt8(ascii: "\\"), end + 1 < bytes.count,
+                bytes[end + 1] == UInt8(ascii: "\"")
+            else { break }
+            start = end + 2
         }
+        _ = try string()
     }
 }
 
@@ -243,6 +264,13 @@ extension JSON {
     /// Parses a text.
     public init(parsing bytes: Bytes) throws(JSONError) {
         var parser = JSONParser(bytes)
+        self = try parser.document()
+    }
+
+    /// Parses a text without the lists and objects of some names, at any depth.
+    package init(parsing bytes: Bytes, omitting names: [String]) throws(JSONError) {
+        var parser: JSONParser = JSONParser(bytes)
+        parser.omitted = names
         self = try parser.document()
     }
 

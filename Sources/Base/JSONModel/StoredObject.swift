@@ -47,6 +47,16 @@ public struct StoredObject: Sendable {
         output += bytes[metadataStart...]
     }
 
+    /// Appends the metadata alone, with the resource version.
+    package func writeMetadata(to output: inout Bytes, resourceVersion: Int64) {
+        var scanner: JSONScanner = JSONScanner(bytes, at: metadataStart - 1)
+        scanner.skipValue()
+        output += bytes[(metadataStart - 1)..<max(metadataStart, scanner.position - 1)]
+        output += (isMetadataEmpty ? "\"resourceVersion\":\"" : ",\"resourceVersion\":\"").utf8
+        appendDecimal(resourceVersion, to: &output)
+        output += "\"}".utf8
+    }
+
     /// The object with its resource version.
     public func object(resourceVersion: Int64) throws(JSONError) -> JSON {
         var object = try JSON(parsing: bytes)

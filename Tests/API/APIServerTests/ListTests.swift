@@ -119,6 +119,25 @@ import Testing
         }
     }
 
+    @Test func `a row is the same whether its object is copied or parsed`() async throws {
+        try await TestServer.run { server in
+            var object = ObjectTests.configMap("c0")
+            object["data"] = ["managedFields": "a\"b", "other": "é"]
+            object["metadata"]["annotations"] = ["note": "}\"{"]
+            _ = try await server.send("POST", Self.address, object)
+            let accept = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io")]
+            let copied = try await server.send("GET", Self.address, headers: accept).json["rows"][0]
+            let parsed = try await server.send(
+                "GET", "\(Self.address)?includeObject=Object", headers: accept
+            ).json["rows"][0]
+            #expect(copied["cells"] == ["c0", 2, "0s"])
+            #expect(copied["cells"] == parsed["cells"])
+            #expect(copied["object"]["kind"] == "PartialObjectMetadata")
+            #expect(copied["object"]["metadata"] == parsed["object"]["metadata"])
+            #expect(copied["object"]["metadata"]["managedFields"][0] != nil)
+        }
+    }
+
     @Test func `a list from the cache ends at its time where the store is away`() async throws {
         try await TestServer.run { server in
             try await Self.fill(server, 1)

@@ -14,8 +14,12 @@ struct Negotiation {
     static let clausesMax = 32
 
     init(_ header: String?) {
-        let given = header.flatMap { $0.isEmpty ? nil : $0 }
-        clauses = (given ?? "*/*").split(separator: ",").prefix(Self.clausesMax).map { text in
+        let given: String = header.flatMap { $0.isEmpty ? nil : $0 } ?? "*/*"
+        if Self.isJSON(given) {
+            clauses = [Clause(type: given, parameters: [:])]
+            return
+        }
+        clauses = given.split(separator: ",").prefix(Self.clausesMax).map { text in
             let parts = text.split(separator: ";").map { part in
                 part.trimmingPrefix { $0 == " " }
             }

@@ -56,7 +56,8 @@ struct WriteOptions {
 
     /// The name in front of the user agent's version (Kubernetes does the same).
     private static func manager(userAgent: String?) -> String {
-        let name = (userAgent ?? "").prefix { $0 != "/" }.filter(\.isASCII)
-        return name.isEmpty ? "unknown" : String(name.prefix(managerCharactersMax))
+        let name = (userAgent ?? "").utf8.prefix { $0 != UInt8(ascii: "/") }.filter { $0 < 0x80 }
+        return name.isEmpty
+            ? "unknown" : String(decoding: name.prefix(managerCharactersMax), as: UTF8.self)
     }
 }

@@ -27,7 +27,7 @@ struct ResponseEncoder: Sendable {
         // client-go clears the type of a single object, so a typed item would not equal it.
         view.typesItems =
             !call.kind.traits.strategyCoversSchema
-            || call.request.header("user-agent")?.contains(" kubernetes/") != true
+            || call.request.header("user-agent")?.utf8.firstRange(of: " kubernetes/".utf8) == nil
         return view
     }
 

@@ -86,12 +86,15 @@ struct VersionedObject: Sendable, Equatable {
         return object
     }
 
+    /// Whether clients see something else than the stored fields.
+    func isConverted(to apiVersion: String) -> Bool {
+        apiVersion == AutoscalerVersions.olderVersion
+            || apiVersion == EventVersions.groupedVersion || !MicroTimes.repairs(of: bytes).isEmpty
+    }
+
     /// Appends what clients see of it; it must be `checked`, now or when the cache took it in.
     func write(apiVersion: String, to output: inout Bytes) {
-        let isConverted: Bool =
-            apiVersion == AutoscalerVersions.olderVersion
-            || apiVersion == EventVersions.groupedVersion || !MicroTimes.repairs(of: bytes).isEmpty
-        guard !isConverted, let parts = Parts(bytes) else {
+        guard !isConverted(to: apiVersion), let parts = Parts(bytes) else {
             // It is converted, or was written in another order. What is no JSON is shown empty:
             // otherwise the list around it would be none either.
             let object = (try? parsed(apiVersion: apiVersion)) ?? .emptyObject

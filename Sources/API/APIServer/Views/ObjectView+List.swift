@@ -54,16 +54,42 @@ extension ObjectView {
             guard !typesItems, form == .object else { return write(object, to: &bytes) }
             return object.writeUntyped(apiVersion: key.apiVersion, to: &bytes)
         }
+        if includes == .metadata, writeRow(copying: object, version, to: &bytes) { return }
         let parsed = parsed(object)
-        let nowSeconds = now()
-        let name: [JSON] = placesName ? [] : [parsed["metadata"]["name"] ?? ""]
-        var row: JSON = ["cells": .array(name + kind.columns.map { $0.cell(parsed, nowSeconds) })]
+        var row: JSON = ["cells": cells(of: parsed)]
         switch includes {
         case .none: break
         case .metadata: row["object"] = Self.partial(parsed, version)
         case .object: row["object"] = parsed
         }
         row.write(to: &bytes)
+    }
+
+    private func cells(of object: JSON) -> JSON {
+        let nowSeconds: Int64 = now()
+        let name: [JSON] = placesName ? [] : [object["metadata"]["name"] ?? ""]
+        return .array(name + kind.columns.map { $0.cell(object, nowSeconds) })
+    }
+
+    /// Appends a row whose metadata is copied, and of whose object only a part is parsed.
+    /// - Returns: false for an object that must be converted, or whose columns are a user's.
+    private func writeRow(copying object: VersionedObject, _ version: String, to bytes: inout Bytes)
+        -> Bool
+    {
+        guard kind.traits.strategyCoversSchema, object.revision > .zero,
+            !object.isConverted(to: key.apiVersion), let stored = StoredObject(object.bytes),
+            // What is no JSON gets the general path's empty row.
+            let parsed = try? JSON(parsing: object.bytes, omitting: kind.traits.unreadByColumns),
+            parsed["metadata"]["resourceVersion"] == nil
+        else { return false }
+        bytes += "{\"cells\":".utf8
+        cells(of: parsed).write(to: &bytes)
+        bytes += ",\"object\":{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":\"meta.k8s.io/".utf8
+        bytes += version.utf8
+        bytes += "\",\"metadata\":".utf8
+        stored.writeMetadata(to: &bytes, resourceVersion: object.revision.rawValue)
+        bytes += "}}".utf8
+        return true
     }
 
     private static func metadata(of page: ListPage) -> JSON {

@@ -87,7 +87,12 @@ extension KindTraits {
         self.init()
         strategyCoversSchema = true
         switch kind {
-        case "Pod": (podSpecPath, readiness) = ("spec", .condition("Ready"))
+        case "Pod":
+            (podSpecPath, readiness) = ("spec", .condition("Ready"))
+            unreadByColumns += [
+                "annotations", "env", "volumeMounts", "volumes", "tolerations", "resources",
+                "ports", "readinessProbe", "livenessProbe", "securityContext", "affinity",
+            ]
         case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController":
             (podSpecPath, readiness) = ("spec.template.spec", .replicas)
         case "Job": (podSpecPath, readiness) = ("spec.template.spec", .condition("Complete"))
