@@ -23,7 +23,7 @@ spec:
           ports:
             - containerPort: 8080
           readinessProbe:
-            httpGet: {path: /, port: 8080}
+            tcpSocket: {port: 8080}
             periodSeconds: 1
 ---
 # Its stable address and its name, web.default.svc.cluster.local.
