@@ -22,9 +22,18 @@ package struct CustomSchema: Sendable {
 
     /// - Parameter old: the object that is replaced. Values that it has already may stay, even if
     ///   the schema no longer allows them.
-    package func validate(_ object: JSON, old: JSON?) -> (errors: [FieldError], warnings: [String])
-    {
-        Self.validate(object, root, old: old, host: host)
+    /// - Parameter isStatus: the status is written, and messages name fields from there.
+    package func validate(
+        _ object: JSON, old: JSON?, isStatus: Bool = false
+    ) -> (errors: [FieldError], warnings: [String]) {
+        var result = Self.validate(object, root, old: old, host: host)
+        for index in result.errors.indices
+        where isStatus
+            && result.errors[index].message.hasPrefix("\(result.errors[index].path) in body")
+        {
+            result.errors[index].message.trimPrefix("status.")
+        }
+        return result
     }
 
     static func validate(
@@ -32,7 +41,15 @@ package struct CustomSchema: Sendable {
     ) -> (errors: [FieldError], warnings: [String]) {
         var keywords: KeywordValidation = KeywordValidation()
         keywords.check(value, node, .root(""), old: old)
-        let errors: [FieldError] = Array(keywords.errors.prefix(errorsMax))
+        var errors: [FieldError] = Array(keywords.errors.prefix(errorsMax))
+        if let old, errors.contains(where: { $0.kind == .duplicate }) {
+            // An object from before its lists had to be unique is not held to that.
+            var before: KeywordValidation = KeywordValidation()
+            before.check(old, node, .root(""))
+            if before.errors.contains(where: { $0.kind == .duplicate }) {
+                errors.removeAll { $0.kind == .duplicate }
+            }
+        }
         guard node.hasRules else { return (errors, []) }
         // Rules rely on the types, presence and sizes that the schema promises.
         let blocking: [FieldError.Kind] = [

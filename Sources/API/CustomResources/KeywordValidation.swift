@@ -12,6 +12,14 @@ struct KeywordValidation {
     /// A value that equals `old` is not checked: the schema may be newer than it (ratcheting).
     mutating func check(_ value: JSON, _ node: SchemaNode, _ path: ValuePath, old: JSON? = nil) {
         guard errors.count < CustomSchema.errorsMax, value != old else { return }
+        if let items = value.arrayValue, node.listType == "map",
+            items.count == old.arrayValue?.count,
+            node.predecessors(of: items, in: old) == items,
+            Set(items.map { node.key(of: $0).encoded }).count == items.count
+        {
+            // The order of such a list is no change.
+            return
+        }
         visited += 1
         type(value, node, path)
         if !value.isNull { alternatives(value, node, path) }

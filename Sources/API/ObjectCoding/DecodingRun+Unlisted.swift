@@ -41,8 +41,8 @@ extension DecodingRun {
         while let number = try Self.next(&message) {
             switch number {
             case 1: result = try value(&message, schema, depth: depth)
-            // A CRD may not have a list of schemas here.
-            case 2: throw DecodingFailure(.unsupported)
+            // Validation refuses a list of schemas, so the first is enough.
+            case 2: result = .array([try value(&message, schema, depth: depth) ?? .emptyObject])
             default: try Self.skip(&message)
             }
         }

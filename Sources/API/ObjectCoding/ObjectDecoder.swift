@@ -111,7 +111,9 @@ struct DecodingRun {
         default:
             guard object[field.name] == nil else { throw DecodingFailure(.repeatedField) }
             let value = try value(&message, field.schema, depth: depth)
-            if let value, field.keepsZero || field.isRequired || !value.isGoZero {
+            // Raw JSON, as a schema's `default: false`, is there only if it was given.
+            let isRaw: Bool = if case .any = field.schema { true } else { false }
+            if let value, field.keepsZero || field.isRequired || isRaw || !value.isGoZero {
                 object[field.name] = value
             }
         }

@@ -125,6 +125,12 @@ package struct ManagedFields: Sendable, Equatable {
 
     /// As `metadata.managedFields`, appliers first, then by time.
     package var json: JSON {
+        var entries: [Entry] = entries
+        // Kubernetes notes no time for an update of the scale.
+        for index in entries.indices
+        where entries[index].manager.subresource == "scale" && entries[index].manager.operation == .update {
+            entries[index].time = nil
+        }
         let sorted = entries.sorted { left, right in
             let (mine, theirs) = (left.manager, right.manager)
             if mine.operation != theirs.operation { return mine.operation == .apply }

@@ -84,6 +84,8 @@ public struct Column: Sendable {
     public var name: String
     /// OpenAPI's type of its cells: string, integer, number, boolean or date.
     public var type: String
+    /// OpenAPI's format of its cells, where a CRD gives one.
+    package var format: String = ""
     /// 0 is always shown, 1 with `-o wide`.
     public var priority: Int
     /// What it shows, in a sentence.

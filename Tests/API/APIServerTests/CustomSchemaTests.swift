@@ -215,7 +215,7 @@ import Testing
         }
     }
 
-    @Test func `watches end with the version in which they show objects`() async throws {
+    @Test func `watches of all versions end when one version changes`() async throws {
         try await TestServer.run { server in
             var definition = CustomResourceTests.definition()
             _ = try await server.send("POST", Self.definitions, definition)
@@ -234,9 +234,7 @@ import Testing
                 ["spec": definition["spec"] ?? .null], type: Self.mergeType)
             #expect(closed.status == 200, "\(closed.text)")
             #expect(await lines.next() == nil)
-            _ = try await server.send("DELETE", "\(Self.widgets)/one")
-            #expect(await news.summary() == "DELETED one ")
-            try await kept.hangUp()
+            #expect(await news.next() == nil)
         }
     }
 

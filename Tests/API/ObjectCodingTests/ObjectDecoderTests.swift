@@ -147,6 +147,17 @@ import Wire
         #expect(object["additionalProperties"] == ["type": "string"])
     }
 
+    @Test(arguments: ["false", "0", "\"\""])
+    func `a schema keeps a default that is Go's zero`(text: String) throws {
+        var message = MessageBytes()
+        message.message(8) { $0.text(1, text) }
+        let schema = try #require(
+            BuiltInKinds.schemas.first { $0.key.hasSuffix("JSONSchemaProps") }?.value)
+        let object = try ObjectDecoder(schemas: BuiltInKinds.schemas)
+            .object(in: try envelope("v1", "X", message.bytes), schema: schema)
+        #expect(object["default"] == (try JSON(parsing: text)))
+    }
+
     @Test func `a field of another type is refused with its place`() {
         #expect(throws: failure(.protobuf(.unexpectedType(field: 1)), at: "spec.replicas")) {
             try decodeDeployment { $0.message(2) { $0.text(1, "three") } }

@@ -11,12 +11,14 @@ enum CustomColumn {
                 .invalid(path, .string(text), "must be a simple json path"))
         }
         let type = json["type"].stringValue ?? "string"
-        return .success(
-            Column(
-                json["name"].stringValue ?? "", type: type,
-                priority: Int(json["priority"].integerValue ?? 0),
-                json["description"].stringValue ?? "",
-                cell: { object, now in cell(jsonPath.values(in: object), type, now) }))
+        var column = Column(
+            json["name"].stringValue ?? "", type: type,
+            priority: Int(json["priority"].integerValue ?? 0),
+            json["description"].stringValue
+                ?? "Custom resource definition column (in JSONPath format): \(text)",
+            cell: { object, now in cell(jsonPath.values(in: object), type, now) })
+        column.format = json["format"].stringValue ?? ""
+        return .success(column)
     }
 
     /// What is shown where nothing is asked for.

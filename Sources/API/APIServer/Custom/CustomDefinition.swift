@@ -1,3 +1,4 @@
+internal import Admission
 internal import CustomResources
 internal import ResourceModel
 
@@ -16,6 +17,9 @@ struct CustomDefinition {
     private let names: JSON
     /// Objects can be from another schema: an earlier one, or that of another version.
     private let hasOtherSchemas: Bool
+
+    /// Of the storage version, which need not be served.
+    private var storedRules: KindRules?
 
     /// Versions of one definition.
     static let versionsMax = 50
@@ -42,6 +46,10 @@ struct CustomDefinition {
             resources[index].versions = served
             resources[index].definedVersions = versions
             resources[index].isEnding = isEnding
+            let own: ServedResource = resources[index]
+            if own.conversion == nil, own.definedVersion["schema"] != storage.first["schema"] {
+                resources[index].laterDefaults = LaterDefaults(own.rules, stored: storedRules, prunes: true)
+            }
         }
         if !errors.isEmpty { resources = [] }
     }
@@ -73,8 +81,11 @@ struct CustomDefinition {
         if version["additionalPrinterColumns"].arrayValue?.isEmpty ?? true {
             columns = [CustomColumn.age]
         }
-        guard version["served"].boolValue == true else { return }
         let kind = names["kind"].stringValue ?? ""
+        if name == storageVersion, hasOtherSchemas {
+            storedRules = KindRules(GroupVersionKind(group: group, version: name, kind: kind), schema, .custom)
+        }
+        guard version["served"].boolValue == true else { return }
         var resource = ServedResource(
             KindDefinition(
                 group: group, version: name, kind: kind,
@@ -88,6 +99,7 @@ struct CustomDefinition {
                 columns: columns, strategy: Self.strategy(version)), isCustom: true,
             prunes: hasOtherSchemas)
         resource.storageVersion = storageVersion
+        resource.listKind = names["listKind"].stringValue ?? resource.listKind
         resource.customSchema = CompiledSchema(json)
         if spec["conversion"]["strategy"] == "Webhook" {
             resource.conversion = WebhookConversion(
@@ -95,8 +107,15 @@ struct CustomDefinition {
                 webhook: spec["conversion"]["webhook"] ?? .emptyObject)
         }
         if version["deprecated"] == true {
+            let successor: String? = (spec["versions"].arrayValue ?? [])
+                .filter { $0["served"] == true && $0["deprecated"] != true }
+                .compactMap { $0["name"].stringValue }
+                .filter { APIVersionOrder.isPreferred($0, to: name) }
+                .min(by: APIVersionOrder.isPreferred)
             resource.deprecation =
-                version["deprecationWarning"].stringValue ?? "\(group)/\(name) \(kind) is deprecated"
+                version["deprecationWarning"].stringValue
+                ?? "\(group)/\(name) \(kind) is deprecated"
+                + (successor.map { "; use \(group)/\($0) \(kind)" } ?? "")
         }
         resources.append(resource)
     }
@@ -119,10 +138,25 @@ struct CustomDefinition {
         let fields = (version["selectableFields"].arrayValue ?? []).compactMap { field in
             field["jsonPath"].stringValue.map { String($0.drop { $0 == "." }) }
         }
+        let scale: ScalePaths? = scale(version["subresources"]["scale"])
         return Strategy(
+            validate: { object, old in scale.map { Self.errors(of: object, old: old, $0) } ?? [] },
             selectableFields: { object in
                 fields.map { path in (path, Self.text(object.value(at: path))) }
             }, allowsUnconditionalUpdate: false)
+    }
+
+    /// What a Scale shows must fit its fields.
+    private static func errors(of object: JSON, old: JSON?, _ scale: ScalePaths) -> [FieldError] {
+        [scale.specReplicas, scale.statusReplicas].compactMap { path in
+            guard let value = object.value(at: path), !value.isNull, value != old?.value(at: path)
+            else { return nil }
+            guard let count = value.integerValue, count >= 0 else {
+                return .invalid("." + path, value, "should be a non-negative integer")
+            }
+            return count <= Int32.max
+                ? nil : .invalid("." + path, value, "should be less than or equal to \(Int32.max)")
+        }
     }
 
     private static func text(_ value: JSON?) -> String {

@@ -26,7 +26,10 @@ enum DefinitionStatus {
         } else {
             conditions.set("NamesAccepted", "True", "NoConflicts", "no conflicts found", at: now)
         }
-        if conflict == nil || conditions.isTrue("Established") {
+        if conflict == nil, !conditions.isTrue("Established"), hasInvalidBundle(spec) {
+            let message = "the conversion webhook's caBundle holds no certificate"
+            conditions.set("Established", "False", "InvalidCABundle", message, at: now)
+        } else if conflict == nil || conditions.isTrue("Established") {
             let message = "the initial names have been accepted"
             conditions.set("Established", "True", "InitialNamesAccepted", message, at: now)
         } else {
@@ -43,6 +46,13 @@ enum DefinitionStatus {
             "acceptedNames": names, "storedVersions": .array(stored), "conditions": conditions.json,
         ]
         return definition
+    }
+
+    /// Manifests have a placeholder there until a CA is injected.
+    private static func hasInvalidBundle(_ spec: JSON?) -> Bool {
+        let text: String = spec["conversion"]["webhook"]["clientConfig"]["caBundle"].stringValue ?? ""
+        return !text.isEmpty
+            && Base64.decode(text)?.firstRange(of: "-----BEGIN CERTIFICATE-----".utf8) == nil
     }
 
     /// Whether a group belongs to the Kubernetes project.

@@ -41,7 +41,7 @@ struct DiscoveryDocuments {
         ]
         if !kind.shortNames.isEmpty { document["shortNames"] = Self.list(kind.shortNames) }
         if !kind.categories.isEmpty { document["categories"] = Self.list(kind.categories) }
-        let parts = Self.subresources(of: kind).map { part -> JSON in
+        let parts = Self.subresources(of: resource).map { part -> JSON in
             [
                 "subresource": .string(part.name),
                 "responseKind": Self.responseKind(part.group, part.version, part.kind),
@@ -66,7 +66,8 @@ struct DiscoveryDocuments {
         var verbs: JSON = ["get", "patch", "update"]
     }
 
-    private static func subresources(of kind: KindDefinition) -> [Part] {
+    private static func subresources(of resource: ServedResource) -> [Part] {
+        let kind: KindDefinition = resource.kind
         var parts: [Part] = []
         func add(
             _ name: String, _ verbs: JSON = ["get", "patch", "update"], as other: String? = nil
@@ -102,6 +103,8 @@ struct DiscoveryDocuments {
             parts.append(
                 Part(name: "status", group: kind.group, version: kind.version, kind: kind.kind))
         }
+        // A CRD's status stands before its scale.
+        if resource.isCustom { parts.reverse() }
         if kind.kind == "Pod", kind.group.isEmpty {
             add("log", ["get"])
             parts += [
@@ -167,7 +170,7 @@ extension DiscoveryDocuments {
         ]
         if !kind.shortNames.isEmpty { document["shortNames"] = Self.list(kind.shortNames) }
         if !kind.categories.isEmpty { document["categories"] = Self.list(kind.categories) }
-        let parts = Self.subresources(of: kind).map { part -> JSON in
+        let parts = Self.subresources(of: resource).map { part -> JSON in
             [
                 "name": .string("\(kind.resource)/\(part.name)"), "singularName": "",
                 "namespaced": .bool(kind.isNamespaced), "group": .string(part.group),

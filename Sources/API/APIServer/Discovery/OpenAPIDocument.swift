@@ -13,8 +13,8 @@ struct OpenAPIDocument: Sendable {
         var schemas = SchemaDocument(table: table)
         var paths = JSONObject()
         for resource in resources {
-            let item = schemas.add(resource.kind)
-            let list = schemas.addList(resource.kind, item: item)
+            let item = schemas.add(resource)
+            let list = schemas.addList(resource, item: item)
             Self.add(resource, item: item, list: list, to: &paths)
         }
         let document: JSON = [

@@ -8,6 +8,7 @@ struct SchemaDocument {
     /// Finds the schema behind a `Schema.reference`.
     private let table: SchemaTable
 
+    static let selectableFields: String = "x-kubernetes-selectable-fields"
     private static let quantity = "io.k8s.apimachinery.pkg.api.resource.Quantity"
     private static let integerOrString = "io.k8s.apimachinery.pkg.util.intstr.IntOrString"
     private static let time = "io.k8s.apimachinery.pkg.apis.meta.v1.Time"
@@ -18,37 +19,41 @@ struct SchemaDocument {
     }
 
     /// Adds the object of a kind; answers the name of its component.
-    mutating func add(_ kind: KindDefinition) -> String {
+    mutating func add(_ resource: ServedResource) -> String {
+        let kind: KindDefinition = resource.kind
         let name = kind.schema.name.isEmpty ? Self.name(of: kind) : kind.schema.name
         guard !components.contains(name) else { return name }
         components[name] = .null
         var document = object(kind.schema)
         document["x-kubernetes-group-version-kind"] = [Self.identity(of: kind)]
+        document[Self.selectableFields] = resource.selectableFields
         components[name] = document
         return name
     }
 
     /// Adds the list of a kind; answers the name of its component.
-    mutating func addList(_ kind: KindDefinition, item: String) -> String {
-        let name = item + "List"
+    mutating func addList(_ resource: ServedResource, item: String) -> String {
+        let kind: KindDefinition = resource.kind
+        let name: String =
+            resource.isCustom ? item.dropLast(kind.kind.count) + resource.listKind : item + "List"
         guard !components.contains(name) else { return name }
         components[name] = [
-            "description": .string("\(kind.kind)List is a list of \(kind.kind) objects."),
+            "description": .string("\(resource.listKind) is a list of \(kind.kind) objects."),
             "type": "object", "required": ["items"],
             "properties": [
                 "apiVersion": ["type": "string"], "kind": ["type": "string"],
                 "metadata": ["type": "object"],
                 "items": ["type": "array", "items": Self.reference(to: item)],
             ],
-            "x-kubernetes-group-version-kind": [Self.identity(of: kind, suffix: "List")],
+            "x-kubernetes-group-version-kind": [Self.identity(of: kind, named: resource.listKind)],
         ]
         return name
     }
 
     /// Group, version and kind as the extension has them.
-    static func identity(of kind: KindDefinition, suffix: String = "") -> JSON {
+    static func identity(of kind: KindDefinition, named name: String? = nil) -> JSON {
         [
-            "group": .string(kind.group), "kind": .string(kind.kind + suffix),
+            "group": .string(kind.group), "kind": .string(name ?? kind.kind),
             "version": .string(kind.version),
         ]
     }

@@ -14,20 +14,18 @@ struct SwaggerDocument {
         var schemas: SchemaDocument = SchemaDocument(table: table)
         var custom: [String: JSON] = [:]
         for resource in resources {
-            let item: String = schemas.add(resource.kind)
-            let list: String = schemas.addList(resource.kind, item: item)
+            let item: String = schemas.add(resource)
+            let list: String = schemas.addList(resource, item: item)
             var own: JSONObject = JSONObject()
             OpenAPIDocument.add(resource, item: item, list: list, to: &own)
             for member in own.members { paths[member.name] = Self.path(member.value) }
-            let version: JSON? = resource.definedVersions.first {
-                $0["name"] == .string(resource.kind.version)
-            }
-            guard let given = version["schema"]["openAPIV3Schema"] else { continue }
+            guard let given = resource.definedVersion["schema"]["openAPIV3Schema"] else { continue }
             var root: JSON = Self.schema(given, isResource: true)
             // Clients find the kind only on an object.
             root["type"] = "object"
             root[Self.preserves] = nil
             root[Self.identity] = [SchemaDocument.identity(of: resource.kind)]
+            root[SchemaDocument.selectableFields] = resource.selectableFields
             custom[item] = root
         }
         for member in schemas.components.members {

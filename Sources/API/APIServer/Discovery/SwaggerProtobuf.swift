@@ -1,3 +1,4 @@
+internal import Manifests
 internal import Primitives
 internal import ResourceModel
 internal import Wire
@@ -39,9 +40,10 @@ enum SwaggerProtobuf {
         }
     }
 
-    /// `Any` holds YAML, of which JSON is a part.
+    /// `Any` holds YAML, of which JSON is a part. Lists of objects are written as Kubernetes writes them.
     private static func any(_ value: JSON, _ writer: inout ProtobufWriter) {
-        writer.write(2, value.encoded)
+        let isBlock: Bool = value[0].objectValue != nil
+        writer.write(2, isBlock ? Array(Manifest.text(of: value).utf8) : value.encoded)
     }
 
     private static func extensions(of value: JSON, at field: Int, _ writer: inout ProtobufWriter) {

@@ -81,7 +81,7 @@ struct Subresources: Sendable {
             return try await applyScale(call, paths)
         case "patch":
             let options = try WriteOptions(call.request, type: "PatchOptions")
-            let patch = try decoder.patcher(call, allowsStrategic: true)
+            let patch = try decoder.patcher(call, allowsStrategic: !call.resource.isCustom)
             return try await rescaled(call, options, paths) { (present: JSON) throws(APIFailure) in
                 try patch(present)
             }

@@ -279,6 +279,7 @@ final class APIService: Sendable {
             throw .methodNotAllowed(call.kind, verb)
         }
         let needsNamespace = call.resource.kind.isNamespaced && call.address.namespace == nil
+        if needsNamespace, call.resource.isCustom, !["list", "watch"].contains(verb) { throw .pageNotFound }
         if needsNamespace, !["list", "watch", "create"].contains(verb) {
             throw verb == "deletecollection"
                 ? .methodNotAllowed(call.kind, verb) : .pageNotFound

@@ -63,6 +63,11 @@ struct RequestDecoder: Sendable {
                     "the API version in the data (\(version)) does not match the expected API "
                         + "version (\(kind.apiVersion))")
             }
+            if resource.isCustom, name != kind.kind {
+                throw .invalid(
+                    GroupName(name, group: kind.group), json["metadata"]["name"].stringValue ?? "",
+                    [.invalid("kind", .string(name), "must be \(kind.kind)")])
+            }
             guard name == kind.kind else {
                 throw .badRequest(
                     "\(name) in version \(GoText.quoted(kind.version)) cannot be handled as a "

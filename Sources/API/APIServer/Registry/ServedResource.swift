@@ -28,7 +28,9 @@ struct ServedResource: Sendable {
     /// What its schema demands.
     let rules: KindRules
     /// What objects in the store may still lack.
-    let laterDefaults: LaterDefaults?
+    var laterDefaults: LaterDefaults?
+    /// The kind of its lists, which a CRD may choose.
+    var listKind: String
     /// How its objects are merged and owned.
     let shape: ObjectShape
 
@@ -43,8 +45,20 @@ struct ServedResource: Sendable {
         rules = KindRules(
             kind.groupVersionKind, kind.schema, isCustom ? .custom : .builtIn, table: table)
         laterDefaults = isCustom ? LaterDefaults(rules, prunes: prunes) : nil
+        listKind = kind.kind + "List"
         storageVersion = kind.version
         versions = [kind.version]
+    }
+
+    /// Its version as its CRD defines it.
+    var definedVersion: JSON? { definedVersions.first { $0["name"].stringValue == kind.version } }
+
+    /// The OpenAPI extension that names the fields by which a CRD lets its objects be selected.
+    var selectableFields: JSON? {
+        let paths: [JSON] = (definedVersion["selectableFields"].arrayValue ?? []).map {
+            ["fieldPath": .string(String(($0["jsonPath"].stringValue ?? "").drop { $0 == "." }))]
+        }
+        return paths.isEmpty ? nil : .array(paths)
     }
 
     var isNamespace: Bool { kind.group.isEmpty && kind.resource == "namespaces" }

@@ -63,13 +63,11 @@ struct WriteObserver: Sendable {
         let isNews = registry.setCustom(
             read.resources, of: name, definition: source, at: revision)
         guard isNews, !keys.isEmpty else { return }
-        let same = (definition["spec"]["versions"].arrayValue ?? []).filter { before.contains($0) }
-        let versions = Set(read.resources.map(\.kind.version))
-            .intersection(same.compactMap { $0["name"].stringValue })
+        let isChanged: Bool = definition["spec"]["versions"].arrayValue != before
         // Where the server stops all watches end.
         let current = registry.customKeys(of: name)
         try? await loop.submit { [caches] in
-            for keys in keys { caches.value.known(keys)?.endWatches(except: versions) }
+            for keys in keys where isChanged { caches.value.known(keys)?.endWatches() }
             // Their objects were converted in a way that no longer holds.
             for stale in keys.subtracting(current) where !current.isEmpty {
                 caches.value.close(stale)

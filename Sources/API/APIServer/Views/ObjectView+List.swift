@@ -34,7 +34,7 @@ extension ObjectView {
     /// Everything before the first item.
     func head(of page: ListPage) -> Bytes {
         let metadata = Self.metadata(of: page)
-        var (apiVersion, kind) = (self.kind.apiVersion, self.kind.kind + "List")
+        var (apiVersion, kind) = (self.kind.apiVersion, listKind)
         switch form {
         case .table(let version, _): return tableHead(version, listMetadata: metadata)
         case .metadata(let version):
@@ -132,7 +132,7 @@ extension ObjectView {
             + kind.columns.map { column in
                 [
                     "name": .string(column.name), "type": .string(column.type),
-                    "format": placesName && column.name == "Name" ? "name" : "",
+                    "format": placesName && column.name == "Name" ? "name" : .string(column.format),
                     "description": .string(column.summary),
                     "priority": .integer(Int64(column.priority)),
                 ]

@@ -28,6 +28,7 @@ struct ObjectView: Sendable {
 
     /// The resource.
     let kind: KindDefinition
+    let listKind: String
     private(set) var key: Key
     /// How it is shown.
     var form: Form { key.form }
@@ -42,6 +43,7 @@ struct ObjectView: Sendable {
 
     init(_ resource: ServedResource, form: Form, now: @escaping @Sendable () -> Int64) {
         kind = resource.kind
+        listKind = resource.listKind
         laterDefaults = resource.laterDefaults
         key = Key(
             form: form, apiVersion: resource.kind.apiVersion,

@@ -166,12 +166,10 @@ final class ResourceCache {
         index.remove(session)
     }
 
-    /// Ends the watches that show objects in other versions than these.
-    func endWatches(except versions: Set<String>) {
+    /// Ends all watches. Their clients resume, and see objects by the changed definition.
+    func endWatches() {
         fanOut.flush()
-        for session in Array(sessions.values) where !versions.contains(session.version) {
-            session.finish()
-        }
+        for session in Array(sessions.values) { session.finish() }
     }
 
     /// Ends everything: the resource is no longer served, or the server stops.

@@ -65,9 +65,6 @@ final class WatchSession: StreamReceiver {
         laterView = wish.view.asShown(first: false)
     }
 
-    /// The version in which it shows objects.
-    var version: String { wish.view.kind.version }
-
     /// Where a watch begins.
     struct Start {
         /// Objects to be shown as added.
