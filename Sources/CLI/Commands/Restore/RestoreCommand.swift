@@ -112,7 +112,7 @@ struct RestoreCommand: ClusterCommand {
                 session)
             return (
                 restore, opened.state,
-                ["Only objects are restored: this backup has no volume contents."]
+                ["Only objects are restored: a recording or snapshot has no volume contents."]
                     + (restore.isMove
                         ? ["It is of another cluster, whose own machinery is skipped."] : [])
             )
