@@ -14,11 +14,14 @@ benchmark-stock-client: $(if $(KEELSON),,keelson) ## The same under etcd's tools
 	    --etcd '$(or $(ETCD),etcd)' --generator '$(or $(GENERATOR),benchmark)' $(FLAGS)
 
 PODS ?= 10000 100000
-benchmark-api: tools ## Measures the API server beside kube-apiserver (PODS=counts)
+# From etcd 3.5.13 on, kube-apiserver serves all lists from its cache.
+benchmark-api: export ETCD ?= $(TOOLS)/etcd/usr/bin/etcd
+benchmark-api: tools $(if $(KEELSON),,keelson) ## Measures the API server beside kube-apiserver (PODS=counts)
 	@command -v h2load > /dev/null || { echo "needs h2load: apt-get install nghttp2-client"; exit 1; }
-	$(BUILD) $(RELEASE) --product keelson
-	$(CONFORMANCE)/benchmark_writes.py .build/release/keelson
-	$(CONFORMANCE)/benchmark.py .build/release/keelson --objects $(PODS)
+	@[ -d $(TOOLS)/etcd ] || $(MACHINE)/debian.py trixie etcd-server $(TOOLS)/etcd
+	$(CONFORMANCE)/benchmark_writes.py '$(PROGRAM)'
+	$(CONFORMANCE)/benchmark.py '$(PROGRAM)' --objects $(PODS)
+	$(CONFORMANCE)/benchmark_envtest.py '$(PROGRAM)'
 
 OBJECTS ?= 1000 10000
 benchmark-operator: ## Measures the example operator beside one written with kopf (OBJECTS=counts)

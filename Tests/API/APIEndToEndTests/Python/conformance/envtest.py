@@ -6,6 +6,7 @@ import os
 import ssl
 import subprocess
 import sys
+import time
 
 import servers
 from servers import free_port, until
@@ -41,11 +42,14 @@ def control_plane(assets, choice):
                      "--authorization-mode=RBAC", "--bind-address=127.0.0.1", f"--cert-dir={directory}",
                      f"--client-ca-file={directory}/client-ca.crt", "--disable-admission-plugins=ServiceAccount",
                      f"--etcd-servers={store}", f"--secure-port={port}", "--service-account-issuer=https://a/",
-                     "--service-account-key-file=a", "--service-account-signing-key-file=a",
+                     f"--service-account-key-file={directory}/admin.key",
+                     f"--service-account-signing-key-file={directory}/admin.key",
                      "--service-cluster-ip-range=10.0.0.0/24"]
-        with servers.process(etcd, directory), servers.process(apiserver, directory) as child:
+        start = time.monotonic()
+        with servers.process(etcd, directory) as first, servers.process(apiserver, directory) as child:
             admin = client(directory, port, "admin")
-            child.until("readiness", lambda: admin.request("GET", "/healthz")[0] == 200, ignoring=(OSError,))
+            child.until("readiness", lambda: admin.request("GET", "/healthz")[0] == 200, pause=0.01, ignoring=(OSError,))
+            admin.processes, admin.ready_seconds = [first, child], time.monotonic() - start
             yield admin, client(directory, port, "alice")
 
 
