@@ -160,10 +160,12 @@ try_model_downloads() {
 }
 
 try_model_uploads() {
-    must team model serve "$T/www/page" --name sent --format none --timeout 0
-    local sent; sent=$(sha256sum < "$T/www/page" | cut -c1-64)
+    # Not the file of the downloads, which the other namespace has fetched for itself.
+    echo "only for the team" > "$T/page"
+    must team model serve "$T/page" --name sent --format none --timeout 0
+    local sent; sent=$(sha256sum < "$T/page" | cut -c1-64)
     # Another namespace names the same digest, and sends nothing.
-    must other model serve "$T/www/page" --name sent --format none --dry-run -o yaml
+    must other model serve "$T/page" --name sent --format none --dry-run -o yaml
     cp "$T/said" "$T/sent.yaml"; must other apply -f "$T/sent.yaml"
     for user in team other; do reader $user sent "uri: 'upload://sent-1/page', sha256: $sent"; done
     fetches team sent "sha256 $sent"; fetches other sent 'no complete upload'
