@@ -143,7 +143,8 @@ import Testing
     }
 
     private func waitForWatches(_ count: Int, _ plane: ControlPlane) throws {
-        let line = "apiserver_longrunning_requests{verb=\"WATCH\"} \(count)\n"
+        // The server itself watches Models, for their uploads.
+        let line = "apiserver_longrunning_requests{verb=\"WATCH\"} \(count + 1)\n"
         try eventually("\(count) watches") {
             try plane.request("GET", "/metrics").output.contains(line) ? true : nil
         }
