@@ -15,13 +15,13 @@ benchmark-stock-client: $(if $(KEELSON),,keelson) ## The same under etcd's tools
 
 PODS ?= 10000 100000
 # From etcd 3.5.13 on, kube-apiserver serves all lists from its cache.
-benchmark-api: export ETCD ?= $(TOOLS)/etcd/usr/bin/etcd
+PEER_ETCD := ETCD='$(or $(ETCD),$(TOOLS)/etcd/usr/bin/etcd)'
 benchmark-api: tools $(if $(KEELSON),,keelson) ## Measures the API server beside kube-apiserver (PODS=counts)
 	@command -v h2load > /dev/null || { echo "needs h2load: apt-get install nghttp2-client"; exit 1; }
 	@[ -d $(TOOLS)/etcd ] || $(MACHINE)/debian.py trixie etcd-server $(TOOLS)/etcd
-	$(CONFORMANCE)/benchmark_writes.py '$(PROGRAM)'
-	$(CONFORMANCE)/benchmark.py '$(PROGRAM)' --objects $(PODS)
-	$(CONFORMANCE)/benchmark_envtest.py '$(PROGRAM)'
+	$(PEER_ETCD) $(CONFORMANCE)/benchmark_writes.py '$(PROGRAM)'
+	$(PEER_ETCD) $(CONFORMANCE)/benchmark.py '$(PROGRAM)' --objects $(PODS)
+	$(PEER_ETCD) $(CONFORMANCE)/benchmark_envtest.py '$(PROGRAM)'
 
 OBJECTS ?= 1000 10000
 benchmark-operator: ## Measures the example operator beside one written with kopf (OBJECTS=counts)
