@@ -22,18 +22,9 @@ package struct CustomSchema: Sendable {
 
     /// - Parameter old: the object that is replaced. Values that it has already may stay, even if
     ///   the schema no longer allows them.
-    /// - Parameter isStatus: the status is written, and messages name fields from there.
-    package func validate(
-        _ object: JSON, old: JSON?, isStatus: Bool = false
-    ) -> (errors: [FieldError], warnings: [String]) {
-        var result = Self.validate(object, root, old: old, host: host)
-        for index in result.errors.indices
-        where isStatus
-            && result.errors[index].message.hasPrefix("\(result.errors[index].path) in body")
-        {
-            result.errors[index].message.trimPrefix("status.")
-        }
-        return result
+    package func validate(_ object: JSON, old: JSON?) -> (errors: [FieldError], warnings: [String])
+    {
+        Self.validate(object, root, old: old, host: host)
     }
 
     static func validate(
