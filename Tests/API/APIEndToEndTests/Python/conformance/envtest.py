@@ -35,6 +35,8 @@ def control_plane(assets, choice):
         certify(directory, "apiserver", "/CN=localhost", "serving-ca", "-addext", "subjectAltName=IP:127.0.0.1")
         certify(directory, "admin", "/CN=admin/O=system:masters", "client-ca")
         certify(directory, "alice", "/CN=alice", "client-ca")
+        subprocess.run(["openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", "accounts.key"],
+                       cwd=directory, check=True)
         store, port = f"http://127.0.0.1:{free_port()}", free_port()
         etcd = [f"{assets}/etcd", f"--advertise-client-urls={store}", f"--listen-client-urls={store}",
                 f"--data-dir={directory}/etcd", f"--listen-peer-urls=http://127.0.0.1:{free_port()}"]
@@ -42,8 +44,8 @@ def control_plane(assets, choice):
                      "--authorization-mode=RBAC", "--bind-address=127.0.0.1", f"--cert-dir={directory}",
                      f"--client-ca-file={directory}/client-ca.crt", "--disable-admission-plugins=ServiceAccount",
                      f"--etcd-servers={store}", f"--secure-port={port}", "--service-account-issuer=https://a/",
-                     f"--service-account-key-file={directory}/admin.key",
-                     f"--service-account-signing-key-file={directory}/admin.key",
+                     f"--service-account-key-file={directory}/accounts.key",
+                     f"--service-account-signing-key-file={directory}/accounts.key",
                      "--service-cluster-ip-range=10.0.0.0/24"]
         start = time.monotonic()
         with servers.process(etcd, directory) as first, servers.process(apiserver, directory) as child:
