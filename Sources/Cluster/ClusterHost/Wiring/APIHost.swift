@@ -103,25 +103,23 @@ struct APIHost: Sendable {
         let server: APIServerNode = APIServerNode(
             settings: api, store: overrides.store, surroundings: surroundings, hooks: hooks,
             added: Self.kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
-        let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
-        try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
-            group.addTask {
-                guard let transport = await ready.first(where: { _ in true }) else { return }
-                onReady(options)
-                async let sweeping: Void = VolumeService(store: store, transport: transport)
-                    .sweepRegularly(log)
-                async let keepingUploads: Void = uploads.run(transport)
-                if wasRestored { await RestoredCluster.inviteServers(transport) }
-                if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
-                    await ServerCAPublisher(
-                        transport, instance: machine.instance,
-                        authorities: transport.server.authorities,
-                        clockwork: ControlPlane.clockwork, log: log
-                    ).run()
-                }
-                await sweeping
-                await keepingUploads
+        let upkeep: @Sendable (LocalTransport) async -> Void = { transport in
+            onReady(options)
+            async let sweeping: Void = VolumeService(store: store, transport: transport)
+                .sweepRegularly(log)
+            async let keepingUploads: Void = uploads.run(transport)
+            if wasRestored { await RestoredCluster.inviteServers(transport) }
+            if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
+                await ServerCAPublisher(
+                    transport, instance: machine.instance,
+                    authorities: transport.server.authorities,
+                    clockwork: ControlPlane.clockwork, log: log
+                ).run()
             }
+            await sweeping
+            await keepingUploads
+        }
+        try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask { await Succession(settings: options).exitWhenSuperseded(store, log) }
             group.addTask { await keepEgressBlocked(options) }
             group.addTask { await address.run() }
@@ -131,7 +129,7 @@ struct APIHost: Sendable {
             group.addTask { await options.security.reencrypt(store, log) }
             defer { group.cancelAll() }
             do {
-                try await serve(server, api, plane, lock) { isReady.yield($0) }
+                try await serve(server, api, plane, lock, upkeep: upkeep)
             } catch let error as IOError where error.description.hasPrefix("bind(") {
                 throw LifecycleError(
                     "cannot listen on \(api.host):\(api.port): "
@@ -182,10 +180,12 @@ struct APIHost: Sendable {
     }
 
     /// Serves until a signal comes.
+    /// - Parameter upkeep: has ended before the server does, whose event loop would then leave its
+    ///   requests without an answer for ever.
     private func serve(
         _ server: APIServerNode, _ api: APIServerSettings, _ plane: ControlPlane,
         _ lock: ServerLock,
-        ready: @escaping @Sendable (LocalTransport) -> Void
+        upkeep: @escaping @Sendable (LocalTransport) async -> Void
     ) async throws {
         let (serving, isServing) = AsyncStream<LocalTransport>.makeStream()
         let (stopping, stop) = AsyncStream<Void>.makeStream()
@@ -193,6 +193,7 @@ struct APIHost: Sendable {
         try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask {
                 for await transport in serving {
+                    async let _: Void = upkeep(transport)
                     await plane.run(transport.server, until: stopping) {
                         transport.acting(as: $0 == .node ? .node : .controllers)
                     }
@@ -206,7 +207,6 @@ struct APIHost: Sendable {
                         usesContainerd: local.server.network.mode == .pod
                     ).save(in: api.dataDirectory, log)
                     isServing.yield(local)
-                    ready(local)
                     SystemdNotifier.ready()
                     lock.announce("https://\(api.host):\(port)")
                     log.info(

@@ -4,6 +4,7 @@ internal import ChildProcesses
 internal import Dispatch
 internal import Environment
 internal import FoundationEssentials
+internal import Glibc
 internal import HostSystem
 internal import Logging
 internal import Planning
@@ -85,7 +86,16 @@ final class ControlPlane: Sendable {
                     stops.addTask { await child.call(.stop, .bool(endsPods), within: bound) }
                 }
             }
+            limitShutdown()
             group.cancelAll()
+        }
+    }
+
+    /// All that is acknowledged is on the disk, so a step that hangs is not worth waiting for.
+    private func limitShutdown() {
+        DispatchQueue(label: "keelson.shutdown").asyncAfter(deadline: .now() + 60) { [log] in
+            log.error("the shutdown has not finished in 60 s; exiting")
+            _exit(1)
         }
     }
 

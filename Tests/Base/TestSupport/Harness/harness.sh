@@ -201,7 +201,8 @@ is_down() { ! kill -0 "${PIDS[$1]}" 2> /dev/null; }
 ready_or_down() { is_ready "$1" || is_down "$1"; }
 await() { eventually ready_or_down "$1"; must is_ready "$1"; }
 start() { launch "$@"; await "$1"; }
-stop() { kill "${2:--TERM}" "${PIDS[$1]}"; eventually is_down "$1"; }
+has_stopped() { is_down "$1" || { tail --lines 5 "$T/$1.log"; false; }; }
+stop() { kill "${2:--TERM}" "${PIDS[$1]}"; eventually has_stopped "$1"; }
 # refused PATTERN NAME VERB FLAGS...: the command ends with this message.
 refused() { launch "${@:2}"; eventually ready_or_down "$2"; must says "$1" cat "$T/$2.log"; eventually is_down "$2"; }
 # invitation ROLE FLAGS...: the printed command, without the program's name.
