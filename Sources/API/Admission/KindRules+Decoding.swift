@@ -145,6 +145,8 @@ private struct Decoding {
                 if !schema.fields[position].isNullable { dropped.insert(name.exact) }
                 return
             }
+            // Go takes a list of schemas there, and the checks of a CRD then refuse it.
+            if case .array = member, name == "items", schema.name.hasSuffix(".JSONSchemaProps") { return }
             // Of custom resources only the metadata has types before validation.
             let isTyped = rules.wording == .builtIn || inner.isInMetadata
             try decode(&member, schema.fields[position].schema, inner, isTyped: isTyped)

@@ -75,6 +75,8 @@ private struct Validation {
                 add(.invalid(path, value, "illegal base64 data at input byte \(offset)"))
             }
         case (.object(let object), .object): members(value, object, path: path, old: old)
+        // The checks of a CRD refuse a list of schemas.
+        case (.object(let object), .array) where object.name.hasSuffix(".JSONSchemaProps"): break
         case (.array(let list), .array(let items)):
             check(items, list, path: path, old: old.arrayValue ?? [])
         case (.map(let map), .object(let object)):

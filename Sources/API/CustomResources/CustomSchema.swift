@@ -22,9 +22,18 @@ package struct CustomSchema: Sendable {
 
     /// - Parameter old: the object that is replaced. Values that it has already may stay, even if
     ///   the schema no longer allows them.
-    package func validate(_ object: JSON, old: JSON?) -> (errors: [FieldError], warnings: [String])
-    {
-        Self.validate(object, root, old: old, host: host)
+    /// - Parameter isStatus: the status is written, and messages name fields from there.
+    package func validate(
+        _ object: JSON, old: JSON?, isStatus: Bool = false
+    ) -> (errors: [FieldError], warnings: [String]) {
+        var result = Self.validate(object, root, old: old, host: host)
+        for (index, error) in result.errors.enumerated()
+        where isStatus && error.path.hasPrefix("status.") {
+            result.errors[index].message = error.message.replacing(
+                ": \(error.path) in body",
+                with: ": \(error.path.dropFirst("status.".count)) in body")
+        }
+        return result
     }
 
     static func validate(

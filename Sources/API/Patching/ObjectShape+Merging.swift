@@ -179,6 +179,8 @@ extension ObjectShape {
         let isKept = others?.isMember == true || !isItem && others != nil
         if own.isMember || !isItem, !isKept { return nil }
         guard !own.below.isEmpty else { return value }
-        return removing(own.below, keeping: others?.below ?? FieldSet(), from: value, schema)
+        let rest: JSON = removing(own.below, keeping: others?.below ?? FieldSet(), from: value, schema)
+        // An emptied `valueFrom` or probe would be invalid.
+        return !isItem && rest == .emptyObject && value != rest ? nil : rest
     }
 }

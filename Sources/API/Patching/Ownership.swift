@@ -96,7 +96,7 @@ package struct Ownership: Sendable {
         if live != nil, managed.entries.isEmpty {
             let all = ownable(shape.difference(from: shape.zero(like: before), to: before).changed)
             managed.set(
-                FieldOwner(Self.beforeFirstApply, .update, apiVersion: manager.apiVersion), all,
+                FieldOwner(Self.beforeFirstApply, .update, apiVersion: manager.apiVersion, subresource: manager.subresource), all,
                 time: time)
         }
         let last = managed[manager] ?? FieldSet()
@@ -104,7 +104,9 @@ package struct Ownership: Sendable {
         var result = shape.merged(configuration, over: before)
         var others = managed
         others.entries.removeAll { $0.manager.isSame(as: manager) }
-        result = shape.removing(last, keeping: others.all.union(mine).union(unowned), from: result)
+        let pruned: JSON = shape.removing(last, keeping: others.all.union(mine).union(unowned), from: result)
+        // What has become empty stays if it is applied so.
+        if pruned != result { result = shape.merged(configuration, over: pruned) }
         let difference = shape.difference(from: before, to: result)
         if !isForced {
             let conflicts = conflicts(managed, difference.changed, with: manager)

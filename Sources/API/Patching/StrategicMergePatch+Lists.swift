@@ -67,7 +67,7 @@ extension StrategicMergePatch {
     }
 
     /// Puts the items that an order names into that order; the others keep their places among
-    /// those that were there before.
+    /// those that were there before, and come behind new ones.
     func ordered(
         _ items: [JSON], _ patch: [JSON], _ original: [JSON], _ order: JSON, _ name: String,
         _ around: Schema
@@ -95,10 +95,10 @@ extension StrategicMergePatch {
         var result: [JSON] = []
         var (left, right) = (named[...], others[...])
         while let first = left.first, let second = right.first {
-            if let mine = place(first), let theirs = place(second), mine < theirs {
-                result.append(left.removeFirst())
-            } else {
+            if let mine = place(first), let theirs = place(second), theirs < mine {
                 result.append(right.removeFirst())
+            } else {
+                result.append(left.removeFirst())
             }
         }
         return result + left + right

@@ -54,7 +54,7 @@ import Testing
     func `either field of a data source fills the other`(field: String) {
         let source: JSON = ["kind": "PersistentVolumeClaim", "name": "origin"]
         var claim = changed(Self.claim, "spec." + field, to: source)
-        kind("PersistentVolumeClaim").strategy.setDefaults(&claim)
+        kind("PersistentVolumeClaim").strategy.prepareForCreate(&claim)
         #expect(claim["spec"]["dataSource"] == source && claim["spec"]["dataSourceRef"] == source)
     }
 

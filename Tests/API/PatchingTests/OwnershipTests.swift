@@ -303,4 +303,12 @@ import Testing
         // The labels, and their map.
         #expect(managed.all.paths.count == 16)
     }
+
+    @Test(arguments: [#""paused":true"#, #""paused":true,"strategy":{}"#])
+    func `a block that an apply empties goes, unless it is applied empty`(rest: String) throws {
+        let created = try update(#"{"metadata":{},"spec":{"strategy":{"type":"A"}}}"#, nil)
+        let taken = try apply(#"{"spec":{"strategy":{"type":"B"}}}"#, created, isForced: true)
+        let dropped = try apply(#"{"spec":{\#(rest)}}"#, taken)
+        #expect(dropped["spec"] == (try JSON(parsing: "{\(rest)}")))
+    }
 }

@@ -29,8 +29,8 @@ import Testing
         ),
         (
             #"{"spec":{"containers":[{"name":"c","image":"c:1","args":null}]}}"#, "spec.containers",
-            #"[{"name":"a","image":"a:1","args":["1"]},{"name":"b","image":"b:1"},"#
-                + #"{"name":"c","image":"c:1"}]"#
+            #"[{"name":"c","image":"c:1"},{"name":"a","image":"a:1","args":["1"]},"#
+                + #"{"name":"b","image":"b:1"}]"#
         ),
         (
             #"{"spec":{"containers":[{"$patch":"delete","name":"a"}]}}"#, "spec.containers",
@@ -52,7 +52,7 @@ import Testing
         (
             #"{"spec":{"$setElementOrder/containers":[{"name":"c"},{"name":"a"}],"#
                 + #""containers":[{"name":"c"}]}}"#, "spec.containers",
-            #"[{"name":"b","image":"b:1"},{"name":"c"},{"name":"a","image":"a:1","args":["1"]}]"#
+            #"[{"name":"c"},{"name":"a","image":"a:1","args":["1"]},{"name":"b","image":"b:1"}]"#
         ),
         (
             #"{"spec":{"strategy":{"$retainKeys":["type"],"type":"Recreate"}}}"#, "spec.strategy",

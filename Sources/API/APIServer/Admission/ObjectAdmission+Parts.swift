@@ -16,8 +16,9 @@ extension ObjectAdmission.Part {
             if resource.kind.hasStatus { whole["status"] = old["status"] }
         case .status:
             whole["status"] = given["status"]
-            if resource.kind.traits.podSpecPath == "spec", whole["status"]["qosClass"] == nil {
-                whole["status"]["qosClass"] = old["status"]["qosClass"]
+            for field in ["qosClass", "observedGeneration"]
+            where resource.kind.traits.podSpecPath == "spec" && whole["status"][field] == nil {
+                whole["status"][field] = old["status"][field]
             }
             for field in resource.metadataWithStatus {
                 whole["metadata"][field] = given["metadata"][field]

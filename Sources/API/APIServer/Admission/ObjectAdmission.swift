@@ -33,7 +33,7 @@ enum ObjectAdmission {
         } else {
             kind.strategy.prepareForCreate(&object)
         }
-        let custom = resource.customSchema?.schema.validate(object, old: old)
+        let custom = resource.customSchema?.schema.validate(object, old: old, isStatus: part == .status)
         warnings?.add(custom?.warnings ?? [])
         if part == .main { warnings?.add(kind.strategy.warnings(object, old)) }
         let errors =

@@ -27,11 +27,15 @@ extension KindDefinition {
         strategy: Strategy(
             setDefaults: { object in
                 object.setDefault("Filesystem", at: "spec.volumeMode")
-                object["spec"]?.mirrorDataSource()
             },
             prepareForCreate: { object in
+                object["spec"]?.mirrorDataSource()
                 object["status"] = ["phase": "Pending"]
                 object.addFinalizer("kubernetes.io/pvc-protection")
+            },
+            prepareForUpdate: { object, old in
+                guard old["spec"]["dataSource"] != nil, old["spec"]["dataSourceRef"] != nil else { return }
+                object["spec"]?.mirrorDataSource()
             },
             validate: { object, old in
                 Findings.collect { findings in

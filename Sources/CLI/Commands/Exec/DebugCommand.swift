@@ -63,8 +63,16 @@ struct DebugCommand: ClusterCommand {
                     found["spec"]["containers"][0]["securityContext"]["runAsUser"] ?? 65_534
             }
             do {
+                // Without an order, a new item would come first.
+                let order: [JSON] =
+                    ((found["spec"]["ephemeralContainers"].arrayValue ?? []) + [added])
+                    .map { ["name": $0["name"] ?? ""] }
+                let spec: JSON = [
+                    "ephemeralContainers": [added],
+                    "$setElementOrder/ephemeralContainers": .array(order),
+                ]
                 _ = try session.patch(
-                    place, ["spec": ["ephemeralContainers": [added]]], type: .strategic,
+                    place, ["spec": spec], type: .strategic,
                     manager: "kubectl-debug",
                     subresource: "ephemeralcontainers")
                 break

@@ -25,7 +25,8 @@ CHOSEN = re.compile(r"""(.*\.)?(uid|resourceVersion|creationTimestamp|deletionTi
   | clusterIP|clusterIPs\.0|nodePort|healthCheckNodePort|.*controller-uid)$""", re.VERBOSE)
 # Bookkeeping that docs/reference/compatibility/objects.md lists as not kept.
 NOT_KEPT = re.compile(r"""^DaemonSet\ .*metadata\.(annotations\.deprecated|managedFields.*f:annotations(\.f:deprecated|$))
-  | ^PersistentVolume\ .*lastPhaseTransitionTime | ^CSIDriver\ .*generation | f:currentMetrics$""", re.VERBOSE)
+  | ^PersistentVolume\ .*lastPhaseTransitionTime | ^CSIDriver\ .*generation | f:currentMetrics$
+  | f:imagePullSecrets\.k:\{"name":""\}""", re.VERBOSE)
 # Kinds that a controller or the allocator inside one of the servers changes meanwhile.
 LEFT_OUT = re.compile(r"Namespace|Node|VolumeAttributesClass|ControllerRevision|CSINode")
 
@@ -115,10 +116,11 @@ class Session:
             name = event["object"]["metadata"].get("name")
             if name == last or event["type"] == "ERROR":
                 break
-            # kube-apiserver stores some writes that change nothing.
-            is_repeated = self.is_peer and seen and event["type"] == "MODIFIED" and (
-                dict(leaves(seen[-1]["object"])) == dict(leaves(event["object"]))
-                and seen[-1]["object"].get("status") == event["object"].get("status"))
+            # kube-apiserver stores some writes that change nothing, and both store new owners of fields without a value.
+            new = event["object"]
+            old = seen[-1]["object"] if seen and event["type"] == "MODIFIED" else None
+            is_repeated = old and dict(leaves(old)) == dict(leaves(new)) and old.get("status") == new.get("status") and (
+                self.is_peer or old["metadata"].get("managedFields") != new["metadata"].get("managedFields"))
             if name == self.name and not is_repeated:
                 seen.append(event)
         return 200, {"types": " ".join(event["type"] for event in seen), "events": seen}
@@ -142,20 +144,28 @@ def define(server, revision=0, storage="v1"):
     servers.until("the definition", is_served, pause=0.02)
 
 
-def members(fields, path):
-    """The paths of a fieldsV1, without times: Go writes an unset one as null, and Kubernetes owns that."""
+def members(fields, path, value):
+    """The paths of a fieldsV1, but for times and for fields without a value: Go writes some as null, and Kubernetes owns that."""
     for name, inner in fields.items():
-        if name != "." and not re.search(r"[tT]ime(stamp)?$", name):
+        if name.startswith("k:"):
+            key = json.loads(name[2:]).items()
+            below = next((item for item in value or [] if all(item.get(k, v) == v for k, v in key)), {})
+        else:
+            below = (value or {}).get(name[2:]) if name.startswith("f:") else True
+        if name != "." and below not in (None, []) and not re.search(r"[tT]ime(stamp)?$", name):
             yield from [f"{path}.{name}"] * (not inner or "." in inner)
-            yield from members(inner, f"{path}.{name}")
+            yield from members(inner, f"{path}.{name}", below)
 
 
 def leaves(value, path=""):
     """What is compared of a body, by path. Null, an empty list and absence are the same."""
-    if path.endswith("managedFields") and value:
-        for entry in value:
+    if isinstance(value, dict) and "managedFields" in value.get("metadata", {}):
+        metadata = dict(value["metadata"])
+        for entry in metadata.pop("managedFields"):
             owner = " ".join(entry.get(key, "") for key in ("manager", "operation", "apiVersion", "subresource"))
-            yield from ((member, "owned") for member in members(entry["fieldsV1"], f"{path}.({owner.strip()})"))
+            place = f"{path}.metadata.managedFields.({owner.strip()})".lstrip(".")
+            yield from ((member, "owned") for member in members(entry["fieldsV1"], place, value))
+        yield from leaves(dict(value, metadata=metadata), path)
     elif isinstance(value, (dict, list)) and value:
         inner = [leaf for key, item in (value.items() if isinstance(value, dict) else enumerate(value))
                  for leaf in leaves(item, f"{path}.{key}" if path else key)]
@@ -179,18 +189,37 @@ def compared(kind, code, body):
     return {"code": code, "reason": body.get("reason"), "conflicts": re.sub(r" at 2\S+Z", "", str(conflicts))}
 
 
-def explained(earlier, step, real, ours):
+def explained(earlier, step, paths, real, ours):
     """The name of a difference that docs/reference/compatibility/objects.md lists."""
     (code, body), (our_code, our_body) = real, ours
     if code == 500 and our_code in (400, 422):
         return "a malformed request is a client error"
     scales = [before for before in [*earlier, step] if before["do"] == "scale"]
     if scales and ("version" in scales[0] or "before-first-apply" in str(body)
-                   or str(body).count("'scale'") < str(our_body).count("'scale'")):
+                   or str(body).count("'scale'") < str(our_body).count("'scale'")
+                   or all(re.search(r"managedFields.*f:replicas$", path) for path in paths)):
         return "a write of scale owns the replicas, and changes no other owner"
+    if step["do"] == "scale" and code == our_code == 409:
+        return "a conflict on scale names the owner's own version"
     generation, our_generation = (each.get("metadata", {}).get("generation", 0) for each in (body, our_body))
-    if "'opaque'" in str(body) and generation > our_generation:
+    if "'opaque'" in str(earlier) and (generation > our_generation or "immutable" in body.get("message", "")
+                                       or "types" in paths or all("f:config" in path for path in paths)):
         return "opaque parameters that are encoded anew are no change"
+    if all(re.search(r"status\)\.f:status", path) for path in paths) and len({each.get("version") for each in [*earlier, step]}) > 1:
+        return "a write in another version leaves the status its owners"
+    references = r"\.(f:)?(resource|parameters|dataSource|dataSourceRef)\b"
+    if step["do"] == "apply" and (re.search(references, str(body.get("details"))) or all(re.search(references, path) for path in paths)):
+        return "a reference without apiGroup that is applied again is no change"
+    if step["do"] == "status" and code == 422 and our_code == 404:
+        return "the status of a missing object is not found"
+    if step["do"] == "create" and code == 403 and our_code == 409:
+        return "the default PriorityClass exists already"
+    if step["do"] == "apply" and our_body.get("kind") == "Widget" and all(
+            path == "spec" or "f:spec" in path for path in paths) and "[]" in str(our_body.get("spec")):
+        return "an empty list keeps its parent"
+    not_kept = {"DaemonSet": "annotations", "PersistentVolume": "lastPhaseTransitionTime"}
+    if "types" in paths and not_kept.get(our_body["events"][0]["object"]["kind"], "\0") in str(earlier):
+        return "bookkeeping that is not kept makes no event"
     if step["do"] == "delete" and body.get("kind") == "Pod" and "deletionTimestamp" not in our_body["metadata"]:
         return "a pod that need not wait is removed in one write"
     if step["do"] == "strategic" and body.get("kind") == "PodDisruptionBudget" and "selector" in str(step):
@@ -250,11 +279,11 @@ class Sequences:
                 real, ours = (compared(subject.seed["kind"], *response) for response in responses)
                 if real == ours:
                     continue
-                if reason := explained(sequence[:index], step, *responses):
-                    self.comparison.counts[f"known: {reason}"] += 1
-                    return None
                 paths = sorted((key for key in real.keys() | ours.keys() if real.get(key) != ours.get(key)),
                                key=lambda key: (key not in ("code", "types"), key))
+                if reason := explained(sequence[:index], step, paths, *responses):
+                    self.comparison.counts[f"known: {reason}"] += 1
+                    return None
                 details = [f"{key}: {json.dumps(real.get(key))} in Kubernetes, {json.dumps(ours.get(key))} in Keelson"
                            for key in paths[:1 if paths[0] in ("code", "types") else 4]]
                 return index, paths[0], details + [body["message"] for code, body in responses if code >= 300]
