@@ -1,4 +1,3 @@
-internal import Certificates
 internal import OpenIDConnect
 internal import Primitives
 internal import ResourceModel
@@ -14,6 +13,7 @@ package struct Authentication: Sendable {
     private static let joiningPaths: [String] = ["ca", "time", "join"].map { "/keelson/v1/" + $0 }
 
     private var tokens: [Token] = []
+    private let certificates: ClientCertificates = ClientCertificates()
     /// Knows the tokens of service accounts.
     var accounts: AccountTokens?
     /// Seconds since 1970, by which certificates end.
@@ -66,19 +66,10 @@ package struct Authentication: Sendable {
     /// Who makes the request; nil if it shows something that is not valid.
     func user(of request: HTTPRequest) -> UserInfo? {
         if let certificate = request.peerCertificate {
-            do throws(CertificateError) {
-                let subject = try CertificateSubject(certificate: certificate)
-                guard !subject.commonName.isEmpty else { return nil }
-                // It was good when the connection began, which may be long ago.
-                if let now, let end = try CertificateSubject.end(of: certificate), now() > end {
-                    return nil
-                }
-                return UserInfo(
-                    name: subject.commonName,
-                    groups: subject.organizations + [UserInfo.authenticatedGroup])
-            } catch {
-                return nil
-            }
+            guard let (user, end) = certificates.facts(of: certificate) else { return nil }
+            // It was good when the connection began, which may be long ago.
+            if let now, let end, now() > end { return nil }
+            return user
         }
         guard request.header("authorization") != nil else {
             // A machine that joins fetches the CA before it has credentials.

@@ -1,6 +1,7 @@
 internal import Certificates
 internal import EtcdServer
 internal import FoundationEssentials
+internal import HostSystem
 internal import Logging
 internal import ResourceModel
 internal import ServiceModel
@@ -16,12 +17,13 @@ struct PeerIdentity: Sendable {
     private var stem: String { dataDirectory + "/pki/peer" }
     private var now: Int64 { Int64(Date().timeIntervalSince1970) }
 
-    /// The CA's `certificate` and `key`, for a joining server.
+    /// The CA's `certificate` and `key`, for a joining server. Each check-in of an agent asks whether
+    /// there is one, so they are not parsed.
     var authority: JSON? {
-        guard let identity = (try? CertificateAuthority.load(authorityStem))?.identity else {
-            return nil
-        }
-        return ["certificate": .string(identity.certificate), "key": .string(identity.key)]
+        guard let certificate = HostFiles.text(authorityStem + ".crt"),
+            let key = HostFiles.text(authorityStem + ".key")
+        else { return nil }
+        return ["certificate": .string(certificate), "key": .string(key)]
     }
 
     /// 2380, unless that is taken.
