@@ -461,6 +461,9 @@ let network: [Module] = [
         .network, "HostNetwork", .library,
         "HostSystem ServiceModel ServiceRules",
         release: "-Osize"),
+    module(
+        .network, "NetworkAgentTests", .tests,
+        "NetworkAgent Planning ResourceModel ServiceModel ServiceRules"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
     module(
         .network, "PodNetworkTests", .liveTests,

@@ -62,3 +62,21 @@ extension NetworkPolicies {
             selectsIngress: allowance.peers?.hasIngress ?? false)
     }
 }
+
+extension GatewayConfiguration {
+    /// Nil if a route has an endpoint that a user has written, which may be any pod.
+    func replicaNamespaces(slices: ObjectCache?) -> Set<String>? {
+        for route in routes.values {
+            let selector: LabelSelector = LabelSelector([
+                .init("kubernetes.io/service-name", .equals, [route.name])
+            ])
+            let endpoints: [JSON] = (slices?.matching(selector, in: route.namespace) ?? [])
+                .flatMap { $0.json["endpoints"].arrayValue ?? [] }
+            guard
+                endpoints.allSatisfy({ $0["targetRef"]["namespace"].stringValue == route.namespace }
+                )
+            else { return nil }
+        }
+        return Set(routes.values.map(\.namespace))
+    }
+}

@@ -7,8 +7,18 @@ internal import ServiceRules
 struct NetworkPolicies: Sendable {
     typealias Subject = (address: IPv4Address, pod: Resource)
 
+    /// The pods that one watch covers.
+    enum Scope: Hashable, Sendable {
+        case node
+        case namespace(String)
+        case cluster
+    }
+
+    /// Beyond this, one watch of all pods costs less than one for each namespace.
+    private static let namespacesMax: Int = 100
+
     var policies: ObjectCache = ObjectCache()
-    var pods: ObjectCache = ObjectCache()
+    var pods: [Scope: ObjectCache] = [:]
     var namespaces: ObjectCache = ObjectCache()
     /// A pod that selectors find although it is not among `pods` with an address.
     var newcomer: Subject?
@@ -21,7 +31,54 @@ struct NetworkPolicies: Sendable {
 
     /// The pods that have an address of their own and meet a condition.
     func subjects(where isWanted: (Resource) -> Bool) -> [Subject] {
-        pods.all(where: isWanted).compactMap { pod in Self.address(of: pod).map { ($0, pod) } }
+        var found: [ObjectKey: Resource] = [:]
+        for pod in pods.values.flatMap({ $0.all(where: isWanted) })
+        where pod.version >= found[pod.key]?.version ?? 0 {
+            found[pod.key] = pod
+        }
+        return found.sorted { $0.key < $1.key }.compactMap { _, pod in
+            Self.address(of: pod).map { ($0, pod) }
+        }
+    }
+
+    /// The pods of other nodes that the rules for this node's pods and for its gateway's routes
+    /// depend on.
+    /// - Parameter routed: the namespaces of those routes.
+    func neededScopes(routed: Set<String>) -> Set<Scope> {
+        var names: Set<String> = routed
+        for policy in policies.all {
+            let spec: JSON? = policy.json["spec"]
+            let selector: LabelSelector? = try? LabelSelector(
+                object: spec["podSelector"] ?? .emptyObject)
+            let own: [Resource]? = selector.flatMap {
+                pods[.node]?.matching($0, in: policy.namespace)
+            }
+            guard routed.contains(policy.namespace) || own?.isEmpty == false else { continue }
+            var entries: [JSON] = (spec["ingress"].arrayValue ?? []).flatMap {
+                $0["from"].arrayValue ?? []
+            }
+            for rule in spec["egress"].arrayValue ?? [] {
+                let targets: [JSON] = rule["to"].arrayValue ?? []
+                let namesPort: Bool = (rule["ports"].arrayValue ?? []).contains {
+                    $0["port"].stringValue != nil
+                }
+                if namesPort, targets.isEmpty || targets.contains(where: { $0["ipBlock"] != nil }) {
+                    return [.cluster]
+                }
+                entries += targets
+            }
+            for entry in entries where entry["ipBlock"] == nil {
+                names.formUnion(namespaces(of: entry, in: policy.namespace))
+            }
+        }
+        return names.count > Self.namespacesMax ? [.cluster] : Set(names.map(Scope.namespace))
+    }
+
+    /// Those in which an entry of `from` or `to` selects pods.
+    private func namespaces(of entry: JSON, in namespace: String) -> [String] {
+        guard let given = entry["namespaceSelector"] else { return [namespace] }
+        let chosen: LabelSelector? = try? LabelSelector(object: given)
+        return namespaces.all { chosen?.matches($0.labels) ?? false }.map(\.name)
     }
 
     static func has(_ type: JSON, _ policy: Resource) -> Bool {
@@ -86,11 +143,7 @@ struct NetworkPolicies: Sendable {
             }
             guard let selector = try? LabelSelector(object: entry["podSelector"] ?? .emptyObject)
             else { continue }
-            var names: [String] = [namespace]
-            if let given = entry["namespaceSelector"] {
-                let chosen: LabelSelector? = try? LabelSelector(object: given)
-                names = namespaces.all { chosen?.matches($0.labels) ?? false }.map(\.name)
-            }
+            let names: [String] = namespaces(of: entry, in: namespace)
             if names.contains(IngressContract.service.namespace),
                 selector.matches(IngressContract.peerLabels)
             {
@@ -101,8 +154,11 @@ struct NetworkPolicies: Sendable {
             {
                 set.insert(address)
             }
-            for pod in names.flatMap({ pods.matching(selector, in: $0) }) {
-                if let address = Self.address(of: pod) { set.insert(address) }
+            for name in names {
+                let known: ObjectCache? = pods[.namespace(name)] ?? pods[.cluster]
+                for pod in known?.matching(selector, in: name) ?? [] {
+                    if let address = Self.address(of: pod) { set.insert(address) }
+                }
             }
         }
         return set
@@ -139,10 +195,9 @@ struct NetworkPolicies: Sendable {
                 return [PodIsolation.Allowance(peers: peers, ports: numbered)]
             }
             var groups: [PodIsolation.Ports: AddressSet] = [:]
-            for pod in pods.all {
-                guard let address = Self.address(of: pod), peers?.contains(address) ?? true,
-                    let named = Self.ports(entry, at: pod)
-                else { continue }
+            for (address, pod) in subjects(where: { _ in true })
+            where peers?.contains(address) ?? true {
+                guard let named = Self.ports(entry, at: pod) else { continue }
                 groups[named, default: AddressSet()].insert(address)
             }
             return groups.sorted { $0.key.numbers.lowerBound < $1.key.numbers.lowerBound }

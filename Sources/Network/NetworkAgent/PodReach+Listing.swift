@@ -21,7 +21,7 @@ extension PodReach {
         var policies: NetworkPolicies = NetworkPolicies()
         policies.policies = try await list(NetworkPolicyWatcher.policyKind)
         guard policies.policies.count > 0 else { return nil }
-        policies.pods = try await list(.pod)
+        policies.pods[.cluster] = try await list(.pod)
         policies.namespaces = try await list(.coreNamespace)
         let addresses: [IPv4Address] = try await list(.node).all
             .flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }

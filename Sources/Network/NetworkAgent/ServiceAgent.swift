@@ -34,7 +34,7 @@ package actor ServiceAgent {
     private var names: DNSServer?
     /// Nil in loopback mode.
     private var podNetwork: PodNetworkAgent?
-    private var policies: NetworkPolicyWatcher?
+    private(set) var policies: NetworkPolicyWatcher?
     private var nodes: ObjectCache = ObjectCache()
     /// Nothing is served before both parts are listed: it would be served without its endpoints.
     private var listed: Set<Part> = []
@@ -79,7 +79,7 @@ package actor ServiceAgent {
     /// - Throws: until the node knows them.
     package func reach(of pod: JSON) async throws(APIFailure) -> PodReach? {
         guard settings.network.mode == .pod else { return nil }
-        guard let known = await policies?.current, let network = await nodeNetwork,
+        guard let known = await policies?.complete(), let network = await nodeNetwork,
             listed.count == 2
         else { throw .serviceUnavailable("the node has not set up the pod network yet") }
         guard known.policies.count > 0 else { return nil }
@@ -109,9 +109,15 @@ package actor ServiceAgent {
                 podNetwork = agent
                 let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
                 let policies: NetworkPolicyWatcher = NetworkPolicyWatcher(
-                    client, node: settings.nodeName, agent: agent, clockwork: clockwork, log: log
-                ) { await self.gateway?.enforce($0, beside: self) }
+                    client, node: settings.nodeName, clockwork: clockwork, log: log
+                ) { [settings] in
+                    // The gateway first, so that none listens before it knows the policies.
+                    await self.gateway?.enforce($0, beside: self)
+                    await agent.enforce($0.isolation(on: settings.nodeName))
+                }
                 self.policies = policies
+                // A gateway that has outlived the last agent must not lose sight of its replicas.
+                if let gateway { await policies.route(to: gateway.configuration.replicaNamespaces(slices: nil)) }
                 tasks.addTask { await agent.run() }
                 tasks.addTask { await policies.run() }
                 tasks.addTask { await informer.run { await self.learnOfNodes($0) } }

@@ -14,12 +14,8 @@ internal import ServiceModel
 /// Registers the node and keeps it alive in the eyes of the cluster: a Lease that is renewed,
 /// and a status that says what the machine has and can do.
 struct NodeHeart {
-    /// The lease is renewed so often; the cluster waits for several times as long.
-    private static let beatMilliseconds: Int64 = 10_000
     /// A failed attempt is repeated after this time.
     private static let retryMilliseconds: Int64 = 1_000
-    /// The lease's duration, in seconds, as kubelet has it.
-    private static let leaseSeconds: Int64 = 40
 
     let settings: NodeSettings
     let client: ObjectClient
@@ -31,15 +27,17 @@ struct NodeHeart {
     var deviceResources: @Sendable () async -> Set<String> = { [] }
 
     /// Beats until the task is cancelled.
-    func run() async {
+    func run(taking usage: UsageReporter.Outbox) async {
+        var lease: NodeLease = NodeLease(node: settings.name, client: client, clockwork: clockwork)
         while !Task.isCancelled {
             do throws(APIFailure) {
                 let runtime = await runtimeStatus()
-                try await register(runtime)
-                try await renew()
+                try await lease.renew(usage: usage.take()) { (known) async throws(APIFailure) in
+                    try await register(runtime, known: known)
+                }
                 await clockwork.pause(
                     milliseconds: runtime.problem == nil
-                        ? Self.beatMilliseconds : Self.retryMilliseconds / 2)
+                        ? NodeLease.periodMilliseconds : Self.retryMilliseconds / 2)
             } catch where error.reason == .conflict {
                 // Controllers write to a new Node too: its subnet, its taints.
                 await clockwork.pause(milliseconds: 10)
@@ -56,7 +54,7 @@ struct NodeHeart {
     /// Says at once that the node takes no more pods.
     func announceShutdown() async {
         // The next beat says it too.
-        try? await register(runtimeStatus())
+        _ = try? await register(runtimeStatus(), known: nil)
     }
 
     private func runtimeStatus() async -> RuntimeStatus {
@@ -82,10 +80,10 @@ struct NodeHeart {
     }
 
     /// Makes the Node where there is none, and sets its status where it is not what it should be.
-    private func register(_ runtime: RuntimeStatus) async throws(APIFailure) {
+    private func register(_ runtime: RuntimeStatus, known: JSON?) async throws(APIFailure) -> JSON {
         var node: JSON
         do throws(APIFailure) {
-            node = try await client.get(address)
+            if let known { node = known } else { node = try await client.get(address) }
         } catch where error.reason == .notFound {
             node = try await client.create(
                 [
@@ -114,11 +112,11 @@ struct NodeHeart {
         where name.contains("/") && !devices.contains(name) {
             status["allocatable"][name] = status["capacity"][name]
         }
-        guard !BuiltInKinds.isStored(status, in: node) else { return }
+        guard !BuiltInKinds.isStored(status, in: node) else { return node }
         node["status"] = status
         var statusAddress = address
         statusAddress.subresource = "status"
-        _ = try await client.update(node, at: statusAddress)
+        return try await client.update(node, at: statusAddress)
     }
 
     private func listeningPorts() -> ReservedPorts? {
@@ -193,25 +191,5 @@ struct NodeHeart {
             "message": .string(message), "lastHeartbeatTime": now, "lastTransitionTime": now,
         ]
         conditions.put(condition)
-    }
-
-    private func renew() async throws(APIFailure) {
-        let namespace = NodeLifecyclePlanner.leaseNamespace
-        let address = ObjectClient.Address(
-            .leaseResource, namespace: namespace, name: settings.name)
-        let now = JSON.string(Timestamp.text(microseconds: clockwork.wall().seconds * 1_000_000))
-        do throws(APIFailure) {
-            _ = try await client.patch(address, ["spec": ["renewTime": now]])
-        } catch where error.reason == .notFound {
-            _ = try await client.create(
-                [
-                    "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
-                    "metadata": ["name": .string(settings.name), "namespace": .string(namespace)],
-                    "spec": [
-                        "holderIdentity": .string(settings.name), "renewTime": now,
-                        "leaseDurationSeconds": .integer(Self.leaseSeconds),
-                    ],
-                ], at: ObjectClient.Address(.leaseResource, namespace: namespace))
-        }
     }
 }

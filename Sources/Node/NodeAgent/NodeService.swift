@@ -95,12 +95,10 @@ package actor NodeService {
         let keeper = VolumeKeeper(
             settings: settings, client: client, clockwork: clockwork, log: log,
             setAside: volumes.keepDeleted, notice: { [mounts] in await mounts.notice($0) })
-        let usage = UsageReporter(
-            node: settings.name, meter: settings.meter, client: client, runtime: runtime,
-            clockwork: clockwork, log: log)
+        let usage = UsageReporter(meter: settings.meter, runtime: runtime, clockwork: clockwork)
         await driver?.open()
         await withDiscardingTaskGroup { group in
-            group.addTask { [heart] in await heart.run() }
+            group.addTask { [heart] in await heart.run(taking: usage.outbox) }
             group.addTask { await pressure.run { Array(await self.workers.values) } }
             group.addTask { await self.monitorMachine() }
             group.addTask { await keeper.run(telling: self.volumes) }

@@ -1,16 +1,22 @@
-internal import APIClient
 internal import Environment
 internal import FoundationEssentials
-internal import Logging
 internal import NodeMetrics
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
+internal import Synchronization
 
-/// Measures the CPU and memory of the machine and its containers, and reports them to the API
-/// server, which serves them as metrics.k8s.io.
+/// Measures the CPU and memory of the machine and its containers, for the next heartbeat. The API
+/// server serves them as metrics.k8s.io.
 struct UsageReporter {
+    /// The last report, until it is sent.
+    final class Outbox: Sendable {
+        fileprivate let report: Mutex<JSON?> = Mutex(nil)
+
+        func take() -> JSON? { report.withLock { $0.take() } }
+    }
+
     private struct Sample {
         var time: MonotonicInstant
         var machine: ContainerStats
@@ -20,12 +26,10 @@ struct UsageReporter {
 
     private static let periodMilliseconds: Int64 = 15_000
 
-    let node: String
+    let outbox: Outbox = Outbox()
     let meter: NodeMeter
-    let client: ObjectClient
     let runtime: any ContainerRuntime
     let clockwork: Clockwork
-    let log: Logger
 
     /// Runs until the task is cancelled.
     func run() async {
@@ -34,15 +38,8 @@ struct UsageReporter {
             await clockwork.pause(milliseconds: Self.periodMilliseconds)
             guard !Task.isCancelled else { return }
             let next: Sample = await sample()
-            do {
-                _ = try await client.update(
-                    Self.report(from: previous, to: next),
-                    at: ObjectClient.Address(.node, name: node, subresource: "usage"))
-            } catch {
-                // The node's heartbeat tells of an API server that is away.
-                log.debug(
-                    "failed to report resource usage", metadata: ["reason": "\(error.message)"])
-            }
+            let report: JSON = Self.report(from: previous, to: next)
+            outbox.report.withLock { $0 = report }
             let interval: Duration = .nanoseconds(next.time.nanoseconds - previous.time.nanoseconds)
             meter.note { $0.observe(.relistInterval, [:], interval) }
             previous = next

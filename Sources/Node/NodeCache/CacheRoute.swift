@@ -20,6 +20,33 @@ struct Selection: Hashable, Sendable {
 
     func target(_ query: String) -> String {
         "\(path)?\(query)" + (fieldSelector.isEmpty ? "" : "&fieldSelector=\(fieldSelector)")
+            + (fields.isEmpty ? "" : "&fields=" + fields.joined(separator: ","))
+    }
+
+    /// The pods that NetworkPolicies can refer to: those that hold an address.
+    /// - Parameter namespace: nil for all.
+    static func peers(in namespace: String?) -> Selection {
+        Selection(
+            path: namespace.map { "/api/v1/namespaces/\($0)/pods" } ?? "/api/v1/pods",
+            fieldSelector: peerSelector)
+    }
+
+    private static let peerSelector: String = ObjectClient.escaped(
+        "status.podIP!=,status.phase!=Succeeded,status.phase!=Failed")
+
+    /// All that a node needs of other nodes and their pods; it hears of no change of the rest.
+    private var fields: [String] {
+        if fieldSelector == Self.peerSelector {
+            return [
+                "metadata.labels", "spec.nodeName", "spec.hostNetwork", "spec.containers.ports",
+                "spec.initContainers.ports", "spec.initContainers.restartPolicy", "status.podIP",
+            ]
+        }
+        guard path == "/api/v1/nodes", fieldSelector.isEmpty else { return [] }
+        return [
+            "metadata.annotations", "spec.podCIDR", "status.addresses", "status.conditions.type",
+            "status.conditions.status",
+        ]
     }
 }
 
@@ -52,8 +79,14 @@ enum CacheRoute: Equatable, Sendable {
         let known: Set<Substring> = [
             "limit", "fieldSelector", "watch", "allowWatchBookmarks", "resourceVersion",
         ]
-        let selection: Selection = Selection(
+        var selection: Selection = Selection(
             path: path, fieldSelector: query["fieldSelector"] ?? "")
+        let namespace: String? =
+            selection.fieldSelector.hasPrefix(Self.namespaceSelector)
+            ? String(selection.fieldSelector.dropFirst(Self.namespaceSelector.count)) : nil
+        let isOfPeers: Bool =
+            path == "/api/v1/pods" && (namespace != nil || selection.fieldSelector.isEmpty)
+        if isOfPeers { selection = .peers(in: namespace) }
         if request.method != "GET" {
             let isToken: Bool =
                 rest.count == 5 && rest[2] == "serviceaccounts" && rest[4] == "token"
@@ -61,10 +94,8 @@ enum CacheRoute: Equatable, Sendable {
         } else if rest.count == 1, known.isSuperset(of: query.keys) {
             if query["watch"] == "true" {
                 self = .watch(selection, after: Int64(query["resourceVersion"] ?? "") ?? 0)
-            } else if selection.fieldSelector.hasPrefix(Self.namespaceSelector) {
-                let namespace: Substring = selection.fieldSelector.dropFirst(
-                    Self.namespaceSelector.count)
-                self = .list(Selection(path: path), namespace: String(namespace))
+            } else if let namespace, !isOfPeers {
+                self = .list(Selection(path: path), namespace: namespace)
             } else {
                 self = .list(selection, namespace: nil)
             }

@@ -87,7 +87,10 @@ struct Feed {
             "{\"metadata\":{\"resourceVersion\":\"\(version)\"},\"items\":[".utf8)
         let wanted: [Bytes] = (objects ?? [:]).filter(isWanted).sorted { $0.key < $1.key }.map(
             \.value)
-        body += wanted.joined(separator: [UInt8(ascii: ",")])
+        for (index, object) in wanted.enumerated() {
+            if index > 0 { body.append(UInt8(ascii: ",")) }
+            body += object
+        }
         return body + "]}".utf8
     }
 

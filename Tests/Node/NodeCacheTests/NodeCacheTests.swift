@@ -166,4 +166,22 @@ private actor Server: APITransport {
             await #expect(throws: APIFailure.self) { try await client.getCached(secret) }
         }
     }
+
+    @Test func `of other nodes and their pods it asks only for what the network needs`()
+        async throws
+    {
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        for path in ["nodes", "pods", "namespaces/a/pods"] {
+            await server.set("/api/v1/" + path, items: [object("x")])
+        }
+        try await running { client in
+            _ = try await client.list(.node)
+            for selector in ["metadata.namespace=a", "", "spec.nodeName=n"] {
+                #expect(try await client.list(.pod, fieldSelector: selector).objects.count == 1)
+            }
+            let lists = await server.requests.filter { !$0.contains("watch=true") }
+            #expect(lists.map { $0.contains("&fields=") } == [true, true, true, false])
+            #expect(lists[1].hasPrefix("/api/v1/namespaces/a/pods?"))
+        }
+    }
 }

@@ -200,8 +200,9 @@ struct Consumers {
             for _ in 0..<3 { _ = balancer.choose(port: route.mainPort) }
         }
         var policies = NetworkPolicies()
-        policies.pods = observed[.pod]
+        policies.pods = [.cluster: observed[.pod], .node: observed[.pod]]
         for json in all("NetworkPolicy") { _ = policies.policies.apply(json) }
+        _ = policies.neededScopes(routed: ["default"])
         let records = services.all.compactMap { ServiceRecord(service: $0, slices: slices) }
         let node = NodeNetwork(
             cluster: World.network,

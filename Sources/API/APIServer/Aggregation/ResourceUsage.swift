@@ -21,8 +21,9 @@ enum ResourceMetrics {
     }
 }
 
-/// Each node reports its usage to `nodes/usage`. The last report is kept in the store, so that any
-/// server can answer for any node without a route to it (docs/internals/formats/registry.md).
+/// Each node reports its usage with a heartbeat, or to `nodes/usage`. The last report is kept in the
+/// store, so that any server can answer for any node without a route to it
+/// (docs/internals/formats/registry.md).
 struct ResourceUsage: Sendable {
     let store: ObjectStore
     let registry: ResourceRegistry
@@ -33,21 +34,28 @@ struct ResourceUsage: Sendable {
     /// An older report is that of a node that is down.
     private static let reportSecondsMax: Int64 = 90
 
-    private static func usageKey(_ node: String) -> Bytes { Bytes("/keelson/usage/\(node)".utf8) }
+    static func usageKey(_ node: String) -> Bytes { Bytes("/keelson/usage/\(node)".utf8) }
+
+    /// A report as it is stored.
+    static func record(of given: JSON, at seconds: Int64) throws(APIFailure) -> Bytes {
+        guard given["usage"].objectValue != nil, given["window"].stringValue != nil,
+            given["pods"].objectValue != nil
+        else { throw .badRequest("a usage report needs window, usage and pods") }
+        var report: JSON = given
+        report["timestamp"] = .string(Timestamp.text(seconds: seconds))
+        return report.encoded
+    }
 
     func recordUsage(_ call: ResourceCall) async throws(APIFailure) -> Answer {
-        var report: JSON = try decoder.body(of: call.request).json
-        guard report["usage"].objectValue != nil, report["window"].stringValue != nil,
-            report["pods"].objectValue != nil
-        else { throw .badRequest("a usage report needs window, usage and pods") }
-        report["timestamp"] = .string(Timestamp.text(seconds: surroundings.now()))
+        let record: Bytes = try Self.record(
+            of: try decoder.body(of: call.request).json, at: surroundings.now())
         let key: Bytes = Self.usageKey(call.name)
         let stored: [VersionedObject?] = try await store.objects([call.key, key])
         guard stored[0] != nil else { throw .notFound(call.kind, call.name) }
         if call.request.query["dryRun"] == nil {
             // A concurrent report is as good as this one.
             _ = try await store.write(
-                VersionedObject(bytes: report.encoded, revision: .zero), to: key,
+                VersionedObject(bytes: record, revision: .zero), to: key,
                 expecting: stored[1]?.revision ?? .zero)
         }
         return Answer(body: APIFailure.success().encoded)

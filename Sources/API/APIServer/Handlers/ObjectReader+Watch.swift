@@ -19,7 +19,8 @@ extension ObjectReader {
         let filter = try filter(call, options)
         let wish = WatchSession.Wish(
             filter: filter, view: try encoder.view(call), allowsBookmarks: options.allowsBookmarks,
-            bookmarkMilliseconds: surroundings.bookmarkMilliseconds,
+            // Each node has a dozen watches, and gives one up after a minute of silence.
+            bookmarkMilliseconds: surroundings.bookmarkMilliseconds * (call.user.node == nil ? 1 : 4),
             marksEndOfInitial: options.sendsInitialEvents == true,
             timeoutSeconds: options.timeoutSeconds.flatMap { $0 == 0 ? nil : $0 } ?? seconds)
         var wanted = Revision(max(1, options.resourceVersion ?? 0))

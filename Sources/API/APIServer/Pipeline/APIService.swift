@@ -29,6 +29,7 @@ final class APIService: Sendable {
     let writer: ObjectWriter
     let deleter: ObjectDeleter
     let usage: ResourceUsage
+    let heartbeats: NodeHeartbeats
     let subresources: Subresources
     let reviews: Reviews
     let aggregation: AggregatedAPIs
@@ -101,6 +102,8 @@ final class APIService: Sendable {
         usage = ResourceUsage(
             store: store, registry: registry, reader: reader, decoder: decoder,
             surroundings: surroundings)
+        heartbeats = NodeHeartbeats(
+            store: store, caches: caches, external: external, surroundings: surroundings, log: log)
         subresources = Subresources(
             store: store, registry: registry, decoder: decoder, access: access, reader: reader,
             writer: writer, deleter: deleter, tokens: tokens, usage: usage,
@@ -295,7 +298,9 @@ final class APIService: Sendable {
             return .stream
         case "create": return .answer(try await writer.create(call))
         case "update": return .answer(try await writer.update(call))
-        case "patch": return .answer(try await writer.patch(call))
+        case "patch":
+            if let answer = try await heartbeats.answer(call) { return .answer(answer) }
+            return .answer(try await writer.patch(call))
         case "delete": return .answer(try await deleter.delete(call))
         case "deletecollection" where call.resource.verbs.contains(verb):
             return .answer(try await deleter.deleteCollection(call))

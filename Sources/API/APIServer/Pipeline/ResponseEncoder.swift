@@ -20,8 +20,14 @@ struct ResponseEncoder: Sendable {
         if negotiation.acceptsOnlyProtobuf, !call.resource.isCustom {
             negotiation = negotiation.asJSON
         }
-        guard let form = negotiation.form(includeObject: inclusion) else {
+        guard var form = negotiation.form(includeObject: inclusion) else {
             throw .notAcceptable(["application/json", Negotiation.yaml])
+        }
+        if let fields = call.request.query["fields"] {
+            guard form == .object else {
+                throw .badRequest("fields cannot be used with a Table or PartialObjectMetadata")
+            }
+            form = .fields(try FieldProjection(fields))
         }
         var view: ObjectView = ObjectView(call.resource, form: form, now: surroundings.now)
         // client-go clears the type of a single object, so a typed item would not equal it.

@@ -71,6 +71,7 @@ struct APIServerParts: Sendable {
             group.addTask { await answerRequests() }
             group.addTask { await runFeeds() }
             group.addTask { await housekeeper.run() }
+            group.addTask { await service.heartbeats.run() }
             for source in AdmissionState.Source.allCases {
                 group.addTask { await service.feed.follow(source) }
             }

@@ -39,7 +39,7 @@ extension ObjectView {
         case .table(let version, _): return tableHead(version, listMetadata: metadata)
         case .metadata(let version):
             (apiVersion, kind) = ("meta.k8s.io/\(version)", "PartialObjectMetadataList")
-        case .object: break
+        case .object, .fields: break
         }
         let head: JSON = [
             "kind": .string(kind), "apiVersion": .string(apiVersion), "metadata": metadata,

@@ -9,6 +9,7 @@ struct ObjectView: Sendable {
         case object
         case table(version: String, includes: TableInclusion)
         case metadata(version: String)
+        case fields(FieldProjection)
     }
 
     /// What a row carries of its object.
@@ -77,7 +78,24 @@ struct ObjectView: Sendable {
         case .metadata(let version):
             Self.partial(parsed(object), version).write(to: &bytes)
         case .table(let version, _): writeTable(object, version, to: &bytes)
+        case .fields(let projection): projection.applied(to: parsed(object, for: projection)).write(to: &bytes)
         }
+    }
+
+    /// Whether a watcher is to hear of an object's modification.
+    func showsChange(from old: VersionedObject, to new: VersionedObject) -> Bool {
+        guard case .fields(let projection) = form else { return true }
+        return projection.showsChange(from: parsed(old, for: projection), to: parsed(new, for: projection))
+    }
+
+    /// Most of an object's bytes are its managed fields.
+    private func parsed(_ object: VersionedObject, for projection: FieldProjection) -> JSON {
+        guard !projection.mayKeepManagedFields, laterDefaults == nil, kind.traits.strategyCoversSchema,
+            !object.isConverted(to: key.apiVersion),
+            var json = try? JSON(parsing: object.bytes, omitting: ["managedFields"])
+        else { return parsed(object) }
+        json["metadata"]["resourceVersion"] = object.revision == .zero ? nil : .string("\(object.revision)")
+        return json
     }
 
     /// A line of a watch.
@@ -99,7 +117,7 @@ struct ObjectView: Sendable {
             "metadata": metadata,
         ]
         switch form {
-        case .object: break
+        case .object, .fields: break
         case .metadata(let version):
             object["kind"] = "PartialObjectMetadata"
             object["apiVersion"] = .string("meta.k8s.io/\(version)")

@@ -42,12 +42,13 @@ final class CacheEvent {
         }
     }
 
-    /// A line for the watchers of a view, written once for all of them.
+    /// A line for the watchers of a view, written once for all of them; empty if the view hides the change.
     func line(_ type: WatchEventType, _ object: VersionedObject, _ view: ObjectView) -> Bytes {
         if let known = written.first(where: { $0.type == type && $0.view == view.key }) {
             return known.line
         }
-        let line = view.line(type, object)
+        let isShown: Bool = type != .modified || previous.map { view.showsChange(from: $0, to: object) } ?? true
+        let line: Bytes = isShown ? view.line(type, object) : []
         if !isPublished { written.append((type, view.key, line)) }
         return line
     }

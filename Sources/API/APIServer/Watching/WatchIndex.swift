@@ -11,14 +11,18 @@ struct WatchIndex {
 
     private typealias Sessions = [ObjectIdentifier: WatchSession]
 
-    /// Those that require no field value.
-    private var general: Sessions = [:]
+    /// Those that require no field value: under `/NAME`, else under `NAMESPACE`, else under "".
+    private var byPlace: [String: Sessions] = [:]
     /// The others, by key and value.
     private var byField: [Bytes: [Bytes: Sessions]] = [:]
 
+    private static func place(of session: WatchSession) -> String {
+        session.filter.name.map { "/" + $0 } ?? session.filter.namespace ?? ""
+    }
+
     mutating func add(_ session: WatchSession) {
         guard let field = session.requiredField else {
-            general[ObjectIdentifier(session)] = session
+            byPlace[Self.place(of: session), default: [:]][ObjectIdentifier(session)] = session
             return
         }
         byField[field.key, default: [:]][field.value, default: [:]][ObjectIdentifier(session)] =
@@ -27,7 +31,9 @@ struct WatchIndex {
 
     mutating func remove(_ session: WatchSession) {
         guard let field = session.requiredField else {
-            general[ObjectIdentifier(session)] = nil
+            let place: String = Self.place(of: session)
+            byPlace[place]?[ObjectIdentifier(session)] = nil
+            if byPlace[place]?.isEmpty == true { byPlace[place] = nil }
             return
         }
         byField[field.key]?[field.value]?[ObjectIdentifier(session)] = nil
@@ -52,6 +58,17 @@ struct WatchIndex {
                 found.merge(sessions) { $1 }
             }
         }
-        return Array(general.values) + found.values
+        var places: Set<String> = [""]
+        for event in events where byPlace.count > (byPlace[""] == nil ? 0 : 1) {
+            let parts: [Substring.UTF8View] = event.place[...].utf8.split(
+                separator: UInt8(ascii: "/"))
+            if let name = parts.last { places.insert("/" + String(decoding: name, as: UTF8.self)) }
+            if parts.count > 1 { places.insert(String(decoding: parts[0], as: UTF8.self)) }
+        }
+        var sessions: [WatchSession] = Array(found.values)
+        for place in places {
+            if let more = byPlace[place] { sessions += more.values }
+        }
+        return sessions
     }
 }

@@ -38,6 +38,7 @@ final class WatchSession: StreamReceiver {
     private let after: Revision
     /// By which the cache finds it; nil if any event may concern it.
     let requiredField: WatchIndex.Field?
+    var filter: WatchFilter { wish.filter }
     /// It has seen all events that concern it. `next` is not kept current meanwhile.
     private var isIdle: Bool = false
     private var hasSentRow = false

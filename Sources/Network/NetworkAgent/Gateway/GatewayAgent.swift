@@ -286,6 +286,7 @@ package actor GatewayAgent {
             control?.send(.apply(configuration))
         }
         changes.send()
+        await services.policies?.route(to: configuration.replicaNamespaces(slices: slices))
         let new: [GatewayListener.Target: GatewayListener] = Self.fronts(of: configuration)
         guard fronts.withLock({ exchange(&$0, with: new) }) != new else { return }
         for service in served {
