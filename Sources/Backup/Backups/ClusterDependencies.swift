@@ -42,8 +42,9 @@ package struct ClusterDependencies {
         guard !saved.isEmpty else { return }
         var (needed, managed): ([ObjectName], [ObjectName]) = ([], [])
         source.forEachObject(of: selection) { name, entry in
-            guard !selection.skips(entry.value, name), let object = try? JSON(parsing: entry.value)
-            else { return }
+            guard !selection.skips(entry.value, name) else { return }
+            // A custom resource that is encrypted at rest still needs its CRD.
+            let object: JSON = (try? JSON(parsing: entry.value)) ?? .null
             needed += references(of: object, name)
             managed += definitions(managedBy: object, name)
         }

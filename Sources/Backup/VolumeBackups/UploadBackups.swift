@@ -4,6 +4,7 @@ internal import Backups
 internal import Glibc
 internal import HostSystem
 internal import Primitives
+internal import Storage
 package import StoreModel
 internal import VolumeProtocol
 
@@ -13,6 +14,9 @@ internal import VolumeProtocol
 package struct UploadBackups: Sendable {
     /// Beside a file that nothing uses any more. Its time is when that was noticed.
     private static let goneSuffix: String = ".gone"
+
+    /// Beside a file that has failed a check, until it is written again.
+    private static let suspectSuffix: String = ".suspect"
 
     private let locations: VolumeLocations
 
@@ -55,7 +59,8 @@ package struct UploadBackups: Sendable {
             try store.remove([name + Self.goneSuffix])
         }
         // A damaged header is a reason to write it again.
-        if try store.size(of: name) != nil, case let start = try store.start(of: name),
+        let isSuspect: Bool = try store.size(of: name + Self.suspectSuffix) != nil
+        if !isSuspect, try store.size(of: name) != nil, case let start = try store.start(of: name),
             (try? PackHeader(start, path: name))?.isCurrent(keys) == true
         {
             return
@@ -78,6 +83,31 @@ package struct UploadBackups: Sendable {
         }
         try writer.finish()
         try sink.finish()
+        if isSuspect { try store.remove([name + Self.suspectSuffix]) }
+    }
+
+    /// Reads an upload. One that is damaged is marked, so that a server writes it again.
+    /// - Returns: its problem, with the remedy.
+    static func check(_ name: String, in store: any BackupStore, keys: BackupKeys) throws -> String?
+    {
+        var found: Digest = Digest()
+        var fault: String = "\(store.path(of: name)) has another digest"
+        do {
+            var reader: PackReader = PackReader(path: store.path(of: name), keys: keys) {
+                found.update($0)
+            }
+            try store.read(name, count: nil) { try reader.write($0) }
+            try reader.finish()
+            if found.text == BytePath(name).name { return nil }
+        } catch let error as SnapshotError {
+            fault = "\(error)"
+        }
+        // Where it cannot be marked, it has to be deleted.
+        let isMarked: Bool =
+            (try? store.create(name + suspectSuffix, replaces: true).finish()) != nil
+        return
+            "an uploaded model cannot be restored: \(fault). \(isMarked ? "A" : "Delete it, and a") "
+            + "server that has the model writes it again within an hour"
     }
 
     /// - Returns: false if no location has it.
@@ -148,7 +178,8 @@ package struct UploadBackups: Sendable {
                 continue
             }
             if mark.writtenSeconds < min(oldest, goneBeforeSeconds) {
-                try store.remove([name, name + goneSuffix])
+                let marks: [String] = files.map(\.name).filter { $0.hasPrefix(digest + ".") }
+                try store.remove([name] + marks.map { directory + "/" + $0 })
             }
         }
     }

@@ -7,11 +7,13 @@ internal import Storage
 internal import StoreModel
 internal import VolumeProtocol
 
-/// Reads the volume backups of a location, without restic. It marks what is damaged, so that the
+/// Reads the volume backups and uploaded models of a location, without restic. It marks what is damaged, so that the
 /// next backup does not build on it. Every call blocks.
 package struct VolumeCheck {
     package struct Result {
         package var fileCount: Int = 0
+        /// The digests of all uploads in the location.
+        package var uploads: Set<String> = []
         /// Each with its remedy.
         package var problems: [String] = []
         package var warnings: [String] = []
@@ -43,6 +45,7 @@ package struct VolumeCheck {
             }
             try check(own, in: try archive(directory), &result) { _ in true }
         }
+        try checkUploads(&result) { _ in true }
         return result
     }
 
@@ -92,11 +95,29 @@ package struct VolumeCheck {
             }
         }
         let left: Set<String> = Set(result.repositories.map(\.claim.repository))
-        try check(try archive.storage.list(""), in: archive, &result) { name in
-            !left.contains(BytePath(name).head)
-                && (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
+        func isDue(_ name: String) -> Bool {
+            (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
         }
+        try check(try archive.storage.list(""), in: archive, &result) {
+            !left.contains(BytePath($0).head) && isDue($0)
+        }
+        let own: String = UploadBackups.directory(beside: directory)
+        try checkUploads(&result) { BytePath($0).parent == own && isDue($0) }
         return result
+    }
+
+    private func checkUploads(_ result: inout Result, reads: (String) -> Bool) throws {
+        let top: String = UploadBackups.directory(beside: ClusterLineage.volumeDirectory(of: ""))
+        let names: [String] = try archive(top).storage.list("").map { "\(top)/\($0.name)" }
+            .filter { VolumeBackup.isID(BytePath($0).name) }
+        for name in names.sorted() where reads(name) {
+            if let problem = try UploadBackups.check(
+                name, in: try openBackupStore(location), keys: keys)
+            {
+                result.problems.append(problem)
+            }
+        }
+        result.uploads = Set(names.map { BytePath($0).name })
     }
 
     private func archive(_ directory: String) throws -> VolumeArchive {

@@ -53,12 +53,10 @@ struct BackupSourceOptions: ParsableArguments {
         throws -> Session
     {
         guard let backup = try open(at: moment) else { return try cluster.session() }
-        let archive: (any HistoryArchive)? = backup.timeline.flatMap {
-            $0.isOfEtcd ? nil : $0.history
-        }
+        let archive: (any HistoryArchive)? = backup.timeline?.history
         guard archive != nil || !needsHistory else {
             throw CommandFailure(
-                "\(from ?? "") has no history of objects, which takes a recording through the API: "
+                "\(from ?? "") has no history of objects, which takes a recording: "
                     + "keelson get --from and keelson snapshot diff read it")
         }
         for gap in needsHistory ? backup.status?.gaps.suffix(5) ?? [] : [] {

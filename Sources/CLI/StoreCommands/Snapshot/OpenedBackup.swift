@@ -91,12 +91,12 @@ package struct OpenedBackup: Sendable {
                 message: "\(text) does not have \(moment?.description ?? "a state"). It has:"
                     + chosen.windows.map { "\n  " + $0.line(of: chosen) }.joined())
         }
-        let (image, isStock): (any SavedObjects, Bool) = Self.readable(
+        let image: any SavedObjects = Self.readable(
             try opener.image(text, at: .revision(found.revision), cluster: chosen.cluster),
             providers)
-        (objects, state, timeline) = (
-            ReadOnlyStore(image, at: found.revision), found, (history, isStock)
-        )
+        let layout: StockLayout? = (image as? StockObjects)?.layout
+        (objects, state) = (ReadOnlyStore(image, at: found.revision), found)
+        timeline = (layout.map { StockHistory(history, layout: $0) } ?? history, layout != nil)
         status = try Self.statuses(in: text, keys: keys).first { $0.cluster == chosen.cluster }
         let asked: Int64 = if case .time(let time) = target { time } else { found.milliseconds }
         var doubts: [String] = status?.doubts(at: asked, now: nowMilliseconds) ?? []
@@ -156,12 +156,12 @@ package struct OpenedBackup: Sendable {
             try image.show(revision)
             state.revision = revision
         }
-        return (ReadOnlyStore(readable(image, providers).objects, at: state.revision), state)
+        return (ReadOnlyStore(readable(image, providers), at: state.revision), state)
     }
 
-    private static func readable(_ image: BackupImage, _ providers: ProviderKeys) -> (
-        objects: any SavedObjects, isStock: Bool
-    ) {
+    private static func readable(_ image: BackupImage, _ providers: ProviderKeys)
+        -> any SavedObjects
+    {
         let objects: any SavedObjects = image.readableObjects(providers)
         let secret: Bytes =
             objects.page(
@@ -170,7 +170,7 @@ package struct OpenedBackup: Sendable {
         if !(objects is StockObjects), let obstacle = DecryptedObjects.obstacle(to: secret) {
             complain("Warning: not decoded: secrets: \(obstacle)")
         }
-        return (objects, objects is StockObjects)
+        return objects
     }
 
     /// How a recorder reaches etcd: by etcdctl's flags and variables.

@@ -79,10 +79,17 @@ struct SnapshotApplyCommand: ParsableCommand {
         let (opener, target) = (BackupOpener(keys: try key.keys()), try moment.target())
         let local = try opener.snapshot(file, at: target, cluster: moment.cluster)
         var saved: any SavedObjects = try opener.image(of: local)
-        guard StockObjects(saved) == nil else {
-            throw CommandFailure(
-                message: "\(file) is a backup of a stock Kubernetes, whose objects apply cannot write: "
-                    + "keelson restore --from writes them through the API")
+        let stock = StockObjects(saved)
+        if let stock {
+            guard toNamespace == nil else {
+                throw CommandFailure.badArguments(
+                    "a copy in a stock Kubernetes needs its API: use keelson restore --from with --to-namespace")
+            }
+            // What is encrypted at rest goes back as it is.
+            for problem in stock.problems() where !problem.contains(": encrypted ") {
+                complain("Warning: not decoded: \(problem)")
+            }
+            saved = stock
         }
         named.moment = ArchiveTime.text(local.moment(asked: target))
         named.objects = try named.objects.map {
@@ -94,9 +101,18 @@ struct SnapshotApplyCommand: ParsableCommand {
         }
         let (image, selection) = (saved, named)
         try selection.checkNames(in: image, called: file)
+        let isStock = stock != nil
         try await withClient(settings) { client in
+            let stockStore = try await StockStore(client)
+            guard isStock == (stockStore != nil) else {
+                throw CommandFailure(
+                    message: (isStock
+                        ? "\(file) is a backup of a stock Kubernetes, and the store is not one's"
+                        : "the store is that of a stock Kubernetes, and \(file) is not a backup of its etcd")
+                        + ": keelson restore --from writes the objects through the API")
+            }
             var run = StoreRestoreRun(
-                image, selection, store: client, overwritesVolumes: overwriteVolumes, isDryRun: dryRun)
+                image, selection, store: stockStore ?? client, overwritesVolumes: overwriteVolumes, isDryRun: dryRun)
             var records: [RestoreRecord] = []
             try await run.run { record in
                 records.append(record)

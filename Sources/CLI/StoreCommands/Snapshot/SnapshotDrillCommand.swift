@@ -5,8 +5,10 @@ internal import Environment
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Logging
+internal import ModelKinds
 internal import Primitives
 internal import ReplicatedStore
+internal import ResourceModel
 internal import Storage
 internal import VolumeBackups
 internal import VolumeData
@@ -97,6 +99,16 @@ struct SnapshotDrillCommand: ParsableCommand {
         let result: VolumeCheck.Result = try check.share(
             of: image, day: day, usesRestic: RepositoryCheck.isAvailable)
         if let problem = result.problems.first { return problem }
+        var models: BackupReader = BackupReader(
+            image, range: .prefix("/registry/models.keelson.dev/models/"))
+        while let next = models.next() {
+            // What is encrypted at rest cannot be judged.
+            guard let upload = (try? JSON(parsing: next.value)).flatMap(ModelUpload.init),
+                upload.phase == .backedUp, !result.uploads.contains(upload.sha256)
+            else { continue }
+            return "\(location): the upload of Model \(upload.namespace)/\(upload.name) is gone. "
+                + "A server that has it writes it again within an hour"
+        }
         if !RepositoryCheck.isAvailable, result.fileCount > 0 {
             complain(
                 "Warning: restic is not installed, so volume data is checked by its hashes alone")

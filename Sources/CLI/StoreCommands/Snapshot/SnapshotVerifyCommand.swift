@@ -99,6 +99,9 @@ private struct Check {
         if volumes.fileCount > 0, volumes.problems.isEmpty {
             print("\(store.path(of: "volumes")): \(counted(volumes.fileCount, "file")) good")
         }
+        if !volumes.uploads.isEmpty, volumes.problems.isEmpty {
+            print("\(store.path(of: "uploads")): \(counted(volumes.uploads.count, "file")) good")
+        }
     }
 
     private mutating func goodSegments(

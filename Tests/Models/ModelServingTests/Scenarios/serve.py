@@ -82,6 +82,19 @@ def a_directory_arrives_whole_and_is_backed_up():
     k("annotate", "model", "tree-1", "touched=yes")
     until(lambda: os.path.exists(stored + "/model"))
     subprocess.run(["cmp", stored + "/model", SCRATCH + "/lost/model"], check=True)
+    # A changed byte in its backup is named.
+    location = get("backuppolicy", "default")["spec"]["location"]
+    saved = f"{location}/uploads/{os.path.basename(stored)}"
+    assert "/uploads: " in until(lambda: k("snapshot", "verify", location))
+    with open(saved, "r+b") as file:
+        file.seek(5 << 20)
+        file.write(bytes([os.pread(file.fileno(), 1, 5 << 20)[0] ^ 1]))
+    fails(saved, "snapshot", "verify", location)
+    assert os.path.exists(saved + ".suspect")
+    # The drill reads the Models of the newest snapshot.
+    os.remove(saved)
+    k("patch", "backuppolicy", "default", "--type=merge", "-p", '{"spec": {"continuous": true}}')
+    until(lambda: fails("the upload of Model default/tree-1 is gone", "snapshot", "drill", location))
 
 
 def uploads_count_against_the_quota():

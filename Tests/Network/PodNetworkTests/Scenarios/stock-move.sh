@@ -61,4 +61,22 @@ must says '^blue 1 cloud$' stock get -n shop configmap/settings deployment/web p
     -o 'jsonpath={.items[0].data.colour} {.items[1].status.readyReplicas} {.items[2].spec.storageClassName}'
 must says / stock get "$resource" -n shop -o name
 must not says 's1|local-path|keelson' stock get nodes,storageclasses,clusterroles,ingressclasses,persistentvolumes -o name
+
+step "a version that the target no longer serves"
+export KUBECONFIG=$T/stock.kubeconfig
+gears() {
+    must k apply -f - <<< "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gears.example.org},
+        spec: {group: example.org, scope: Namespaced, names: {kind: Gear, plural: gears},
+        versions: [{name: $1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {$2}}}}]}}"
+    eventually k get gears
+}
+gears v1 'teeth: {type: integer}, oil: {type: string}'
+must k create -n shop -f - <<< '{apiVersion: example.org/v1, kind: Gear, metadata: {name: dry}, teeth: 12}'
+must k create -n shop -f - <<< '{apiVersion: example.org/v1, kind: Gear, metadata: {name: oiled}, teeth: 12, oil: thick}'
+must k backup run --to versions --once
+must k delete crd gears.example.org
+gears v2 'teeth: {type: integer}'
+must k restore gears/dry -n shop --from versions --yes
+must says '^example.org/v2 12$' k get gear dry -n shop -o 'jsonpath={.apiVersion} {.teeth}'
+must fails_with oil k restore gears/oiled -n shop --from versions --yes
 passed

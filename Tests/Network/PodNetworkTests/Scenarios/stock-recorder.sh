@@ -93,7 +93,8 @@ revision=$(field event/leased .metadata.resourceVersion)
 must k delete configmap wanted -n shop
 record store --endpoints http://127.0.0.1:2379
 eventually k get configmap wanted -n shop --from store --at "r$revision"
-must fails_with 'no history of objects' k history --from store
+eventually says 'deleted +configmap/wanted' k history -n shop --from store
+must grep -E 'added +configmap/wanted' "$T/heard"
 must k snapshot export --format etcd store exported.db --to-revision "$revision"
 must etcdutl snapshot restore exported.db --data-dir restored
 etcdctl get / --prefix --rev "$revision" > expected

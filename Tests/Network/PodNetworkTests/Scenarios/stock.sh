@@ -105,6 +105,18 @@ for source in "${recording[*]} --to $good" "${snapshot[*]}"; do
     must says '^to create 0, to change 0,' in_store restore "${from[@]}" --dry-run
 done
 
+step "snapshot apply writes into etcd"
+apply=(snapshot apply etcd.db -n store --endpoints http://127.0.0.1:2379)
+must k delete crd/databases.example.org namespace/store
+must fails_with 'needs its API' k "${apply[@]}" --to-namespace copy
+must k "${apply[@]}"
+eventually says '^db +3$' in_store get databases
+must says '^red$' in_store get configmap settings -o 'jsonpath={.data.colour}'
+must says "^c2VzYW1l $(uid database/db)$" in_store get secret db -o 'jsonpath={.data.password} {.metadata.ownerReferences[0].uid}'
+must says "^$address$" in_store get service db -o 'jsonpath={.spec.clusterIP} {.spec.ports[0].nodePort}'
+must in_store label service db edited=yes
+must says 'to create 0, to change 1,' k "${apply[@]}" services/db --dry-run
+
 step "an upgrade is undone, and what was created since is pruned"
 must helm upgrade store chart -n store --set colour=green
 must in_store create configmap later
@@ -112,6 +124,6 @@ must says 'To undo this, run: keelson restore -n store --from backups' in_store 
 must fails_with NotFound in_store get configmap later
 must says 'colour: red' helm get values store -n store
 must helm upgrade store chart -n store --set colour=white
-must says '^[+~-] configmaps store/settings' k snapshot diff backups --to-time "$good" "${key[@]}"
+eventually says '^[+~-] configmaps store/settings' k snapshot diff backups --to-time "$good" "${key[@]}"
 must k snapshot verify backups "${key[@]}"
 passed
