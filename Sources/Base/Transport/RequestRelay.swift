@@ -62,7 +62,7 @@ package final class RequestRelay: StreamReceiver {
         }
     }
 
-    /// Any HTTP server. Its certificate is not verified, and all its responses are passed on.
+    /// Any HTTP server. Its certificate is verified only if there are `authorities`, and all its responses are passed on.
     package struct Backend: Sendable {
         let usesTLS: Bool
         let body: Bytes
@@ -120,7 +120,7 @@ package final class RequestRelay: StreamReceiver {
                 context = try mutual.context()
             } else if backend?.usesTLS == false {
                 context = nil
-            } else if target.identity == nil, backend == nil {
+            } else if target.identity == nil, backend == nil || !target.authorities.isEmpty {
                 context = try TLSContext(trusting: target.authorities)
             } else {
                 context = try TLSContext(client: target.identity, skipsVerification: true)

@@ -32,6 +32,7 @@ must says "keelson model call iris -d '.*\"shape\":\[1,4\]" team model serve iri
 must says 'uploaded \(onnx, ' team model serve iris.onnx --name net
 must says '/v1/chat/completions' team model serve "$TOOLS/smollm/smollm.gguf" --name chat -- --ctx-size 512 --threads 1 --temp 0
 answers
+eventually says '"model_version":"1"' team model call iris --server https://10.9.0.2:6443
 must says "^$(cat iris.joblib iris.onnx "$TOOLS/smollm/smollm.gguf" | wc -c)$" \
     as_tenant team field resourcequota/tenant '.status.used.requests\.storage'
 for file in iris.joblib iris.onnx; do
