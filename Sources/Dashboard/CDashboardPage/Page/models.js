@@ -1,6 +1,6 @@
 // Served models: the list of deployments, and one with its traffic, versions and lineage.
 
-import { href, objectHref, session } from "./api.js";
+import { HISTORY, href, objectHref, pathOf, read, session } from "./api.js";
 import { h } from "./dom.js";
 import { age, annotation, compare, decimal, get, list } from "./format.js";
 import { workloadHealth } from "./health.js";
@@ -10,13 +10,15 @@ import { badge, card, code, empty, heading, pending, table } from "./parts.js";
 import { plot, swatch } from "./plot.js";
 import { replica, requestBox } from "./request.js";
 import { DEPLOYMENTS, rolloutBadge, rolloutCard } from "./rollout.js";
-import { Traffic } from "./traffic.js";
+import { Traffic, WINDOW_MS } from "./traffic.js";
 
 /** @typedef {import("./format.js").Json} Json */
 /** @typedef {import("./traffic.js").Reading} Reading */
 
 const MODELS = "models.models.keelson.dev";
 const SAMPLE_MS = 2000;
+const PAST_SAMPLE_MS = 5000;
+const LEASES = "leases.coordination.k8s.io";
 /** @type {[keyof Reading, string, string, number][]} each with its title, its unit and the lowest top of its axis */
 const MEASURES = [
   ["share", "Share", "%", 100], ["rate", "Requests", "per s", 1], ["errors", "Errors", "%", 10], ["p95", "Latency, p95", "ms", 1],
@@ -108,6 +110,29 @@ function trafficCard(traffic, revisions) {
     })));
 }
 
+/**
+ * Fills the plots from the cluster's history of the deployment and its Leases, backwards, as far as that reaches.
+ * @type {(scope: import("./live.js").Scope, traffic: Traffic, namespace: string, name: string) => Promise<void>}
+ */
+async function loadPast(scope, traffic, namespace, name) {
+  /** @param {number} time */
+  async function stateAt(time) {
+    const at = new Date(time).toISOString();
+    const [deployment, { items }] = await Promise.all([
+      read(HISTORY + pathOf(DEPLOYMENTS, namespace, name), { at }, scope.signal).catch(() => undefined),
+      read(HISTORY + pathOf(LEASES, namespace), { at, labelSelector: "models.keelson.dev/deployment" }, scope.signal),
+    ]);
+    return { time, deployment, leases: items.filter((/** @type {Json} */ lease) => get(lease, "metadata.ownerReferences.0.name") === name) };
+  }
+  const now = Date.now();
+  for (let later = await stateAt(now); later.deployment && now - later.time < WINDOW_MS;) {
+    const earlier = await stateAt(later.time - PAST_SAMPLE_MS);
+    traffic.prepend(earlier, later, new Map(list(later.deployment, "status.traffic").map(({ revisionName, percent }) => [revisionName, percent])));
+    scope.redraw();
+    later = earlier;
+  }
+}
+
 /** @type {import("./live.js").View} */
 export function modelView(scope) {
   const { in: namespace = "", name = "" } = scope.params;
@@ -120,11 +145,13 @@ export function modelView(scope) {
   const pods = new Collection("pods", namespace, replica, own);
   const models = new Collection(MODELS, namespace, (object) => object);
   // A Lease is labelled with its Service's name, which need not be the deployment's.
-  const leases = new Collection("leases.coordination.k8s.io", namespace, (lease) => {
+  const leases = new Collection(LEASES, namespace, (lease) => {
     const trial = get(lease, "metadata.ownerReferences.0.name") === name && traffic.note(lease).trial;
     if (trial) trials.set(lease.metadata.name, trial);
   }, { query: { labelSelector: "models.keelson.dev/deployment" } });
   follow(scope, [deployments, events, history, pods, models, leases]);
+  // Where the history ends, the plots begin.
+  loadPast(scope, traffic, namespace, name).catch(() => {});
   const revisions = () => history.all.sort((left, right) => right.revision - left.revision);
   const timer = setInterval(() => {
     if (scope.losses.size || document.hidden) return traffic.pause();

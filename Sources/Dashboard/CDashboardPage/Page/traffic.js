@@ -48,6 +48,28 @@ function counts(report, revision) {
 
 /** @typedef {{report: Json, time: number}} Arrival */
 
+/** @type {(lease: Json) => Json} */
+function reportOf(lease) {
+  try {
+    return JSON.parse(annotation(lease, "models.keelson.dev/report") || "") || {};
+  } catch (error) {
+    // Any user of the namespace can write a Lease with this label.
+    return {};
+  }
+}
+
+/** @type {(revision: string, share: number, spans: {from: Json, to: Json, milliseconds: number}[]) => Reading} */
+function reading(revision, share, spans) {
+  let rates = counts({}, revision);
+  for (const { from, to, milliseconds } of spans) {
+    const change = combined(counts(to, revision), counts(from, revision), -1);
+    // A gateway that has restarted counts from zero.
+    if (change.requests >= 0) rates = combined(rates, change, 1000 / milliseconds);
+  }
+  const errors = rates.requests ? (100 * rates.errors) / rates.requests : undefined;
+  return { share, rate: rates.requests, errors, p95: p95(rates.buckets), tokens: rates.tokens, firstToken: p95(rates.firstToken) };
+}
+
 export class Traffic {
   constructor() {
     /** @type {Map<string, {latest: Arrival, from?: Arrival, to: Arrival}>} by Lease; a rate is taken between `from` and `to` */
@@ -64,12 +86,7 @@ export class Traffic {
    * @returns {Json} its report
    */
   note(lease) {
-    let report = {};
-    try {
-      report = JSON.parse(annotation(lease, "models.keelson.dev/report") || "") || {};
-    } catch (error) {
-      // Any user of the namespace can write a Lease with this label.
-    }
+    const report = reportOf(lease);
     const latest = { report, time: Date.now() };
     const node = this.nodes.get(lease.metadata.name);
     // The first report was listed, so it is as old as the Lease says.
@@ -88,17 +105,24 @@ export class Traffic {
     const isKnown = fresh.length > 0 || time - this.start > STALE_MS;
     /** @type {Map<string, Reading>} */
     const readings = new Map();
-    for (const [revision, share] of shares) {
-      let rates = counts({}, revision);
-      for (const { to, from = to } of fresh) {
-        const change = combined(counts(to.report, revision), counts(from.report, revision), -1);
-        // A gateway that has restarted counts from zero.
-        if (change.requests >= 0) rates = combined(rates, change, 1000 / Math.min(STALE_MS, to.time - from.time));
-      }
-      const errors = rates.requests ? (100 * rates.errors) / rates.requests : undefined;
-      readings.set(revision, isKnown ? { share, rate: rates.requests, errors, p95: p95(rates.buckets), tokens: rates.tokens, firstToken: p95(rates.firstToken) } : { share });
-    }
+    const spans = fresh.map(({ to, from = to }) => ({ from: from.report, to: to.report, milliseconds: Math.min(STALE_MS, to.time - from.time) }));
+    for (const [revision, share] of shares) readings.set(revision, isKnown ? reading(revision, share, spans) : { share });
     this.samples = [...this.samples.filter((one) => time - one.time < WINDOW_MS), { time, readings }];
+  }
+
+  /**
+   * Puts an interval from before the page was opened in front of the samples.
+   * @param {{time: number, leases: Json[]}} from
+   * @param {{time: number, leases: Json[]}} to
+   * @param {Map<string, number>} shares at its end
+   */
+  prepend(from, to, shares) {
+    const spans = to.leases.map((lease) => ({
+      from: reportOf(from.leases.find(({ metadata }) => metadata.name === lease.metadata.name) || {}), to: reportOf(lease), milliseconds: to.time - from.time,
+    }));
+    // A revision without a share may still have had requests, as one that was rolled back meanwhile.
+    const revisions = new Set([...shares.keys(), ...spans.flatMap((span) => Object.keys(get(span.to, "revisions") || {}))]);
+    this.samples.unshift({ time: to.time, readings: new Map([...revisions].map((name) => [name, reading(name, shares.get(name) || 0, spans)])) });
   }
 
   /** Leaves a gap in the plots while reports do not arrive, so that what piles up meanwhile makes no spike. */

@@ -164,6 +164,10 @@ def a_bad_canary_is_seen_to_be_rolled_back(page):
         expect(page.locator(".steps .failed")).to_contain_text("50%")
     expect(page.locator("p.reason")).to_contain_text("AnalysisFailed")
     expect(page.get_by_role("region", name="Revisions")).to_contain_text(re.compile("iris:2Rolled back.*iris:1Promoted100%"))
+    # The load has ended, and a page that is opened now still shows it.
+    page.reload()
+    shown = page.get_by_role("img", name=re.compile(r"^Requests: ")).locator("path[class*=series]")
+    expect(shown.last).to_have_attribute("d", re.compile(r" (?!114\.0)\d+\.\dh0"))
     is_accessible(page)
     confirm(page, "Undo", "keelson rollout undo modeldeployments.models.keelson.dev/iris -n default")
     same(get(iris.what)["spec"]["model"]["version"], "1")
