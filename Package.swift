@@ -703,6 +703,12 @@ let tools: [Module] = [
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """,
         exclude: ["Backup/recording.py", "Backup/recording.sh", "Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Etcd/stock_client.py", "Scale"]),
+    module(
+        .tools, "nodesim", .executable,
+        """
+        APIClient ArgumentParser Certificates Console ControllerHost Joining Logging NetworkAgent
+        NodeAgent NodeCache Planning Reconciliation ResourceModel
+        """),
     module(.tools, "history", .executable, "EtcdClient NIOCore Primitives StoreModel Verification"),
     module(.tools, "Verification", .pure, "Primitives StoreModel"),
     module(.tools, "SimulatedEnvironment", .library, "Environment Primitives"),

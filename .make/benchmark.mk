@@ -35,8 +35,15 @@ NODES ?= 1000 5000
 benchmark-fairness: $(if $(KEELSON),,keelson) ## Measures one user's latency while another floods the API
 	/usr/bin/python3 -B Sources/Tools/benchmark/Scale/fairness.py --keelson '$(PROGRAM)'
 
-benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates nodes with 30 pods each, beside stock Kubernetes (NODES=counts)
-	/usr/bin/python3 Sources/Tools/benchmark/Scale/scale.py --keelson '$(PROGRAM)' --tools $(TOOLS) $(NODES)
+benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates agents with 30 pods each, beside stock Kubernetes (NODES=counts FLAGS=)
+	@[ -d $(TOOLS)/etcd ] || $(MACHINE)/debian.py trixie etcd-server $(TOOLS)/etcd
+	KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product nodesim
+	/usr/bin/python3 Sources/Tools/benchmark/Scale/scale.py --keelson '$(PROGRAM)' --nodesim .build/release/nodesim \
+	    --tools $(TOOLS) --etcd '$(or $(ETCD),$(TOOLS)/etcd/usr/bin/etcd)' $(FLAGS) $(NODES)
+
+benchmark-idle: test-deps $(if $(KEELSON),,keelson) ## Measures an idle server's writes and CPU beside the last release's; as root (PREVIOUS=)
+	@$(MAKE) --no-print-directory '$(PREVIOUS)'
+	bash Sources/Tools/benchmark/Scale/idle.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 SERVICES ?= 100 10000
 benchmark-services: test-deps $(if $(KEELSON),,keelson) ## Measures one change of endpoints among many Services; as root (SERVICES=counts)
