@@ -58,7 +58,9 @@ package struct ObjectShape: Sendable {
             if let value = item[name] {
                 members.append(.init(name, value))
             } else if case .object(let schema) = table.resolve(list.items),
+                // Charts render `imagePullSecrets: [{}]`. Its default is the zero, which is not stored.
                 let value = schema.field(name)?.defaultValue
+                    ?? (schema.name.hasSuffix(".LocalObjectReference") ? "" : nil)
             {
                 members.append(.init(name, value))
             }

@@ -76,7 +76,7 @@ enum ObjectMetadata {
             throw .badRequest(
                 "the name of the object (\(given)) does not match the name on the URL (\(name))")
         }
-        if let given = metadata["namespace"].stringValue, !given.isEmpty,
+        if kind.isNamespaced, let given = metadata["namespace"].stringValue, !given.isEmpty,
             given != before["namespace"].stringValue ?? ""
         {
             throw .badRequest(

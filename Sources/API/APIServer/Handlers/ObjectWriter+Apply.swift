@@ -110,7 +110,7 @@ extension ObjectWriter {
 
     private func ownership(_ call: ResourceCall, _ part: ObjectAdmission.Part) -> Ownership {
         let isMain = part == .main && call.kind.hasStatus
-        return Ownership(call.resource.shape, resetPaths: isMain ? ["status"] : [])
+        return Ownership(call.resource.shape, resetPaths: isMain ? ["status"] : part == .status ? ["spec"] : [])
     }
 
     private func manager(

@@ -71,6 +71,10 @@ let typeChecks: [String: TypeCheck] = [
         $0.presence($1, $2, "limited", when: "type", is: "Limited")
     },
     "flowcontrol.v1.LimitResponse": { $0.presence($1, $2, "queuing", when: "type", is: "Queue") },
+    "resource.v1.DeviceToleration": {
+        guard $2["operator"] == "Exists", !$2["value"].isUnset else { return }
+        $0.invalid($1 + ".value", $2["value"], "must be empty for operator `Exists`")
+    },
     "resource.v1.ExactDeviceRequest": {
         $0.presence($1, $2, "count", when: "allocationMode", is: "ExactCount")
     },

@@ -41,7 +41,8 @@ extension KindDefinition {
                 ["spec.clusterIP", "spec.type"].map {
                     ($0, object.value(at: $0).stringValue ?? "")
                 }
-            }
+            },
+            allowsCreateOnUpdate: true
         ).warningOfSCTP)
 }
 

@@ -25,8 +25,7 @@ CHOSEN = re.compile(r"""(.*\.)?(uid|resourceVersion|creationTimestamp|deletionTi
   | clusterIP|clusterIPs\.0|nodePort|healthCheckNodePort|.*controller-uid)$""", re.VERBOSE)
 # Bookkeeping that docs/reference/compatibility/objects.md lists as not kept.
 NOT_KEPT = re.compile(r"""^DaemonSet\ .*metadata\.(annotations\.deprecated|managedFields.*f:annotations(\.f:deprecated|$))
-  | ^PersistentVolume\ .*lastPhaseTransitionTime | ^CSIDriver\ .*generation | f:currentMetrics$
-  | f:imagePullSecrets\.k:\{"name":""\}""", re.VERBOSE)
+  | ^PersistentVolume\ .*lastPhaseTransitionTime | ^CSIDriver\ .*generation | f:currentMetrics$""", re.VERBOSE)
 # Kinds that a controller or the allocator inside one of the servers changes meanwhile.
 LEFT_OUT = re.compile(r"Namespace|Node|VolumeAttributesClass|ControllerRevision|CSINode")
 
@@ -111,18 +110,19 @@ class Session:
         last = self.name + "-end"
         code, body = self.send("POST", self.collection, dict(self.subject.seed, metadata={"name": last}))
         assert code == 201, body
-        seen = []
+        seen, previous = [], None
         for event in self.server.watch(f"{self.collection}?watch=1&resourceVersion={self.since}"):
             name = event["object"]["metadata"].get("name")
             if name == last or event["type"] == "ERROR":
                 break
             # kube-apiserver stores some writes that change nothing, and both store new owners of fields without a value.
             new = event["object"]
-            old = seen[-1]["object"] if seen and event["type"] == "MODIFIED" else None
+            old = previous if event["type"] == "MODIFIED" else None
             is_repeated = old and dict(leaves(old)) == dict(leaves(new)) and old.get("status") == new.get("status") and (
                 self.is_peer or old["metadata"].get("managedFields") != new["metadata"].get("managedFields"))
-            if name == self.name and not is_repeated:
-                seen.append(event)
+            if name == self.name:
+                previous = new
+                seen += [event] * (not is_repeated)
         return 200, {"types": " ".join(event["type"] for event in seen), "events": seen}
 
     def close(self):
@@ -144,6 +144,10 @@ def define(server, revision=0, storage="v1"):
     servers.until("the definition", is_served, pause=0.02)
 
 
+class Block(str):
+    """Marks what is owned as the block around values."""
+
+
 def members(fields, path, value):
     """The paths of a fieldsV1, but for times and for fields without a value: Go writes some as null, and Kubernetes owns that."""
     for name, inner in fields.items():
@@ -153,7 +157,8 @@ def members(fields, path, value):
         else:
             below = (value or {}).get(name[2:]) if name.startswith("f:") else True
         if name != "." and below not in (None, []) and not re.search(r"[tT]ime(stamp)?$", name):
-            yield from [f"{path}.{name}"] * (not inner or "." in inner)
+            is_block = name.startswith("f:") and ("." in inner or below == {})
+            yield from [(f"{path}.{name}", Block("owned") if is_block else "owned")] * (not inner or "." in inner)
             yield from members(inner, f"{path}.{name}", below)
 
 
@@ -164,7 +169,7 @@ def leaves(value, path=""):
         for entry in metadata.pop("managedFields"):
             owner = " ".join(entry.get(key, "") for key in ("manager", "operation", "apiVersion", "subresource"))
             place = f"{path}.metadata.managedFields.({owner.strip()})".lstrip(".")
-            yield from ((member, "owned") for member in members(entry["fieldsV1"], place, value))
+            yield from members(entry["fieldsV1"], place, value)
         yield from leaves(dict(value, metadata=metadata), path)
     elif isinstance(value, (dict, list)) and value:
         inner = [leaf for key, item in (value.items() if isinstance(value, dict) else enumerate(value))
@@ -189,15 +194,34 @@ def compared(kind, code, body):
     return {"code": code, "reason": body.get("reason"), "conflicts": re.sub(r" at 2\S+Z", "", str(conflicts))}
 
 
-def explained(earlier, step, paths, real, ours):
-    """The name of a difference that docs/reference/compatibility/objects.md lists."""
+def explained(earlier, step, paths, real, ours, live):
+    """The name of a difference that docs/reference/compatibility/objects.md lists. `live` is Keelson's object before the step."""
     (code, body), (our_code, our_body) = real, ours
     if code == 500 and our_code in (400, 422):
         return "a malformed request is a client error"
+    is_unchanged = our_body.get("metadata", {}).get("resourceVersion", "") == live.get("metadata", {}).get("resourceVersion")
+    if is_unchanged and step["do"] != "apply" and all("managedFields" in path for path in paths):
+        return "a write that changes nothing moves no owner"
+    found = [compared("", *response) for response in (real, ours)]
+    if all(any(isinstance(each.get(path), Block) for each in found) for path in paths):
+        return "a block has owners only through what is in it"
+    theirs, own = ({cause.get("field", "") for cause in each.get("details", {}).get("causes", [])} for each in (body, our_body))
+    if code == 409 and step["do"] == "apply" and own < theirs and all(
+            f"'{field.rpartition('.')[2]}'" not in str(live) for field in theirs - own):
+        return "a block that is gone has no owner"
+    if step["do"] == "apply" and "{}" in str(step["parts"]) and all(
+            path not in found[0] and (found[1][path] == {} or isinstance(found[1][path], Block)) for path in paths):
+        return "a block that is applied empty stays"
+    if code == 422 and our_code < 300 and step["do"] == "apply" and 'Invalid value: "null"' in body["message"]:
+        return "an apply that empties a block leaves no null"
+    if all(re.search(r'f:observedGeneration$', path) for path in paths) and body.get("kind") == "Pod" or (
+            "'protocol': ''" in str([*earlier, step]) and all("f:ports" in path for path in paths)):
+        return "a field that a write leaves as it is keeps its owners"
     scales = [before for before in [*earlier, step] if before["do"] == "scale"]
     if scales and ("version" in scales[0] or "before-first-apply" in str(body)
                    or str(body).count("'scale'") < str(our_body).count("'scale'")
-                   or all(re.search(r"managedFields.*f:replicas$", path) for path in paths)):
+                   or all(re.search(r"managedFields.*f:replicas$", path) for path in paths)
+                   or "types" in paths and len(scales) > 1 and scales[-1]["replicas"] == scales[-2]["replicas"]):
         return "a write of scale owns the replicas, and changes no other owner"
     if step["do"] == "scale" and code == our_code == 409:
         return "a conflict on scale names the owner's own version"
@@ -218,7 +242,7 @@ def explained(earlier, step, paths, real, ours):
             path == "spec" or "f:spec" in path for path in paths) and "[]" in str(our_body.get("spec")):
         return "an empty list keeps its parent"
     not_kept = {"DaemonSet": "annotations", "PersistentVolume": "lastPhaseTransitionTime"}
-    if "types" in paths and not_kept.get(our_body["events"][0]["object"]["kind"], "\0") in str(earlier):
+    if "types" in paths and not_kept.get(our_body["events"][0]["object"]["kind"], "\0") in str(body):
         return "bookkeeping that is not kept makes no event"
     if step["do"] == "delete" and body.get("kind") == "Pod" and "deletionTimestamp" not in our_body["metadata"]:
         return "a pod that need not wait is removed in one write"
@@ -272,16 +296,18 @@ class Sequences:
         name, path = next(self.names), self.comparison.path(subject.seed)
         sessions = [Session(server, subject, path, name, is_peer)
                     for server, is_peer in zip(self.comparison.servers, (True, False))]
+        objects = [{}]
         try:
             for index, step in enumerate([*sequence, {"do": "watch"}]):
                 responses = [session.events() if step["do"] == "watch" else session.run(step) for session in sessions]
                 self.comparison.counts["requests"] += 1
                 real, ours = (compared(subject.seed["kind"], *response) for response in responses)
+                objects.append(responses[1][1] if responses[1][1].get("kind") == subject.seed["kind"] else objects[-1])
                 if real == ours:
                     continue
                 paths = sorted((key for key in real.keys() | ours.keys() if real.get(key) != ours.get(key)),
                                key=lambda key: (key not in ("code", "types"), key))
-                if reason := explained(sequence[:index], step, paths, *responses):
+                if reason := explained(sequence[:index], step, paths, *responses, objects[-2]):
                     self.comparison.counts[f"known: {reason}"] += 1
                     return None
                 details = [f"{key}: {json.dumps(real.get(key))} in Kubernetes, {json.dumps(ours.get(key))} in Keelson"
