@@ -49,6 +49,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     private var isHeadRequest: Bool = false
     private var hasFinishedSending: Bool = false
     private var closesAfterMessage: Bool = false
+    private var isDraining: Bool = false
     private var isClosing: Bool = false
     private var isDirty: Bool = false
     private var isReading: Bool = true
@@ -239,7 +240,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             if framing == .chunked, parser.isVersion10 {
                 (framing, closesAfterMessage) = (.plain, true)
             }
-            if !parser.keepsAlive { closesAfterMessage = true }
+            if !parser.keepsAlive || isDraining { closesAfterMessage = true }
             if head.status == 101 {
                 becomeTunnel()
             } else if closesAfterMessage {
@@ -397,9 +398,8 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         giveUp(Refusal(status: 408, message: "the request did not arrive in time"))
     }
 
-    /// An idle client connection is left open: closing it could race with a request. It is told
-    /// `Connection: close` with its next response.
+    /// A client's connection ends only after `Connection: close`, or that could race with a request.
     func drain() {
-        closesAfterMessage = true
+        if parser.readsRequests { isDraining = true } else { closesAfterMessage = true }
     }
 }

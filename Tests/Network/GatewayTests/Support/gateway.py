@@ -503,6 +503,23 @@ class Lifecycle(Case):
         # The same socket has the same accept queue.
         self.assertEqual(self.listening_sockets(), listeners)
 
+    def test_a_connection_is_not_closed_after_a_response_that_did_not_say_so(self):
+        self.route({"a": 100})
+        client = self.client()
+        client.request("POST", "/events", b"")
+        stream = client.getresponse()
+        # A request without its body keeps the old gateway running.
+        other = self.client()
+        other.request("POST", "/", None, {"Content-Length": "1"})
+        until("the request", lambda: len(self.servers["a"].seen) == 2)
+        self.control.sendall(b'{"retire":{}}\n')
+        self.statuses.read()
+        self.start()
+        self.servers["a"].go.set()
+        stream.read()
+        client.request("POST", "/", b"")
+        self.assertEqual(client.getresponse().getheader("Connection"), "close")
+
     def listening_sockets(self):
         with open("/proc/net/tcp") as table:
             return {line.split()[9] for line in table if " 0100007F:%04X 00000000:0000 0A " % self.port in line}
