@@ -44,6 +44,8 @@ package struct ModelShelf: Sendable {
         package var modelBytesMax: Int64
         /// The size of all, those that are being fetched included.
         package var bytesMax: Int64
+        /// Beyond so many, unused ones go however small they are: each is a label of the Node.
+        package var countMax: Int = 200
         /// So many are fetched at a time.
         package var fetchesMax = 4
         /// How long a failed fetch waits for the next.
@@ -234,12 +236,12 @@ package struct ModelShelf: Sendable {
             throw .tooLarge(bytesMax: bounds.modelBytesMax)
         }
         fetches[volume] = fetch
-        guard sizeBytes > bounds.bytesMax else { return [] }
+        guard sizeBytes > bounds.bytesMax || entries.count >= bounds.countMax else { return [] }
         let used = Set(users.values.joined().compactMap { sha256(of: $0) })
         var unused = entries.filter { !used.contains($0.key) }
             .sorted { $0.value.lastUse > $1.value.lastUse }.map(\.key)
         var removed: [String] = []
-        while sizeBytes > bounds.bytesMax {
+        while sizeBytes > bounds.bytesMax || entries.count >= bounds.countMax && !unused.isEmpty {
             guard let oldest = unused.popLast() else { throw .noRoom(bytesMax: bounds.bytesMax) }
             forget(oldest)
             removed.append(oldest)
@@ -317,7 +319,7 @@ package struct ModelShelf: Sendable {
         }
     }
 
-    /// The names of entries that the disk must remember, by their keys.
+    /// The names of entries that the disk must remember, by their keys; empty for a key that is gone.
     package mutating func takeUnsaved() -> [String: String] {
         defer { unsaved = [:] }
         return unsaved
@@ -326,6 +328,7 @@ package struct ModelShelf: Sendable {
     /// A file has vanished from the disk.
     package mutating func forget(_ sha256: String) {
         entries[sha256] = nil
+        for (key, name) in hashes where name == sha256 { unsaved[key] = "" }
         hashes = hashes.filter { $0.value != sha256 }
     }
 

@@ -130,12 +130,13 @@ package struct ModelFolder: Sendable {
         HostFiles.touch(file(sha256))
     }
 
-    /// Remembers what came from an address.
+    /// Remembers what came from an address; an empty digest forgets it.
     package func note(_ sha256: String, from uri: String) throws(RuntimeFailure) {
         var hash = Digest()
         hash.update(Bytes(uri.utf8))
         let note = path + "/" + Self.addresses + "/" + hash.text
         try host { () throws(HostFailure) in
+            if sha256.isEmpty { return try HostFiles.remove(note) }
             try HostFiles.replaceDurably(note, with: Bytes((sha256 + " " + uri).utf8))
         }
     }

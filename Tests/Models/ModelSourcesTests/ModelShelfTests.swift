@@ -22,6 +22,24 @@ import Testing
         .fetching(receivedBytes: 0, totalBytes: nil, after: failure)
     }
 
+    @Test func `small models are evicted by their number, with their keys, unless they are used`() throws {
+        var bounds = ModelShelf.Bounds(bytesMax: 1_000)
+        bounds.countMax = 2
+        var shelf = ModelShelf(bounds)
+        var evicted: [String] = []
+        for name in ["a", "b", "c", "d"] {
+            let volume = ModelVolume(uri: "http://m/" + name)
+            shelf.use([volume], by: name)
+            _ = shelf.look(at: volume, now: .zero)
+            _ = shelf.begin()
+            evicted += try shelf.receive(1, for: volume)
+            shelf.finished(volume, .success(StoredModel(sha256: name, sizeBytes: 1)), now: .zero)
+            if name == "b" { shelf.release(name) }
+        }
+        #expect(evicted == ["b"])
+        #expect(shelf.takeUnsaved()["http://m/b"] == "")
+    }
+
     @Test func `pods that ask for the same wait for one fetch`() throws {
         var shelf = shelf()
         for uid in ["1", "2"] {

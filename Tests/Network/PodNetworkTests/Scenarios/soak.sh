@@ -44,7 +44,7 @@ END
 # sample: lines of QUANTITY, SUBJECT and VALUE.
 sample() {
     local name process
-    for process in $(pgrep --full '^([^ ]*keelson[^ ]* (server|[a-z-]*(process|server|gateway))|[^ ]*containerd --config) '); do
+    for process in $(pgrep --full '^([^ ]* (server|[a-z-]*(process|server|gateway))|[^ ]*containerd --config) '); do
         name=$(tr '\0' '\n' < "/proc/$process/cmdline" | sed -n '2s/--config/containerd/; 2p')
         echo "memory $name $(awk '/^RssAnon/ { print $2 }' "/proc/$process/status")"
         echo "descriptors $name $(find "/proc/$process/fd" -mindepth 1 | wc -l)"
@@ -52,7 +52,9 @@ sample() {
     echo "series server $(k get --raw /metrics | grep -vc '^#')"
     echo "series node $(k get --raw "/api/v1/nodes/$NODE/proxy/metrics" | grep -vc '^#')"
     # Deleted claims are kept for days, and logs up to their bound.
-    echo "disk data $(du -skx --exclude=.kept --exclude='*log' --exclude='*log.1' "$DATA" 2> /dev/null | cut -f1)"
+    for name in "$DATA"/*/; do
+        echo "disk $(basename "$name") $(du -skx --exclude=.kept --exclude='*log' --exclude='*log.1' "$name" 2> /dev/null | cut -f1)"
+    done
 }
 
 # This one stays, and with it the gateway.
@@ -62,6 +64,8 @@ while [ $((SECONDS - began)) -lt $((MINUTES * 60)) ] || [ $round -lt 8 ]; do
     deploy $((round += 1))
     must k delete "namespace/n$round" "crd/things.g$round.example.org" --timeout="${PATIENCE}s"
     sample | sed "s/^/$round /" >> "$T/samples"
+    # The store keeps minutes of history, so its size follows the rate of the rounds.
+    while [ $((SECONDS - began)) -lt $((round * 4)) ]; do sleep 0.2; done
 done
 step "$round rounds"
 run_python soak "$T/samples" "$MINUTES" || fail "something still grows"
