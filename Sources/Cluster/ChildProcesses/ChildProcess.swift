@@ -64,7 +64,7 @@ package final class ChildProcess: SupervisedProcess {
     /// Keeps the child running until the task is cancelled, which kills it.
     package func run() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await Supervisor.run(self, log: self.log) }
+            group.addTask { await Supervisor.run(self, interval: .seconds(4), log: self.log) }
             for await run in runs { await attend(run) }
         }
     }
@@ -90,8 +90,12 @@ package final class ChildProcess: SupervisedProcess {
     private func attend(_ run: ChildRun) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                while (try? await Task.sleep(for: .milliseconds(250))) != nil {
-                    await run.enforceLimits(memoryBytesMax: self.definition.memoryBytesMax)
+                // Wake-ups are most of what an idle server computes.
+                var (isBusy, told): (Bool, JSON?) = (true, nil)
+                while (try? await Task.sleep(for: .milliseconds(isBusy ? 250 : 1_000))) != nil {
+                    isBusy = await run.enforceLimits(memoryBytesMax: self.definition.memoryBytesMax)
+                    let facts: JSON = await self.definition.facts()
+                    if exchange(&told, with: facts) != facts { self.probeRequests.send() }
                 }
             }
             await run.link.serve(respond)

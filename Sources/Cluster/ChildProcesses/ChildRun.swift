@@ -64,14 +64,19 @@ actor ChildRun {
     var progress: UInt64 { watchdog.progress }
 
     /// Ends the process if it exceeds a limit: first with a backtrace, and at the next call for good.
-    func enforceLimits(memoryBytesMax: Int64) {
-        guard verdict == nil else { return kill() }
+    /// - Returns: whether it has work in hand, or is being ended.
+    func enforceLimits(memoryBytesMax: Int64) -> Bool {
+        guard verdict == nil else {
+            kill()
+            return true
+        }
         guard !isReaped, let found = watchdog.inspect(process, memoryBytesMax: memoryBytesMax)
         else {
-            return
+            return watchdog.hasJobs
         }
         verdict = found.reason
         if found.thread.map({ keelson_abort_thread(process, $0) }) != 0 { kill() }
+        return true
     }
 
     func kill() {

@@ -27,6 +27,8 @@ internal import HostSystem
     /// Changes whenever the child takes up work.
     private(set) var progress: UInt64 = 0
 
+    var hasJobs: Bool { !jobs.isEmpty }
+
     init() throws(HostFailure) {
         var number: Int32 = -1
         guard let made = unsafe keelson_journal_make(&number) else {

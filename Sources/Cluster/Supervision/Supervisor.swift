@@ -8,7 +8,7 @@ package protocol SupervisedProcess: Sendable {
     var name: String { get }
     /// How long it may leave its probes unanswered before it is killed.
     var patience: Duration { get }
-    /// Has it probed at once, rather than within a second.
+    /// Has it probed at once, rather than at the next interval.
     var probeRequests: Wakeups { get }
 
     /// Returns within a few seconds, also if the process hangs.
