@@ -1,6 +1,6 @@
 """Simulates nodes against Keelson and against stock Kubernetes: `make benchmark-scale`.
 
-The nodes are those of `nodesim`, at a low priority. Beside the pods there are Services whose endpoints
+The nodes are those of `nodesim`, on half of the cores and at the lowest priority. Beside the pods there are Services whose endpoints
 change, and a NetworkPolicy for one pod in a hundred. No container runs.
 """
 import argparse
@@ -21,6 +21,8 @@ SERVICES = 100
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 NODES_IN_A_PROCESS = 100
 CREATORS = 16
+# Each node is a thread, so a low priority alone would leave a thousand of them most of the machine.
+BESIDE = ["taskset", "--cpu-list", ",".join(map(str, sorted(os.sched_getaffinity(0))[::2])), "chrt", "--idle", "0"]
 
 
 class Connection:
@@ -113,7 +115,7 @@ class Simulation:
         async def register(first):
             async with turns:
                 self.simulators.append(await asyncio.create_subprocess_exec(
-                    "nice", "-n19", self.options.nodesim, "--server", f"https://127.0.0.1:{self.port}", "--first", str(first),
+                    *BESIDE, self.options.nodesim, "--server", f"https://127.0.0.1:{self.port}", "--first", str(first),
                     "--count", str(min(NODES_IN_A_PROCESS, self.nodes - first)), *flags,
                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=open("log", "a")))
                 await expect(self.simulators[-1], b"registered\n")
