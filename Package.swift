@@ -340,7 +340,7 @@ let controllers: [Module] = [
         release: "-Osize"),
     module(
         .controllers, "KeelsonOperatorWebhooks", .library,
-        "ArgumentParser Certificates KeelsonOperator NIOCore NIOHTTP1 NIOPosix Primitives Transport"),
+        "ArgumentParser Certificates HealthPages KeelsonOperator NIOCore Primitives Transport"),
     module(
         .controllers, "KeelsonOperatorTesting", .library,
         """
@@ -599,6 +599,27 @@ let models: [Module] = [
         NetworkAgent Planning Primitives Reconciliation ResourceModel
         """,
         release: "-Osize"),
+    module(
+        .models, "StockServing", .pure,
+        """
+        Admission AdmissionControl Kinds ModelKinds ModelPlanning ModelSources Planning Primitives
+        ResourceModel
+        """,
+        release: "-Onone"),
+    module(
+        .models, "ModelContainers", .library,
+        """
+        APIClient ClusterConnection ControllerHost Gateway GatewayModel HealthPages HostSystem
+        KeelsonOperatorWebhooks Logging ModelGateway ModelKinds ModelPlanning ModelRouting ModelStorage
+        NIOCore NetworkAgent Planning Primitives Reconciliation ResourceModel StockServing
+        """,
+        release: "-Onone"),
+    module(
+        .models, "StockServingTests", .tests,
+        """
+        GatewayModel ModelContainers ModelKinds ModelPlanning Planning PlanningSupport ResourceModel
+        StockServing
+        """),
     module(.models, "KServeTests", .tests, "KServe Planning ResourceModel"),
     module(.models, "ModelKindsTests", .tests, "ModelKinds ResourceModel"),
     module(.models, "ModelRoutingTests", .tests, "GatewayModel JSONModel ModelRouting Primitives"),
@@ -641,8 +662,8 @@ let cli: [Module] = [
         """
         APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console Containerd
         Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging MachineChecks
-        MachineInspection Manifests ModelGateway NameServer OpenIDConnect PodModel Primitives
-        ResourceModel Runtimes ServiceModel StoreCommands Transport
+        MachineInspection Manifests ModelContainers ModelGateway NameServer OpenIDConnect PodModel
+        Primitives ResourceModel Runtimes ServiceModel StockServing StoreCommands Transport
         """,
         release: "-Onone"),
     module(
@@ -673,7 +694,7 @@ let cli: [Module] = [
         EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork HostSystem KServe Kinds
         Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
         ModelSources NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives Printing
-        Reconciliation Recording ResourceModel Runtimes ServiceModel ServiceRules StoreCommands
+        Reconciliation Recording ResourceModel Runtimes ServiceModel ServiceRules StockServing StoreCommands
         StoreModel Transport VolumeProtocol Wire
         """,
         release: "-Onone"),

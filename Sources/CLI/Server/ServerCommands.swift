@@ -27,6 +27,7 @@ package enum ServerCommands {
         GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
         KubeAPIServerMain.runIfAsked(arguments)
+        ModelContainerMain.runIfAsked(arguments)
         guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else {
             return
         }

@@ -33,6 +33,6 @@ extension Operator.Settings {
     ) throws {
         webhooks = try WebhookServer(
             WebhookSet(controllers), name: controllers.first?.name ?? "", address: address,
-            target: try WebhookTarget(target), secretNamespace: leaseNamespace, watching: namespace)
+            target: target, secretNamespace: leaseNamespace, watching: namespace)
     }
 }

@@ -4,20 +4,13 @@ internal import Primitives
 /// AdmissionReview and ConversionReview, version v1.
 extension WebhookSet {
     /// Nil for an unknown path.
-    func respond(to review: JSON, at path: String) async -> JSON? {
-        let request: JSON? = review["request"]
-        var response: JSON
-        switch path.prefix(while: { $0 != "?" }) {
-        case "/convert": response = conversion(request)
-        case "/mutate": response = await admission(request, mutating: true)
-        case "/validate": response = await admission(request, mutating: false)
-        default: return nil
+    func respond(to request: JSON?, at path: Substring) async -> JSON? {
+        switch path {
+        case "/convert": conversion(request)
+        case "/mutate": await admission(request, mutating: true)
+        case "/validate": await admission(request, mutating: false)
+        default: nil
         }
-        response["uid"] = request["uid"]
-        return [
-            "apiVersion": review["apiVersion"] ?? "", "kind": review["kind"] ?? "",
-            "response": response,
-        ]
     }
 
     private func conversion(_ request: JSON?) -> JSON {

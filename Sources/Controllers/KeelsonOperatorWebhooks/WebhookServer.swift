@@ -1,20 +1,23 @@
 internal import Certificates
 internal import FoundationEssentials
+internal import HealthPages
 internal import KeelsonOperator
 internal import NIOCore
-internal import NIOHTTP1
-internal import NIOPosix
 internal import Primitives
 internal import Synchronization
 internal import Transport
 
 /// Serves an operator's webhooks over TLS. Replicas share a CA in a Secret, from which each issues
 /// its own certificate, so nothing else need be installed.
-final class WebhookServer: WebhookServing {
+package final class WebhookServer: WebhookServing {
+    /// Gives the response of a review; nil for an unknown path.
+    package typealias Reviewer = @Sendable (_ request: JSON?, _ path: Substring) async -> JSON?
+
     /// A conversion may bring a page of a list.
     private static let bodyBytesMax: Int = 64 << 20
 
     private let webhooks: WebhookSet
+    private let review: Reviewer
     private let name: String
     private let host: String
     private let port: Int
@@ -23,17 +26,19 @@ final class WebhookServer: WebhookServing {
     private let namespace: String
     private let state: Mutex<(authority: String, channel: (any Channel)?)> = Mutex(("", nil))
 
-    init(
-        _ webhooks: WebhookSet, name: String, address: String, target: WebhookTarget,
-        secretNamespace: String, watching namespace: String
+    /// - Parameter review: responds in place of `webhooks`.
+    package init(
+        _ webhooks: WebhookSet, name: String, address: String, target: String,
+        secretNamespace: String, watching namespace: String, review: Reviewer? = nil
     ) throws {
+        self.review = review ?? { await webhooks.respond(to: $0, at: $1) }
         guard let colon = address.lastIndex(of: ":"),
             let port = UInt16(address[colon...].dropFirst())
         else {
             throw OperatorError("invalid --webhook-address \"\(address)\": use HOST:PORT")
         }
         (self.webhooks, self.target, self.namespace, self.port) = (
-            webhooks, target, namespace, Int(port)
+            webhooks, try WebhookTarget(target), namespace, Int(port)
         )
         self.name = namespace.isEmpty ? name : "\(name).\(namespace)"
         host = colon == address.startIndex ? "0.0.0.0" : String(address[..<colon])
@@ -41,31 +46,30 @@ final class WebhookServer: WebhookServing {
             GroupVersionKind("v1", "Secret"), secretNamespace, name + "-webhook-ca")
     }
 
-    func start(_ client: KubernetesClient) async throws {
+    package func start(_ client: KubernetesClient) async throws {
         let authority: CertificateAuthority = try await authority(client)
         let context: TLSContext = try context(signedBy: authority)
-        let channel: any Channel = try await ServerBootstrap(
-            group: MultiThreadedEventLoopGroup.singleton
-        )
-        .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-        .childChannelInitializer { [webhooks] channel in
-            channel.eventLoop.makeCompletedFuture {
-                let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline
-                    .syncOperations
-                try pipeline.addHandler(TLSHandler(server: context))
-                try pipeline.configureHTTPServerPipeline()
-                try pipeline.addHandlers(
-                    NIOHTTPServerRequestAggregator(maxContentLength: Self.bodyBytesMax),
-                    ReviewHandler(webhooks))
-            }
+        let channel: any Channel = try await RequestServer.start(
+            host: host, port: port, bodyBytesMax: Self.bodyBytesMax
+        ) {
+            try $0.addHandler(TLSHandler(server: context))
+        } respond: { [review] _, target, body in
+            guard let given = try? JSON(parsing: body),
+                var response = await review(given["request"], target.prefix { $0 != "?" })
+            else { return (400, []) }
+            response["uid"] = given["request"]["uid"]
+            let whole: JSON = [
+                "apiVersion": given["apiVersion"] ?? "", "kind": given["kind"] ?? "",
+                "response": response,
+            ]
+            return (200, whole.encoded)
         }
-        .bind(host: host, port: port).get()
         state.withLock { $0 = (authority.identity.certificate, channel) }
     }
 
-    func stop() { state.withLock { $0.channel }?.close(promise: nil) }
+    package func stop() { state.withLock { $0.channel }?.close(promise: nil) }
 
-    func completed(_ given: JSON) -> JSON {
+    package func completed(_ given: JSON) -> JSON {
         guard given["spec"]["versions"][1] != nil else { return given }
         var definition: JSON = given
         definition["spec"]["conversion"] = [
@@ -77,7 +81,7 @@ final class WebhookServer: WebhookServing {
         return definition
     }
 
-    func register(_ client: KubernetesClient) async throws {
+    package func register(_ client: KubernetesClient) async throws {
         for (isMutating, kind, path) in [
             (true, "Mutating", "/mutate"), (false, "Validating", "/validate"),
         ] {
@@ -112,7 +116,7 @@ final class WebhookServer: WebhookServing {
         }
     }
 
-    private func clientConfig(_ path: String) -> JSON {
+    package func clientConfig(_ path: String) -> JSON {
         target.clientConfig(path: path, authority: state.withLock { $0.authority })
     }
 
@@ -170,41 +174,5 @@ final class WebhookServer: WebhookServing {
         return try TLSContext(
             server: TLSContext.Identity(
                 certificate: directory + "/tls.crt", key: directory + "/tls.key"))
-    }
-}
-
-private final class ReviewHandler: ChannelInboundHandler {
-    typealias InboundIn = NIOHTTPServerRequestFull
-
-    private let webhooks: WebhookSet
-
-    init(_ webhooks: WebhookSet) { self.webhooks = webhooks }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let request: NIOHTTPServerRequestFull = unwrapInboundIn(data)
-        let (path, bytes, channel): (String, [UInt8], any Channel) = (
-            request.head.uri, Array(buffer: request.body ?? ByteBuffer()), context.channel
-        )
-        context.eventLoop.makeFutureWithTask { [webhooks] () -> JSON? in
-            // What is no JSON gets 400.
-            guard let review = try? JSON(parsing: bytes) else { return nil }
-            return await webhooks.respond(to: review, at: path)
-        }.whenSuccess { review in
-            let body: ByteBuffer = ByteBuffer(bytes: review?.encoded ?? [])
-            let head: HTTPResponseHead = HTTPResponseHead(
-                version: .http1_1, status: review == nil ? .badRequest : .ok,
-                headers: [
-                    "content-type": "application/json",
-                    "content-length": String(body.readableBytes),
-                ])
-            for part in [HTTPServerResponsePart.head(head), .body(.byteBuffer(body)), .end(nil)] {
-                channel.pipeline.syncOperations.write(NIOAny(part), promise: nil)
-            }
-            channel.flush()
-        }
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        context.close(promise: nil)
     }
 }

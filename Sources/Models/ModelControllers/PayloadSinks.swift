@@ -60,21 +60,12 @@ package actor PayloadSinks {
     private func learn(_ news: Informer.News) -> Bool {
         services.take(news).contains { change in
             switch change {
-            case .added(let new): Self.logger(of: new) != nil
-            case .changed(let old, let new): Self.logger(of: old) != Self.logger(of: new)
+            case .added(let new): GatewayContract.logger(of: new) != nil
+            case .changed(let old, let new):
+                GatewayContract.logger(of: old) != GatewayContract.logger(of: new)
             case .removed, .stale: false
             }
         }
-    }
-
-    private static func logger(of service: Resource) -> JSON? {
-        guard let text = service.annotation(GatewayContract.settingsAnnotation),
-            text.contains("logger")
-        else {
-            return nil
-        }
-        // The gateway serves no route for such a Service either.
-        return (try? JSON(parsing: text))["logger"]
     }
 
     private func review(_ outbound: OutboundGuard, _ events: EventRecorder) async -> [String: JSON]
@@ -82,7 +73,7 @@ package actor PayloadSinks {
         var sinks: [String: JSON] = [:]
         var found: [String: String] = [:]
         for service in services.all {
-            guard let logger = Self.logger(of: service) else { continue }
+            guard let logger = GatewayContract.logger(of: service) else { continue }
             do throws(ModelFailure) {
                 guard !outbound.isRehearsal else {
                     throw .unavailable("this cluster is a rehearsal")

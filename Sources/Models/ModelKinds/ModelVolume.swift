@@ -18,6 +18,8 @@ package struct ModelVolume: Sendable, Hashable {
     package static let keepsNameAttribute: String = "keepFileName"
     /// If `true`, the node downloads the model and never starts the pod.
     package static let prefetchAttribute: String = "prefetch"
+    /// Downloads the model where no node does.
+    package static let initContainer: String = "keelson-download"
     package static let nodeLabelPrefix: String = "cache.models.keelson.dev/"
 
     /// Where the file is.
@@ -145,9 +147,31 @@ package enum ModelReport: Sendable, Equatable {
     package init?(of pod: JSON) {
         let conditions = pod.value(at: "status.conditions").arrayValue ?? []
         guard let condition = conditions.first(where: { $0["type"].stringValue == Self.type })
+        else {
+            self.init(ofInitContainerIn: pod)
+            return
+        }
+        self.init(reason: condition["reason"].stringValue, condition["message"].stringValue ?? "")
+    }
+
+    /// The container's termination message is that of the condition.
+    private init?(ofInitContainerIn pod: JSON) {
+        let all: [JSON] = pod["status"]["initContainerStatuses"].arrayValue ?? []
+        guard let status = all.first(where: { $0["name"].stringValue == ModelVolume.initContainer })
         else { return nil }
-        let message = condition["message"].stringValue ?? ""
-        switch condition["reason"].stringValue {
+        if let ended = status["state"]["terminated"] ?? status["lastState"]["terminated"] {
+            self.init(
+                reason: ended["exitCode"] == 0 ? "Fetched" : "FetchFailed",
+                ended["message"].stringValue ?? "the download ended: \(ended["reason"].stringValue ?? "")")
+        } else if let problem = status["state"]["waiting"]["message"].stringValue {
+            self = .failed("container \(ModelVolume.initContainer): \(problem)")
+        } else {
+            self = .fetching("the model")
+        }
+    }
+
+    private init?(reason: String?, _ message: String) {
+        switch reason {
         case "Fetching": self = .fetching(message)
         case "FetchFailed": self = .failed(message)
         default:

@@ -4,12 +4,15 @@ package import Planning
 package import ResourceModel
 
 /// How the controller and the gateways talk through the API. Settings go down in annotations of
-/// the model's Service. Counts come back in one Lease for each deployment and node.
+/// the model's Service. Counts come back in one Lease for each deployment and node. Gateways that
+/// are pods share one Lease, in which each has an annotation.
 package enum GatewayContract {
     package static let settingsAnnotation: String = "keelson.dev/gateway"
     package static let keysAnnotation: String = "models.keelson.dev/api-keys"
     package static let reportAnnotation: String = "models.keelson.dev/report"
     package static let deploymentLabel: String = "models.keelson.dev/deployment"
+    /// On gateways that are pods and on what they share, with the name of the ModelDeployment.
+    package static let gatewayLabel: String = "models.keelson.dev/gateway"
 
     /// A gateway with requests in flight writes more often than this; an older load is stale.
     private static let loadSeconds: Int64 = 30
@@ -81,7 +84,7 @@ package enum GatewayContract {
                 "name": .string("\(service.name)-\(suffix)"),
                 "namespace": .string(service.namespace),
                 "labels": [deploymentLabel: .string(service.name)],
-                "annotations": [reportAnnotation: .string(json(report).encodedText)],
+                "annotations": [reportAnnotation: .string(text(of: report))],
                 "ownerReferences": [owner],
             ],
             "spec": [
@@ -107,17 +110,38 @@ package enum GatewayContract {
                 == own["metadata"]["labels"][deploymentLabel]
     }
 
-    /// The sum of the nodes' reports. Counts of another trial than `trial` are left out.
+    /// The name of the Deployment, the Lease and all else that the gateway pods of a Service share.
+    package static func sharedName(of service: String) -> String { service + "-gateway" }
+
+    /// By its name too, which a node cannot choose for its own Lease.
+    static func isShared(_ object: Resource) -> Bool {
+        object.labels[gatewayLabel] != nil && object.name.hasSuffix(sharedName(of: ""))
+    }
+
+    /// The annotation of the shared Lease in which a gateway pod reports.
+    package static func reportAnnotation(ofPod uid: String) -> String {
+        "\(reportAnnotation)-\(uid)"
+    }
+
+    package static func text(of report: RouteReport) -> String { json(report).encodedText }
+
+    private static func reports(in lease: Resource) -> [RouteReport] {
+        let texts: [String?] =
+            isShared(lease)
+            ? (lease.metadata["annotations"].objectValue?.members ?? [])
+                .filter { $0.name.hasPrefix(reportAnnotation) }.map(\.value.stringValue)
+            : [lease.annotation(reportAnnotation)]
+        return texts.compactMap(parsed).map(report)
+    }
+
+    /// The sum of the gateways' reports. Counts of another trial than `trial` are left out.
     package static func total(of leases: [Resource], trial: String?, at now: WallTime)
         -> RouteReport
     {
         var total: RouteReport = RouteReport()
         var trials: TrialReport?
         var usage: ModelUsage = ModelUsage()
-        for lease in leases {
-            guard var report = parsed(lease.annotation(reportAnnotation)).map(report) else {
-                continue
-            }
+        for var report in leases.flatMap(reports) {
             if let part = report.trial, part.id == trial {
                 trials = trials ?? TrialReport(id: part.id)
                 trials?.add(part)
@@ -161,6 +185,14 @@ package enum GatewayContract {
 
     private static func number(_ json: JSON?) -> Int? {
         json.integerValue.map { Int(min(max(0, $0), Int64(Int32.max))) }
+    }
+
+    /// `spec.logger`, as a model's Service has it.
+    package static func logger(of service: Resource) -> JSON? {
+        guard let text = service.annotation(settingsAnnotation), text.contains("logger") else {
+            return nil
+        }
+        return parsed(text)["logger"]
     }
 
     private static func parsed(_ text: String?) -> JSON? { text.flatMap { try? JSON(parsing: $0) } }

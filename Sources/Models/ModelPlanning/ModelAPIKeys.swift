@@ -6,7 +6,8 @@ package import ResourceModel
 /// An API key as its Secret has it: `key`, and optionally `models` (a name on each line),
 /// `requestsPerMinute` and `tokensPerMinute`.
 package struct APIKeySecret {
-    static let kind: GroupVersionKind = GroupVersionKind(group: "", version: "v1", kind: "Secret")
+    package static let kind: GroupVersionKind = GroupVersionKind(
+        group: "", version: "v1", kind: "Secret")
 
     package let key: APIKey
     /// Empty for all that speak the OpenAI protocol.

@@ -20,6 +20,8 @@ package struct ModelDeploymentPlanner: Planner {
     package static let abortAnnotation: String = "models.keelson.dev/abort"
     /// On a ControllerRevision: `Promoted` or `RolledBack`.
     package static let outcomeAnnotation: String = "models.keelson.dev/outcome"
+    /// On a revision's Deployment and pods: the name of its Model.
+    package static let modelAnnotation: String = ModelRevision.modelAnnotation
     /// The fields of the spec whose change makes a new revision.
     package static let revisionFields: [String] = [
         "model", "runtime", "resources", "env", "args", "nodeSelector", "tolerations",

@@ -102,6 +102,7 @@ extension ModelRollout {
 
     private func newService(_ annotations: JSON, ports: [JSON]) -> JSON {
         let labels: JSON = [ModelRevision.deploymentLabel: .string(deployment.name)]
+        let selector: JSON = settings.gateways?.selector(of: Resource(deployment.json)) ?? labels
         return [
             "apiVersion": "v1", "kind": "Service",
             "metadata": [
@@ -109,7 +110,7 @@ extension ModelRollout {
                 "labels": labels, "annotations": annotations,
                 "ownerReferences": [deployment.controllerReference],
             ],
-            "spec": ["type": "ClusterIP", "selector": labels, "ports": .array(ports)],
+            "spec": ["type": "ClusterIP", "selector": selector, "ports": .array(ports)],
         ]
     }
 }

@@ -138,6 +138,9 @@ extension ModelRollout {
             return (false, "ServiceNameTaken", message)
         }
         if service == nil { return (false, "ServiceMissing", "The Service is being created") }
+        if let problem = settings.gateways?.problem(of: Resource(deployment.json), in: observed) {
+            return (false, "GatewayNotReady", problem)
+        }
         if let stable, isAsleep(stable) {
             return scaling.isStopped
                 ? (false, "ScaledToZero", "Scaled to zero; requests are refused")

@@ -66,8 +66,10 @@ struct ModelRollout {
         self.now = now
         let owned: [Resource] = observed[.deployment].owned(by: deployment.uid)
         let revisions: [String: Revision] = Dictionary(
-            uniqueKeysWithValues: owned.filter { !$0.isTerminating }
-                .map { ($0.name, Revision(json: $0.json)) })
+            uniqueKeysWithValues: owned.filter {
+                !$0.isTerminating && !GatewayContract.isShared($0)
+            }
+            .map { ($0.name, Revision(json: $0.json)) })
         self.revisions = revisions
         stable = deployment.latestReadyRevision.flatMap { revisions[$0] == nil ? nil : $0 }
         let status: JSON? = deployment.json["status"]
@@ -188,7 +190,8 @@ struct ModelRollout {
 
     mutating func create(_ revision: ModelRevision, replicas: Int) {
         guard !revision.awaitsPin || !settings.pinsSources else { return }
-        plan.append(.create(revision.deployment(replicas: replicas)))
+        let object: JSON = revision.deployment(replicas: replicas)
+        plan.append(.create(settings.delivery?.adapt(object, in: observed) ?? object))
         tell(.normal, "RevisionCreated", "Created revision \(revision.name)")
     }
 

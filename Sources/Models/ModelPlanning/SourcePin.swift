@@ -52,15 +52,3 @@ package struct SourcePin: Sendable {
         return json.encodedText
     }
 }
-
-/// What the planners of models know of their cluster.
-package struct ServingSettings: Sendable {
-    /// False for a cluster on the process runtime.
-    package var runsImages: Bool
-    /// Whether a controller writes `SourcePin`s, which new pods then wait for.
-    package var pinsSources: Bool
-
-    package init(runsImages: Bool = true, pinsSources: Bool = false) {
-        (self.runsImages, self.pinsSources) = (runsImages, pinsSources)
-    }
-}

@@ -17,7 +17,7 @@ extension ModelAccess {
     ]
 
     /// Reads a Secret, also in KServe's spelling, which keeps an endpoint in annotations.
-    package mutating func read(_ object: JSON, _ client: ObjectClient) async {
+    mutating func read(_ object: JSON) {
         for member in object["data"].objectValue?.members ?? [] {
             secret[member.name] = member.value.stringValue.flatMap(Base64.decode)
                 .map { String(decoding: $0, as: UTF8.self) }
@@ -33,6 +33,11 @@ extension ModelAccess {
         if let host = self["S3_ENDPOINT"], !host.contains("://"), self["S3_USE_HTTPS"] == "0" {
             secret["S3_ENDPOINT"] = "http://" + host
         }
+    }
+
+    /// The same for a node, which looks up the Services that the Secret names.
+    package mutating func read(_ object: JSON, _ client: ObjectClient) async {
+        read(object)
         let namespace: String = object["metadata"]["namespace"].stringValue ?? ""
         for key in [
             "S3_ENDPOINT", "AWS_ENDPOINT_URL", "HF_ENDPOINT", "STORAGE_EMULATOR_HOST",

@@ -80,18 +80,50 @@ package actor UploadService {
         guard let upload = ModelUpload(model) else {
             throw .badRequest("the URI of Model \(call.path[1]) is not upload://")
         }
-        let offset: Int64 = call.query("offset").flatMap { Int64($0) } ?? -1
+        return try await transfer(
+            upload, offset: isContent ? call.query("offset") ?? "" : nil,
+            piece: call.method == "PUT" ? call.body : nil, asksPeers: call.query("local") == nil,
+            client)
+    }
+
+    /// The same routes for a pod that keeps the upload of one Model, and asks no API server.
+    package func respond(to request: APIRequest, about given: JSON) async throws(APIFailure)
+        -> Bytes
+    {
+        var model: JSON = given
+        if has(uploadOf: model) { model["status"]["upload"] = "Stored" }
+        guard let upload = ModelUpload(model) else { throw .pageNotFound }
+        let content: String = upload.route + "/content?offset="
+        let offset: String? =
+            request.target.hasPrefix(content)
+            ? String(request.target.dropFirst(content.count)) : nil
+        guard request.target == upload.route || offset != nil,
+            request.method == "GET" || request.method == "PUT" && offset != nil
+        else { throw .pageNotFound }
+        return try await transfer(
+            upload, offset: offset, piece: request.method == "PUT" ? request.body : nil,
+            asksPeers: false, nil)
+    }
+
+    package func has(uploadOf model: JSON) -> Bool { ModelUpload(model).map(has) ?? false }
+
+    /// - Parameters:
+    ///   - text: where a piece is written or read; nil asks for the state.
+    ///   - client: notes in the Model that all of it has arrived.
+    private func transfer(
+        _ upload: ModelUpload, offset text: String?, piece: Bytes?, asksPeers: Bool,
+        _ client: ObjectClient?
+    ) async throws(APIFailure) -> Bytes {
+        let (offset, isContent): (Int64, Bool) = (text.flatMap { Int64($0) } ?? -1, text != nil)
         guard !isContent || (0..<upload.sizeBytes).contains(offset) else {
             throw .badRequest("offset must be at least 0 and below \(upload.sizeBytes)")
         }
         do {
-            if call.method == "PUT" {
-                return try await receive(call.body, at: offset, of: upload, client).encoded
-            }
+            if let piece { return try await receive(piece, at: offset, of: upload, client).encoded }
             guard isContent else {
                 return state(of: upload, isComplete: upload.phase != nil).encoded
             }
-            return try await read(upload, at: offset, asksPeers: call.query("local") == nil)
+            return try await read(upload, at: offset, asksPeers: asksPeers)
         } catch let failure as APIFailure {
             throw failure
         } catch {
@@ -141,7 +173,7 @@ package actor UploadService {
 
     /// A piece at another offset than the expected one is dropped, and the reply has that one.
     private func receive(
-        _ piece: Bytes, at offset: Int64, of upload: ModelUpload, _ client: ObjectClient
+        _ piece: Bytes, at offset: Int64, of upload: ModelUpload, _ client: ObjectClient?
     )
         async throws -> JSON
     {
@@ -171,7 +203,7 @@ package actor UploadService {
         }
         receipts[upload.uid] = nil
         upkeep.noteArrival(of: upload.sha256)
-        if upload.phase == nil { try await set(.stored, of: upload, client) }
+        if upload.phase == nil, let client { try await set(.stored, of: upload, client) }
         wakes.continuation.yield()
         return state(of: upload, isComplete: true)
     }

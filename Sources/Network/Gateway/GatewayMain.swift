@@ -40,13 +40,7 @@ package final class GatewayMain: @unchecked Sendable {
         _ arguments: [String], with extend: @escaping @Sendable (Peers) -> any GatewayExtension
     ) {
         guard arguments.count == 3, arguments[1] == ReleasedNames.gatewayVerb else { return }
-        _ = signal(SIGPIPE, SIG_IGN)
-        var limit: rlimit = rlimit()
-        let files: __rlimit_resource_t = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
-        if unsafe getrlimit(files, &limit) == 0 {
-            limit.rlim_cur = limit.rlim_max
-            _ = unsafe setrlimit(files, &limit)
-        }
+        prepareForConnections()
         var none: sigset_t = sigset_t()
         unsafe sigemptyset(&none)
         unsafe pthread_sigmask(SIG_SETMASK, &none, nil)
@@ -63,6 +57,16 @@ package final class GatewayMain: @unchecked Sendable {
             loop.execute { gateway.start() }
         }
         exit(0)
+    }
+
+    static func prepareForConnections() {
+        _ = signal(SIGPIPE, SIG_IGN)
+        var limit: rlimit = rlimit()
+        let files: __rlimit_resource_t = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+        if unsafe getrlimit(files, &limit) == 0 {
+            limit.rlim_cur = limit.rlim_max
+            _ = unsafe setrlimit(files, &limit)
+        }
     }
 
     private init(loop: any EventLoop, lock: Int32, _ extend: (Peers) -> any GatewayExtension) {

@@ -102,10 +102,15 @@ final class GatewayServer: @unchecked Sendable {
 
     /// Stops accepting; requests under way go on.
     func drain(hasSuccessor: Bool) {
-        isDraining = true
         for port in ports.values { port.channel?.close(promise: nil) }
-        for connection in Array(connections.all.values) { connection.drain() }
+        sendClientsAway()
         if hasSuccessor { peers.handOver() }
+    }
+
+    /// Connections end after their next response, and new ones are still accepted.
+    func sendClientsAway() {
+        isDraining = true
+        for connection in Array(connections.all.values) { connection.drain() }
     }
 
     var listeningSockets: [Int32] { ports.values.compactMap(\.channel?.descriptor) }

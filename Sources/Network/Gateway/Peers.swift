@@ -19,6 +19,8 @@ package final class Peers {
     private let pool: ReplicaPool
     private var borrowers: [ObjectIdentifier: any MessageStream] = [:]
     private var hasSuccessor: Bool = false
+    /// A keeper that is a pod can be lost without the replicas. Until then each gateway counts alone.
+    private var countsAloneUntil: NIODeadline = .distantPast
 
     init(pool: ReplicaPool, loop: any EventLoop) {
         (self.pool, self.loop) = (pool, loop)
@@ -41,7 +43,14 @@ package final class Peers {
 
     /// The gateway that counts a replica's requests; nil for this one.
     func keeper(of replica: String) -> String? {
-        network?.gateway(of: replica) ?? (hasSuccessor ? network?.address : nil)
+        if network?.keeper != nil, .now() < countsAloneUntil { return nil }
+        return network?.gateway(of: replica) ?? (hasSuccessor ? network?.address : nil)
+    }
+
+    /// - Returns: whether permits are granted here instead.
+    func noteUnreachableKeeper() -> Bool {
+        countsAloneUntil = .now() + .seconds(10)
+        return network?.keeper != nil
     }
 
     func open(to gateway: String, _ opened: @escaping ReplicaPool.Opened) {

@@ -150,6 +150,7 @@ package final class Permit {
         stream?.finish(trailers: [])
         (stream, isLost) = (nil, isHeld)
         guard !isHeld else { return }
+        if !isReleased, peers.noteUnreachableKeeper() { return ask() }
         let observer: ((Event) -> Void)? = onEvent
         release()
         observer?(.failed)

@@ -79,6 +79,30 @@ struct FullModelServingTests {
     @Test(.enabled(if: areInstalled("mlserver"), "needs `make model-servers`"))
     func `nor by MLServer from an image, under restricted`() throws { try passes("mlserver.sh") }
 
+    @Test func `the installation on a stock Kubernetes guards, downloads and is removed`() throws {
+        try passes("stock.sh", "stock_install")
+    }
+
+    @Test func `gateway pods share their limits, and lose no request`() throws {
+        try passes("stock.sh", "stock_gateways")
+    }
+
+    /// The cases that are left out need Keelson's nodes or its other controllers.
+    @Test func `the rollout scenarios pass on a stock Kubernetes too`() throws {
+        try passes(
+            "stock.sh", "rollouts",
+            "judging:never_answers,bad_input,health,checks_decide,failing,dot",
+            "operations:promoted,steps,shadow,slower,replicas,alias,one_line,without_effect",
+            "cases:promotion,wakes,500,crash,timeout", "gates:webhook_holds,first_revision",
+            "llm:engine,late_first,server_is_down")
+    }
+
+    @Test(.enabled(if: areInstalled("mlserver"), "needs `make model-servers`"))
+    func `one manifest serves a real model on both systems`() throws {
+        try passes("run.sh", "containerd", "portable")
+        try passes("stock.sh", "portable")
+    }
+
     @Test func `a tenant serves models on two nodes`() throws { try passes("tenant.sh") }
 
     @Test(.enabled(if: areInstalled("built-in", "llama"), "needs `make model-servers`"))

@@ -11,7 +11,7 @@ struct ModelCommand: ParsableCommand {
         commandName: "model", abstract: "Serve, call and prefetch models.",
         subcommands: [
             ServeCommand.self, CallCommand.self, RuntimesCommand.self, PrefetchCommand.self,
-            EnableKServeCommand.self,
+            EnableKServeCommand.self, InstallModelsCommand.self, UninstallModelsCommand.self,
         ])
 }
 
@@ -90,6 +90,9 @@ struct EnableKServeCommand: ClusterCommand {
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
+        guard try session.isKeelson() else {
+            throw CommandFailure("only Keelson's own controllers serve InferenceServices")
+        }
         for definition in KServeDefinitions.definitions {
             let place: ObjectPlace = try session.place(of: definition)
             guard let present = try session.find(place), !KServeDefinitions.isOurs(present) else {
@@ -100,11 +103,7 @@ struct EnableKServeCommand: ClusterCommand {
                     + "uninstall that first")
         }
         for object in KServeDefinitions.roles + KServeDefinitions.definitions {
-            let place: ObjectPlace = try session.place(of: object)
-            var request: ClusterClient.Request = ClusterClient.Request("PATCH", try place.path())
-            request.query = [("fieldManager", "keelson-kserve"), ("force", "true")]
-            (request.contentType, request.body) = ("application/apply-patch+yaml", object.encoded)
-            _ = try session.client.json(request)
+            try session.apply(object, at: try session.place(of: object), manager: "keelson-kserve")
         }
         Standard.say(
             "serving.kserve.io is served; apply your runtimes, then your InferenceServices")

@@ -3,8 +3,10 @@ internal import ClusterAccess
 internal import ModelKinds
 internal import ModelPlanning
 internal import ModelSources
+internal import Objects
 internal import Primitives
 internal import ResourceModel
+internal import StockServing
 internal import VolumeProtocol
 
 struct ServeCommand: ClusterCommand {
@@ -139,12 +141,48 @@ struct ServeCommand: ClusterCommand {
         if change.dryRun == .none {
             defer { line.show("") }
             let route: String = ModelUpload.route(namespace: place.namespace, name: place.name)
-            if try local.upload(to: route, session, line) {
+            let hasSent: Bool =
+                try session.isKeelson()
+                ? try local.upload(to: route, session, line)
+                : try upload(local, toPodOf: Resource(object), place, route, session, line)
+            if hasSent {
                 verb =
                     "uploaded (\(object["spec"]["format"]["name"].stringValue ?? ""), \(VolumeKeys.size(local.sizeBytes)))"
             }
         }
         try change.say(verb, place, object, session)
+    }
+
+    /// On a stock Kubernetes the controller starts a pod for it.
+    private func upload(
+        _ local: LocalModel, toPodOf model: Resource, _ place: ObjectPlace, _ route: String,
+        _ session: Session, _ line: LiveLine
+    ) throws -> Bool {
+        guard ModelUpload(model.json)?.phase == nil else { return false }
+        let (name, path): (String, String) = (
+            UploadPlanner.name(of: model), UploadPlanner.proxyPath(of: model) + route
+        )
+        let waiting: Waiting = Waiting(session, timeout: .seconds(300))
+        while true {
+            do {
+                _ = try session.client.json(ClusterClient.Request("GET", path))
+                break
+            } catch let failure as APIFailure where [404, 500, 502, 503].contains(failure.code) {
+                guard !waiting.isOver else {
+                    throw CommandFailure(
+                        "the pod that takes the upload does not run. It needs a default StorageClass; "
+                            + "see: kubectl describe deployment,pvc \(name)")
+                }
+                line.show("Waiting for Deployment \(name) and its claim")
+                Standard.pause(.milliseconds(500))
+            }
+        }
+        let hasSent: Bool = try local.upload(to: path, session, line)
+        guard
+            try Waiting(session, timeout: .seconds(300)).follow(
+                place, until: { $0["status"]["upload"] != nil })
+        else { throw CommandFailure.timedOut(place) }
+        return hasSent
     }
 
     private static func manifest(of object: JSON) -> JSON {

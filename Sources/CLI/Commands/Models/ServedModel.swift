@@ -22,7 +22,7 @@ struct ServedModel {
             let served = try session.directory.kind(
                 apiVersion: "models.keelson.dev/v1alpha1", kind: kind)
         else {
-            throw CommandFailure("the server does not serve models: it is not Keelson's")
+            throw CommandFailure("the server does not serve models: run keelson model install")
         }
         return ObjectPlace(served, namespace: session.namespace, name: name)
     }

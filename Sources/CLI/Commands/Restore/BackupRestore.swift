@@ -53,13 +53,10 @@ struct BackupRestore: RestoreMethod {
             source = try source.moving(namespace, to: toNamespace)
             (selection.namespace, selection.isCopy) = (toNamespace, true)
         }
-        let version: String =
-            try session.client.json(ClusterClient.Request("GET", "/version"))["gitVersion"]
-            .stringValue ?? ""
         self.source = source
         portability = Portability(
             source, selection, isMove: here != nil && origin ?? "" != "" && here != origin,
-            runsHostImages: version.contains("keelson"))
+            runsHostImages: try session.isKeelson())
     }
 
     var isMove: Bool { portability.isMove }

@@ -1,9 +1,9 @@
 internal import GatewayModel
-internal import Planning
-internal import ResourceModel
+package import Planning
+package import ResourceModel
 
 /// Computes a gateway's configuration from Services and their EndpointSlices.
-struct GatewayRoutes {
+package struct GatewayRoutes {
     /// Below the NodePort range and the kernel's ephemeral ports.
     private static let bridgePorts: Range<Int> = 20_000..<30_000
 
@@ -22,10 +22,24 @@ struct GatewayRoutes {
         service.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
     }
 
-    static func ports(of service: Resource) -> [JSON] {
+    package static func ports(of service: Resource) -> [JSON] {
         (service.json["spec"]["ports"].arrayValue ?? []).filter {
             $0["protocol"].stringValue ?? "TCP" == "TCP"
         }
+    }
+
+    package static func http2Ports(of service: Resource) -> [String] {
+        ports(of: service).filter {
+            $0["appProtocol"] == "kubernetes.io/h2c" || $0["targetPort"] == "h2c"
+        }.map { $0["name"].stringValue ?? "" }
+    }
+
+    /// The port of a Service that may be called. One without a selector may lead anywhere.
+    package static func calledPort(_ number: Int, of service: Resource) -> JSON? {
+        guard service.json["spec"]["selector"].objectValue?.members.isEmpty == false else {
+            return nil
+        }
+        return ports(of: service).first { $0["port"].integerValue == Int64(number) }
     }
 
     mutating func listen(for service: Resource) {
@@ -68,9 +82,7 @@ struct GatewayRoutes {
         var route: Route = policy.route(of: service) ?? Route()
         (route.namespace, route.name) = (service.namespace, service.name)
         route.replicas = replicas(of: service)
-        route.http2Ports = Self.ports(of: service).filter {
-            $0["appProtocol"] == "kubernetes.io/h2c" || $0["targetPort"] == "h2c"
-        }.map { $0["name"].stringValue ?? "" }
+        route.http2Ports = Self.http2Ports(of: service)
         configuration.routes[key] = route
         return target
     }
@@ -81,10 +93,7 @@ struct GatewayRoutes {
         for (key, route) in configuration.routes {
             guard let (name, number) = policy.callee(of: route),
                 let service = services[ObjectKey(route.namespace, name)],
-                service.json["spec"]["selector"].objectValue?.members.isEmpty == false,
-                let port = Self.ports(of: service).first(where: {
-                    $0["port"].integerValue == Int64(number)
-                })
+                let port = Self.calledPort(number, of: service)
             else { continue }
             var pods: [(address: String, node: String?, port: Int)] = []
             for slice in slices(of: service) where slice.controller?.uid == service.uid {

@@ -123,6 +123,7 @@ class Cluster:
                    "--runtime", runtime, "--token-auth-file", self.work + "/tokens")
 
     def kubernetes(self):
+        """Gives the path of an administrator's kubeconfig."""
         state = tempfile.mkdtemp(dir=self.work)
         tools = self.options.tools
         config = write(state + "/kubeconfig", {
@@ -156,6 +157,7 @@ class Cluster:
             "apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration",
             "clientConnection": {"kubeconfig": config}, "mode": "nftables", "oomScoreAdj": 0,
             "conntrack": {"maxPerCore": 0, "min": 0}}))
+        return config
 
     def remove_deployments(self):
         send("DELETE", DEPLOYMENTS)
@@ -173,11 +175,16 @@ class Cluster:
         results["memory"].append(memory(pids + (helpers if len(pids) == 1 else [])))
 
 
-def isolate(work):
-    for path in ["/run", "/var/log", "/var/lib"]:
+def protect_machine(work):
+    for path in ["/var/log", "/var/lib"]:
         run("mount", "-t", "tmpfs", "tmpfs", path)
     for name, value in SYSCTLS.items():
         run("mount", "--bind", write(f"{work}/{os.path.basename(name)}", f"{value}\n"), "/proc/sys/" + name)
+
+
+def isolate(work):
+    run("mount", "-t", "tmpfs", "tmpfs", "/run")
+    protect_machine(work)
     for line in ["link set lo up", "link add uplink type veth peer name nowhere", "link set nowhere up",
                  "address add 192.0.2.2/24 dev uplink", "link set uplink up", "route add default via 192.0.2.1"]:
         run("ip", *line.split())
@@ -250,4 +257,5 @@ def main():
         shutil.rmtree(work, ignore_errors=True)
 
 
-main()
+if __name__ == "__main__":
+    main()

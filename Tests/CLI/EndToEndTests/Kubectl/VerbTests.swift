@@ -51,6 +51,8 @@ import Testing
         "model runtimes": "ModelServingTests apply what it prints",
         "model prefetch": "needs a node; ModelServingTests run it",
         "model enable-kserve": "ModelServingTests run it",
+        "model install": "needs a stock Kubernetes; FullModelServingTests run it",
+        "model uninstall": "needs a stock Kubernetes; FullModelServingTests run it",
         "set alias": "ModelServingTests move an alias back",
     ]
     /// ConformanceTests compare these with kubectl on both servers, and the scenario `tenant` runs

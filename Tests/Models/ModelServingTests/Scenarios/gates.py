@@ -7,7 +7,7 @@ import re
 import subprocess
 
 from chatting import send
-from serving import ROOT, Load, Served, apply, get, k, patch, run, runtime, same, thing, until
+from serving import IMAGE, IS_STOCK, RESTRICTED, ROOT, Load, Served, apply, get, k, patch, run, runtime, same, thing, until
 
 # It answers with the verdict that was last PUT, and GET gives what it was last asked.
 WEBHOOK = """
@@ -27,7 +27,8 @@ HTTPServer((os.environ["POD_IP"], 9000), Handler).serve_forever()
 
 
 def webhook(name):
-    container = {**runtime(name)["spec"]["containers"][0], "image": "host", "command": ["/usr/bin/python3", "-c", WEBHOOK],
+    container = {**runtime(name)["spec"]["containers"][0], "image": IMAGE, "command": ["/usr/bin/python3", "-c", WEBHOOK],
+                 **({"securityContext": RESTRICTED} if IS_STOCK else {}),
                  "readinessProbe": {"tcpSocket": {"port": 9000}, "periodSeconds": 1}}
     apply(thing("Pod", name, {"containers": [container]}, "v1", labels={"app": name}),
           thing("Service", name, {"selector": {"app": name}, "ports": [{"port": 80, "targetPort": 9000}]}, "v1"))

@@ -13,12 +13,13 @@ import sysconfig
 import tarfile
 import tempfile
 
-from packaging.requirements import Requirement
-
 PYTHON, PACKAGES = os.path.realpath(sys.executable), sysconfig.get_path("purelib")
 
 
 def files_of(name, seen, extra=""):
+    # An image of Python alone needs no such package.
+    from packaging.requirements import Requirement
+
     distribution = importlib.metadata.distribution(name)
     if (distribution.name, extra) in seen:
         return

@@ -7,7 +7,7 @@ import json
 import os
 
 from chatting import chat, llm_runtime, metric, new_key, send
-from serving import ROOT, Served, apply, attempt, get, k, listed, run, runtime, same, server_down, thing, until
+from serving import IS_STOCK, ROOT, Served, apply, attempt, get, k, listed, run, runtime, same, server_down, thing, until
 
 
 def llm(name, *versions, **spec):
@@ -167,12 +167,13 @@ def keys_hold_while_the_server_is_down():
 tabular = runtime("v2")
 tabular["spec"]["protocolVersions"] = ["v2"]
 apply(llm_runtime(), tabular)
-k("apply", "-f", ROOT + "/manifests/runtimes/openai-endpoint.yaml")
-ENDPOINT = until(lambda: get("service", "openai")["spec"]["clusterIP"])
+if not IS_STOCK:
+    k("apply", "-f", ROOT + "/manifests/runtimes/openai-endpoint.yaml")
+    ENDPOINT = until(lambda: get("service", "openai")["spec"]["clusterIP"])
 LONG = [a_version_with_a_late_first_token_is_rolled_back], [keys_hold_while_the_server_is_down]
 run([
     keys_admit_their_models_on_every_way_in_until_they_are_deleted, limits_refuse_with_429_and_tokens_are_counted_for_streams_too,
     names_are_free_text_and_bodies_may_be_forms_or_packed, browsers_may_ask_from_the_allowed_origins,
     a_conversation_stays_on_its_replica_unless_that_is_overloaded, replicas_follow_the_queue_of_the_engine,
     a_server_that_hangs_up_after_a_stream_costs_no_request,
-], *(LONG if os.environ["RUNTIME"] == "containerd" else []))
+], *(LONG if os.environ["RUNTIME"] != "process" else []))

@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import glob
 import http.client
 import json
 import os
@@ -21,6 +22,10 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.abspath(HERE + "/../../../..")
 KEELSON, SCRATCH = os.environ["KEELSON"], os.environ["T"]
 GROUP = "models.keelson.dev/v1alpha1"
+IS_STOCK = os.environ.get("RUNTIME") == "kubernetes"
+IMAGE = "localhost/stand-in:1" if IS_STOCK else "host"
+RESTRICTED = {"runAsNonRoot": True, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]},
+              "seccompProfile": {"type": "RuntimeDefault"}}
 
 
 def attempt(*words, given=None):
@@ -76,8 +81,35 @@ def node():
     return get("nodes")["items"][0]
 
 
+def signal_pod(pod, number):
+    """Of a stock Kubernetes, whose containers are in this PID namespace."""
+    for path in glob.glob("/proc/[0-9]*/environ"):
+        with contextlib.suppress(OSError), open(path, "rb") as file:
+            if f"POD_NAME={pod['metadata']['name']}\0".encode() in file.read():
+                os.kill(int(path.split("/")[2]), number)
+
+
 @contextlib.contextmanager
+def controller_down(stop):
+    def pods():
+        return get("pods", "-n", "keelson-models")["items"]
+
+    for pod in pods():
+        signal_pod(pod, stop)
+    k("scale", "-n", "keelson-models", "deployment/keelson-models", "--replicas=0")
+    until(lambda: not pods())
+    yield
+    k("scale", "-n", "keelson-models", "deployment/keelson-models", "--replicas=2")
+    k("model", "install", f"--timeout={PATIENCE}s")
+
+
 def server_down(stop=signal.SIGTERM):
+    """Without what runs the controllers of models."""
+    return controller_down(stop) if IS_STOCK else keelson_down(stop)
+
+
+@contextlib.contextmanager
+def keelson_down(stop):
     def has_ended():
         try:
             # Its lock is held until the last thread has gone.
@@ -101,7 +133,7 @@ def runtime(name, *flags, **container):
             "name": "server", "command": ["/usr/bin/python3", "-u", HERE + "/stand_in.py", *flags],
             "env": [{"name": "POD_IP", "valueFrom": {"fieldRef": {"fieldPath": "status.podIP"}}}],
             "readinessProbe": {"httpGet": {"path": "/", "port": 8080}, "periodSeconds": 1, "timeoutSeconds": 30},
-            **container}]})
+            **({"image": IMAGE} if IS_STOCK else {}), **container}]})
 
 
 class Served:
@@ -144,6 +176,11 @@ class Served:
 
     def pods(self):
         return get("pods", "-l", "models.keelson.dev/deployment=" + self.name)["items"]
+
+    def gateways(self):
+        """The pods that are ready, on a stock Kubernetes."""
+        return [pod for pod in get("pods", "-l", "models.keelson.dev/gateway=" + self.name)["items"]
+                if at(pod, "status.containerStatuses.0.ready") and "deletionTimestamp" not in pod["metadata"]]
 
     def connection(self):
         return http.client.HTTPConnection(self.address, timeout=PATIENCE)

@@ -1,0 +1,207 @@
+"""The installation on a stock Kubernetes: its answers, its guards, its downloads and its removal."""
+
+import functools
+import hashlib
+import http.server
+import json
+import os
+import re
+import subprocess
+import threading
+
+from serving import IMAGE, KEELSON, ROOT, SCRATCH, Served, apply, at, attempt, get, k, listed, run, runtime, same, thing, until
+
+NAMESPACE, WEB, ASKED = "stock-install", SCRATCH + "/web", []
+STUB = {"uri": "data:,one", "format": {"name": "stub"}}
+
+
+class Files(http.server.SimpleHTTPRequestHandler):
+    def log_request(self, *_):
+        ASKED.append((self.path, self.headers["Authorization"]))
+
+
+def publish(path, content):
+    os.makedirs(os.path.dirname(f"{WEB}/{path}"), exist_ok=True)
+    with open(f"{WEB}/{path}", "wb") as file:
+        file.write(content)
+    return f"{SITE}/{path}"
+
+
+def refused(expected, *words, given=None):
+    code, text = attempt(*words, given=given)
+    assert code != 0 and expected in text, text
+    return True
+
+
+def volume(name):
+    """One that any claim of the default class binds."""
+    path = f"{SCRATCH}/volume-{name}"
+    os.mkdir(path)
+    os.chmod(path, 0o777)
+    apply(thing("PersistentVolume", name, {"capacity": {"storage": "2Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": path}}, "v1"))
+    return path
+
+
+def claim(name):
+    path = volume(name)
+    apply(thing("PersistentVolumeClaim", name, {
+        "volumeName": name, "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}, "v1"))
+    return path
+
+
+def defaults_and_errors_are_those_of_keelson():
+    source = {"format": {"name": "a"}, "version": "1", "uri": "s3://b/k"}
+    container = {"name": "c", "image": "i:1", "ports": [{"containerPort": 80}], "resources": {"limits": {"cpu": 0.5}}}
+    specs = [("Model", {**source, **change}) for change in (
+        {}, {"uri": "ftp://a/b"}, {"sha256": "abc"}, {"version": None}, {"version": 1}, {"metrics": {"a": "high"}}, {"include": ["a,b"]})]
+    specs += [("ModelDeployment", {"model": STUB, **change}) for change in (
+        {}, {"replicas": 0}, {"replicas": -1}, {"model": {}}, {"minReplicas": 3, "maxReplicas": 2}, {"apiKeys": "Maybe"},
+        {"resources": {"limits": {"memory": "much"}}}, {"resources": {"requests": {"cpu": 0.25}}}, {"env": [{"value": "a"}]},
+        {"rollout": {"steps": [{"percent": 10}], "checks": [{"path": "/"}]}}, {"rollout": {"steps": [{"percent": 200}]}},
+        {"template": {"spec": {"containers": [container], "volumes": [{"name": "v", "emptyDir": {}}]}}})]
+    specs += [(kind, {"supportedModelFormats": formats, "containers": [container]})
+              for kind in ("ServingRuntime", "ClusterServingRuntime") for formats in ([{"name": "a"}], [], [{"name": "a"}] * 2)]
+    directory = SCRATCH + "/peer"
+    words = ["server", "--data-dir", directory, "--roles", "store,api", "--api-listen", "127.0.0.1:7443",
+             "--listen-client-urls", "http://127.0.0.1:7379", "--listen-peer-urls", "http://127.0.0.1:7380"]
+    with subprocess.Popen([KEELSON, *words], stderr=subprocess.DEVNULL) as server:
+        try:
+            own = ["--kubeconfig", directory + "/kubeconfig"]
+            until(lambda: k("get", "namespace/default", *own))
+            refused("has models built in", "model", "install", *own)
+
+            def answer(kind, spec, *flags):
+                code, text = attempt("create", "--dry-run=server", "-o", "json", "-f", "-", *flags, given=json.dumps(thing(kind, "a", spec)))
+                return json.loads(text)["spec"] if code == 0 else re.sub(r"admission webhook \S+ denied the request: ", "", text)
+
+            for kind, spec in specs:
+                same(answer(kind, spec), answer(kind, spec, *own))
+        finally:
+            server.terminate()
+
+
+def what_needs_keelsons_nodes_is_refused():
+    for spec in ({"model": {**STUB, "uri": "file:///etc/passwd"}}, {"model": {**STUB, "credentials": "ServiceAccount"}},
+                 {"model": {**STUB, "uri": "models:/iris@champion", "secretName": "s"}},
+                 {"model": STUB, "template": {"spec": {"containers": [{"name": "a", "image": "host"}]}}}):
+        refused("needs Keelson's own nodes", "apply", "-f", "-", given=listed(thing("ModelDeployment", "no", spec)))
+    refused("needs Keelson's own nodes", "apply", "-f", "-", given=listed(runtime("no", image=None)))
+    refused("needs Keelson's own nodes", "apply", "-f", ROOT + "/manifests/runtimes/openai-endpoint.yaml")
+    refused("unknown field", "apply", "-f", "-", given=listed(thing("ModelDeployment", "no", {"model": STUB, "replica": 2})))
+    refused("only Keelson's own controllers", "model", "enable-kserve")
+    assert "name a commit" in k("create", "modeldeployment", "no", "--uri=hf://a/b", "--format=stub", "--dry-run=server")
+
+
+def nobody_gains_a_right():
+    k("create", "role", "models", "--verb=create,get,patch", "--resource=modeldeployments")
+    k("create", "rolebinding", "models", "--role=models", "--user=scientist")
+    k("create", "rolebinding", "edit", "--clusterrole=edit", "--user=tenant")
+    given = listed(thing("ModelDeployment", "tenants", {"model": STUB}))
+    until(lambda: refused("permission to create pods", "create", "-f", "-", "--as=scientist", given=given))
+    until(lambda: k("create", "-f", "-", "--as=tenant", given=given))
+    k("wait", "--for=condition=Ready", "mdep/tenants", "--timeout=180s", "--as=tenant")
+    until(lambda: k("model", "call", "tenants", "--path=/", "--as=tenant") == "one\n")
+    k("scale", "mdep/tenants", "--replicas=2", "--as=tenant")
+    until(lambda: re.search(r"tenants +http://\S+ +True +data:,one +100 ", k("get", "mdep")) and at(get("mdep/tenants"), "status.readyReplicas") == 2)
+    for account, rights in {
+        f"{NAMESPACE}:tenants-gateway": ["list secrets", "patch lease/other", "list pods -n default", "create pods"],
+        "keelson-models:keelson-models": ["get secrets", "create pods", "list nodes", "bind clusterroles", "patch modeldeployments"],
+    }.items():
+        for right in rights:
+            same(attempt("auth", "can-i", *right.split(), "--as=system:serviceaccount:" + account)[1].splitlines()[-1][:2], "no")
+    hostile = {"template": {"spec": {"volumes": [{"name": "root", "hostPath": {"path": "/"}}]}}}
+    model = Served("hostile", "one", **hostile)
+    until(lambda: "violates PodSecurity" in model.failure())
+
+
+def a_quota_that_keeps_the_gateways_out_shows():
+    k("create", "namespace", "tight")
+    stub = runtime("stub")
+    stub["metadata"]["namespace"] = "tight"
+    apply(stub, thing("ResourceQuota", "q", {"hard": {"pods": "0"}}, "v1", namespace="tight"))
+    until(lambda: at(get("-n", "tight", "resourcequota/q"), "status.hard"))
+    apply(thing("ModelDeployment", "m", {"model": STUB}, namespace="tight"))
+    until(lambda: re.search(r"m-gateway has no ready replica: .*exceeded quota", json.dumps(get("-n", "tight", "mdep/m").get("status"))))
+    k("delete", "namespace", "tight", "--wait=false")
+
+
+def downloads_have_their_secret_their_digest_and_their_cache():
+    url, digest = publish("weights$(HOME)", b"one"), hashlib.sha256(b"one").hexdigest()
+    wrong = Served("wrong", url, source={"sha256": "0" * 64})
+    missing = Served("missing", url, source={"secretName": "absent"})
+    until(lambda: digest in wrong.failure() and 'Secret "absent" not found' in missing.failure())
+    k("delete", wrong.what, missing.what)
+    k("create", "secret", "generic", "web", "--from-literal=token=made-up")
+    claim("cache")
+    cached = {"spec": {"volumes": [{"name": "model-cache", "persistentVolumeClaim": {"claimName": "cache"}}]}}
+    model = Served("cached", url, source={"secretName": "web", "sha256": digest}, replicas=2, template=cached).ready()
+    k("delete", "pods", "-l", "models.keelson.dev/deployment=cached")
+    same(model.ready().ask("GET"), (200, "one"))
+    same(sum(token == "Bearer made-up" for _, token in ASKED), 1)
+    until(lambda: at(get("model/cached-1"), "status.sha256") == digest)
+
+
+def the_hub_a_bucket_and_a_claim_are_sources():
+    commit, oid = "c" * 40, hashlib.sha1(b"blob 2\0{}").hexdigest()
+    publish("api/models/o/n/revision/main", json.dumps({"sha": commit}).encode())
+    publish("api/models/o/n/tree/" + commit, json.dumps([{"type": "file", "path": "config.json", "size": 2, "oid": oid}]).encode())
+    publish(f"o/n/resolve/{commit}/config.json", b"{}")
+    publish("models/iris.joblib", b"in a bucket")
+    k("create", "secret", "generic", "cloud", *(f"--from-literal={entry}" for entry in (
+        "HF_ENDPOINT=" + SITE, "AWS_ENDPOINT_URL=" + SITE, "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=made-up-key")))
+    with open(claim("trained") + "/weights", "w") as file:
+        file.write("in a claim")
+    for name, uri, source, text in (("hub", "hf://o/n", {"secretName": "cloud"}, "config.json"),
+                                    ("bucket", "s3://models/iris.joblib", {"secretName": "cloud"}, "in a bucket"),
+                                    ("claimed", "pvc://trained/weights", {}, "in a claim")):
+        model = Served(name, uri, source=source).ready()
+        same(model.ask("GET"), (200, text))
+        k("delete", model.what)
+
+
+def local_files_are_uploaded_served_and_rolled_back():
+    volume("upload-1"), volume("upload-2")
+    publish("tree/big", os.urandom((9 << 20) + 1))
+    publish("tree/sub/small", b"x")
+    publish("bad", b"corrupt")
+    serve = ["model", "serve", "--name=local", "--format=stub", "--timeout=5m"]
+    assert "uploaded" in k(*serve, WEB + "/tree")
+    same(k("model", "call", "local", "--path=/"), "big sub\n")
+    assert "unchanged" in k(*serve, WEB + "/tree")
+    refused("the weights are corrupt", *serve, WEB + "/bad")
+    same(k("model", "call", "local", "--path=/"), "big sub\n")
+    k("delete", "mdep/local")
+    until(lambda: get("deployment/local-1-upload")["spec"]["replicas"] == 0)
+    k("delete", "model/local-1")
+    until(lambda: refused("not found", "get", "pvc/local-1-upload"))
+
+
+def it_is_removed_without_loss_and_leaves_kserve_alone():
+    apply(thing("CustomResourceDefinition", "servingruntimes.serving.kserve.io", {
+        "group": "serving.kserve.io", "scope": "Namespaced", "names": {"plural": "servingruntimes", "kind": "ServingRuntime"},
+        "versions": [{"name": "v1alpha1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}],
+    }, "apiextensions.k8s.io/v1"))
+    theirs = {"apiVersion": "serving.kserve.io/v1alpha1", "kind": "ServingRuntime", "metadata": {"name": "theirs"}}
+    until(lambda: apply(theirs))
+    before = get("servingruntimes.serving.kserve.io/theirs")
+    refused("would be deleted", "model", "uninstall")
+    k("model", "uninstall", "--force")
+    until(lambda: not re.search("keelson", k("get", "namespaces,crds,clusterroles,clusterrolebindings,validatingwebhookconfigurations")))
+    until(lambda: not get("pods")["items"])
+    kubectl = ROOT + "/.build/tools/kubectl/bin/kubectl"
+    subprocess.run([kubectl, "apply", "-f", "-"], input=k("model", "install", "--dry-run", "-o", "yaml"), text=True, check=True, stdout=subprocess.DEVNULL)
+    until(lambda: apply(runtime("stub", image=IMAGE)))
+    Served("again", "one").ready()
+    same(get("servingruntimes.serving.kserve.io/theirs"), before)
+    k("delete", "crd/servingruntimes.serving.kserve.io")
+
+
+os.makedirs(WEB, exist_ok=True)
+site = http.server.ThreadingHTTPServer(("192.0.2.2", 0), functools.partial(Files, directory=WEB))
+threading.Thread(target=site.serve_forever, daemon=True).start()
+SITE = f"http://192.0.2.2:{site.server_address[1]}"
+apply(runtime("stub"))
+run([defaults_and_errors_are_those_of_keelson, what_needs_keelsons_nodes_is_refused, nobody_gains_a_right,
+     a_quota_that_keeps_the_gateways_out_shows, downloads_have_their_secret_their_digest_and_their_cache,
+     the_hub_a_bucket_and_a_claim_are_sources], [local_files_are_uploaded_served_and_rolled_back],
+    [it_is_removed_without_loss_and_leaves_kserve_alone])
