@@ -87,6 +87,9 @@ benchmark-llm: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measur
 benchmark-serve: benchmark-tools $(if $(KEELSON),,keelson) ## Measures `model serve` of 1 GiB, and the judge's reading of answers; as root (ONLY=part)
 	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process benchmark_serve $(ONLY)
 
+benchmark-stock-models: tools $(if $(KEELSON),,keelson) ## Measures memory and waking from zero on a stock Kubernetes; as root
+	bash Tests/Models/ModelServingTests/Scenarios/stock.sh '$(PROGRAM)' benchmark_stock
+
 benchmark-downloads: test-deps $(if $(KEELSON),,keelson) ## Measures a model's download beside curl's; as root
 	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process download_benchmark
 
