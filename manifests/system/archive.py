@@ -115,8 +115,12 @@ def add_node_programs(tree: Tree) -> None:
             if "(NEEDED)" not in run("readelf", "-d", source):
                 continue
             tree.take_libraries(source)
-            run("patchelf", "--set-interpreter", f"{LIBRARY_LINK}/ld.so", program)
+            # In the other order, patchelf 0.18 breaks containerd.
             run("patchelf", "--force-rpath", "--set-rpath", LIBRARY_LINK, program)
+            run("patchelf", "--set-interpreter", f"{LIBRARY_LINK}/ld.so", program)
+            trial: list[str | Path] = [tree.libraries / "ld.so", program, "--help"]
+            if subprocess.run(trial, stdin=subprocess.DEVNULL, capture_output=True).returncode < 0:
+                raise SystemExit(f"error: {source} crashes after patchelf has relocated it")
     extensions: list[Path] = sorted(Path("/usr/lib").glob("*/xtables/lib[ix]*t_*.so"))
     for extension in extensions:
         tree.take(extension, f"xtables/{extension.name}")
