@@ -67,8 +67,9 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	@$(call conda,postgresql,postgresql=17)
 	@$(call conda,prometheus,prometheus)
 	@$(call conda,helm,kubernetes-helm)
-	@[ -d $(TOOLS)/promtool ] || (cd $(TOOLS) && apt-get download prometheus \
-	    && dpkg-deb -x prometheus_*.deb promtool && rm prometheus_*.deb)
+	@[ -x $(TOOLS)/promtool/usr/bin/promtool ] || (cd $(TOOLS) \
+	    && { apt-get download promtool 2> /dev/null || apt-get download prometheus; } \
+	    && dpkg-deb -x prom*.deb promtool && rm prom*.deb)
 	@[ -d $(TOOLS)/playwright ] || $(PIP) --target $(TOOLS)/playwright $(PLAYWRIGHT)
 	@[ -s $(TOOLS)/cri.proto ] || $(MACHINE)/debian.py trixie golang-github-kubernetes-cri-api \
 	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'

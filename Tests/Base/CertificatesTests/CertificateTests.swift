@@ -69,7 +69,7 @@ import Testing
             to: CertificateSubject(commonName: "admin", organizations: ["system:masters"]),
             for: .client, serial: 7, validity: 951_782_400...2_524_608_000)
         let result = try Self.openssl(
-            ["x509", "-in", "c.pem", "-noout", "-subject", "-dates", "-serial"],
+            ["x509", "-in", "c.pem", "-noout", "-subject", "-nameopt", "oneline", "-dates", "-serial"],
             files: ["c.pem": client.certificate])
         #expect(result.output.contains("O = system:masters, CN = admin"), "\(result.output)")
         #expect(result.output.contains("notBefore=Feb 29 00:00:00 2000 GMT"))

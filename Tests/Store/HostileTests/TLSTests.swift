@@ -20,7 +20,7 @@ import Testing
         try all.make("good-without-use")
         try all.makeSelfSigned("self-signed")
         try all.make("of-other", signer: "other", extensions: "extendedKeyUsage=clientAuth")
-        try all.make("expired", days: -1, extensions: "extendedKeyUsage=clientAuth")
+        try all.make("expired", days: 0, extensions: "extendedKeyUsage=clientAuth")
         try all.make("for-servers", extensions: "extendedKeyUsage=serverAuth")
         try all.make("for-mail", extensions: "extendedKeyUsage=emailProtection")
         return all

@@ -30,7 +30,7 @@ eventually says Succeeded field pod/p .status.phase
 must says '^kept$' k logs p
 must says 'Read-only' k logs p
 must says "^files.test:$T/share .*/share/mount -o rw,retry=0,nfsvers=4.1" cat "$T/calls"
-must says "^files.test:$T/share .*/inline/mount -o ro,nosuid,nodev,retry=0" cat "$T/calls"
+must says "^files.test:$T/share .*/inline/mount -o ro,(nosuid,nodev,retry=0|retry=0,nosuid,nodev)" cat "$T/calls"
 
 step "a pod that has ended has no mounts, and its data stays"
 eventually not mounts

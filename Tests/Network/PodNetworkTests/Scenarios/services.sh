@@ -60,8 +60,8 @@ WEB=$(field service/web .spec.clusterIP)
 reached() { on c $CURL "http://$WEB/[1-40]" | cut -d' ' -f1 | sort -u | paste -sd ' '; }
 
 step "a Service without endpoints refuses"
-eventually says 'Couldn.t connect|refused' on c $CURL "http://$WEB"
-eventually says 'Couldn.t connect|refused' $CURL "http://$WEB"
+eventually says 'Could(n.t| not) connect|refused' on c $CURL "http://$WEB"
+eventually says 'Could(n.t| not) connect|refused' $CURL "http://$WEB"
 
 step "ClusterIP"
 endpoints 10.244.0.201 10.244.0.202
@@ -165,7 +165,7 @@ must says '^a ' on c $PEER udp "$WEB" 80 4001
 endpoints 10.244.0.202
 eventually says '^b ' on c $PEER udp "$WEB" 80 4001
 endpoints
-eventually says 'Couldn.t connect|refused' on c $CURL "http://$WEB"
+eventually says 'Could(n.t| not) connect|refused' on c $CURL "http://$WEB"
 endpoints 10.244.0.202
 eventually says '^b$' reached
 crash_server

@@ -33,5 +33,5 @@ mkdir root/dev/shm
 cp -a /var/lib/dpkg lib && mount --bind lib root/var/lib
 rm -rf root/{etc,lib}/systemd/system/*.wants root/etc/fstab root/etc/default/keelson-*
 ip link set lo up
-cd root && mkdir old && pivot_root . old && umount --lazy /old
+cd root && mkdir -p old && pivot_root . old && umount --lazy /old
 exec env -i container=other /lib/systemd/systemd --unit=multi-user.target

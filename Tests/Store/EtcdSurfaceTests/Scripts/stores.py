@@ -127,7 +127,8 @@ class Case(harness.Case):
         key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
         self.ca = self.root + "/ca.pem"
         if not os.path.exists(self.ca):
-            self.openssl("req", "-x509", *key, "-subj", "/CN=ca", "-keyout", "ca.key", "-out", self.ca)
+            self.openssl("req", "-x509", *key, "-subj", "/CN=ca", "-addext", "keyUsage=keyCertSign,cRLSign",
+                         "-keyout", "ca.key", "-out", self.ca)
         self.openssl("req", "-x509", *key, "-subj", "/CN=" + name, "-CA", self.ca, "-CAkey", "ca.key",
                      "-addext", "subjectAltName=" + names, "-addext", "basicConstraints=CA:FALSE",
                      "-keyout", name + ".key", "-out", name + ".pem")

@@ -17,7 +17,8 @@ POD = {"containers": [{"name": "main", "image": "web:1"}]}
 def certify(directory, name, subject, signer=None, *more):
     signing = ["-CA", f"{signer}.crt", "-CAkey", f"{signer}.key"] if signer else []
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                    "-subj", subject, "-keyout", f"{name}.key", "-out", f"{name}.crt", *signing, *more],
+                    "-addext", "keyUsage=digitalSignature,keyCertSign", "-subj", subject,
+                    "-keyout", f"{name}.key", "-out", f"{name}.crt", *signing, *more],
                    cwd=directory, check=True, capture_output=True)
 
 
