@@ -74,7 +74,7 @@ package final class Peers {
 
     /// Called every second.
     func tick() {
-        for permit in Array(permits.values) { permit.reclaimIfLost() }
+        for permit in Array(permits.values) { permit.tick() }
     }
 
     /// All who hold a permit of this gateway claim it again from its successor.

@@ -71,6 +71,10 @@ package final class Permit {
     private var wasConfirmed: Bool = false
     private var isLost: Bool = false
     private var isReleased: Bool = false
+    /// The gateway at the other end of `stream`.
+    private var asked: String?
+    /// Nil once it has responded, which it does at once.
+    private var silentSeconds: Int?
 
     init(for replica: String, limit: Int, from peers: Peers) {
         (self.replica, self.limit, self.peers) = (replica, limit, peers)
@@ -94,7 +98,7 @@ package final class Permit {
                 HeaderField("replica", self.replica), HeaderField("limit", String(self.limit)),
             ]
             if self.isHeld { head.fields.append(HeaderField("held", "true")) }
-            self.stream = stream
+            (self.stream, self.asked, self.silentSeconds) = (stream, gateway, 0)
             stream.onEvent = { self.take($0) }
             stream.send(head: head)
         }
@@ -104,15 +108,30 @@ package final class Permit {
         guard !isReleased else { return }
         (isReleased, onEvent) = (true, nil)
         peers.permits[ObjectIdentifier(self)] = nil
+        endStream()
+        if let ticket { peers.desk.leave(ticket) }
+        ticket = nil
+    }
+
+    private func endStream() {
         // A reset would count against nghttp2's limit on rapid resets.
         stream?.onEvent = nil
         stream?.finish(trailers: [])
-        if let ticket { peers.desk.leave(ticket) }
-        (stream, ticket) = (nil, nil)
+        stream = nil
+    }
+
+    /// Called every second. A keeper that is a pod may hang with its connections open.
+    func tick() {
+        guard stream != nil, !isHeld, peers.network?.keeper != nil else { return reclaimIfLost() }
+        silentSeconds? += 1
+        if silentSeconds ?? 0 > 5 { return lose() }
+        guard asked != peers.keeper(of: replica) else { return }
+        endStream()
+        ask()
     }
 
     /// A gateway that was restarted must learn of the requests that are still at its replicas.
-    func reclaimIfLost() {
+    private func reclaimIfLost() {
         guard isLost, !isReleased else { return }
         isLost = false
         ask()
@@ -126,6 +145,7 @@ package final class Permit {
     }
 
     private func take(_ event: StreamEvent) {
+        if case .head = event { silentSeconds = nil }
         switch event {
         case .head(let head) where head.status == 202: onEvent?(.inLine)
         case .head(let head) where head.status != 200: lose()
@@ -146,9 +166,8 @@ package final class Permit {
     }
 
     private func lose() {
-        stream?.onEvent = nil
-        stream?.finish(trailers: [])
-        (stream, isLost) = (nil, isHeld)
+        endStream()
+        isLost = isHeld
         guard !isHeld else { return }
         if !isReleased, peers.noteUnreachableKeeper() { return ask() }
         let observer: ((Event) -> Void)? = onEvent

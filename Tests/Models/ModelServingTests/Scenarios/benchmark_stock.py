@@ -2,6 +2,7 @@
 
 import contextlib
 import glob
+import socket
 import statistics
 import time
 
@@ -29,11 +30,13 @@ def timed(work):
 
 def scale_plain():
     k("scale", "deployment/plain", "--replicas=1")
+    # Until kube-proxy has the endpoint, a SYN may be dropped, and its retransmission would take a second.
+    until(lambda: socket.create_connection((plain, 80), timeout=0.05).close() is None, 0.02)
     until(lambda: send(plain, "POST", "/", "x")[0] == 200, 0.02)
 
 
 apply(runtime("stub"))
-model = Served("idle", "one", minReplicas=0, scaleDownDelaySeconds=1)
+model = Served("idle", "one", minReplicas=0, scaleDownDelaySeconds=1, template={"spec": {"terminationGracePeriodSeconds": 2}})
 until(lambda: len(model.gateways()) == 2 and model.status("latestReadyRevision"))
 labels = {"app": "plain"}
 pod = {"metadata": {"labels": labels}, "spec": get("deployment", model.status("latestReadyRevision"))["spec"]["template"]["spec"]}
@@ -47,7 +50,7 @@ for _ in range(ROUNDS):
         until(lambda: not model.pods() and not get("pods", "-l", "app=plain")["items"])
         time.sleep(2)
         times.append(timed(work))
-print("seconds:", *([round(each, 2) for each in times] for times in (ours, theirs)))
+    print(f"model {ours[-1]:.2f} s, plain Deployment {theirs[-1]:.2f} s", flush=True)
 ours, theirs = statistics.median(ours), statistics.median(theirs)
 print(f"waking from zero: {ours:.2f} s; a plain Deployment: {theirs:.2f} s; ratio {ours / theirs:.2f} (target 1.2)")
 controller, gateway = memory("controller"), memory("gateway")

@@ -1,4 +1,4 @@
-"""One server on loopback that stands in for GCS, S3, an OCI registry, a hub's mirror, MLflow and a sink."""
+"""One server that stands in for GCS, S3, an OCI registry, a hub's mirror, MLflow and a sink."""
 
 import base64
 import hashlib
@@ -7,6 +7,7 @@ import json
 import os
 import re
 import socket
+import ssl
 import subprocess
 import tarfile
 import threading
@@ -14,7 +15,7 @@ import time
 import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from serving import SCRATCH
+from serving import IS_STOCK, SCRATCH
 
 LARGE = os.urandom(3 << 20)
 BUCKET = {"one/iris.joblib": b"first", "two/iris.joblib": b"second", "tree/": b"", "tree/a b": b"1", "tree/d/large": LARGE, "tree2/x": b"2",
@@ -201,9 +202,17 @@ class Server(ThreadingHTTPServer):
 
 
 socket.getfqdn = str
-server = Server(("127.0.0.1", 0), Handler)
-HOST = f"127.0.0.1:{server.server_port}"
-URL = "http://" + HOST
+# Pods download from the scenario's own uplink, and a registry that is not on loopback needs TLS.
+ADDRESS, CERTIFICATE = "192.0.2.2" if IS_STOCK else "127.0.0.1", SCRATCH + "/clouds.crt"
+server = Server((ADDRESS, 0), Handler)
+HOST = f"{ADDRESS}:{server.server_port}"
+URL = ("https://" if IS_STOCK else "http://") + HOST
+if IS_STOCK:
+    subprocess.run(["openssl", "req", "-x509", "-key", KEY, "-subj", "/CN=clouds", "-addext", "subjectAltName=IP:" + ADDRESS,
+                    "-out", CERTIFICATE], check=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(CERTIFICATE, KEY)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
 threading.Thread(target=server.serve_forever, daemon=True).start()
 
 

@@ -4,7 +4,7 @@ import json
 import signal
 
 from chatting import chat, llm_runtime, new_key, send
-from serving import Load, Served, apply, get, k, run, runtime, same, server_down, until
+from serving import Load, Served, apply, get, k, run, runtime, same, server_down, signal_pod, until
 
 
 def places(model):
@@ -65,6 +65,29 @@ def a_replica_has_its_limit_of_requests_from_all_gateways_together():
     same((load.failures(), model.ask(path="/peak")), ([], (200, "2")))
 
 
+def the_other_gateway_serves_when_the_one_with_the_counts_hangs():
+    model = Served("counted", "text", containerConcurrency=2).ready()
+    places(model)
+    for hung, other in (pair := model.gateways(), pair[::-1]):
+        signal_pod(hung, signal.SIGSTOP)
+        try:
+            for _ in range(5):
+                same(send(other["status"]["podIP"] + ":20000", "POST", "/", "x")[0], 200)
+        finally:
+            signal_pod(hung, signal.SIGCONT)
+        until(lambda: send(hung["status"]["podIP"] + ":20000", "POST", "/", "x")[0] == 200)
+
+
+def a_request_that_never_ends_does_not_keep_its_replica():
+    model = Served("stalled", "stall", template={"spec": {"terminationGracePeriodSeconds": 10}}).ready()
+    (pod,) = model.pods()
+    connection = model.connection()
+    connection.request("POST", "/", "x")
+    k("delete", "pod", pod["metadata"]["name"])
+    same(connection.getresponse().status, 502)
+    model.ready()
+
+
 def keys_limits_and_prefixes_hold_across_gateways():
     model = Served("chat", "text", format="llm", apiKeys="Required", replicas=3).settled()
     first, second = places(model)
@@ -86,5 +109,6 @@ def keys_limits_and_prefixes_hold_across_gateways():
 
 
 apply(runtime("stub"), llm_runtime())
-run([a_replica_has_its_limit_of_requests_from_all_gateways_together, keys_limits_and_prefixes_hold_across_gateways],
+run([a_replica_has_its_limit_of_requests_from_all_gateways_together, keys_limits_and_prefixes_hold_across_gateways,
+     the_other_gateway_serves_when_the_one_with_the_counts_hangs, a_request_that_never_ends_does_not_keep_its_replica],
     [thirty_rollouts_lose_no_request_while_controller_and_gateways_are_replaced])

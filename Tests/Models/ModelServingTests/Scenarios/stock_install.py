@@ -9,7 +9,8 @@ import re
 import subprocess
 import threading
 
-from serving import IMAGE, KEELSON, ROOT, SCRATCH, Served, apply, at, attempt, get, k, listed, run, runtime, same, thing, until
+import clouds
+from serving import IMAGE, KEELSON, ROOT, SCRATCH, Load, Served, apply, at, attempt, get, k, listed, run, runtime, same, thing, until
 
 NAMESPACE, WEB, ASKED = "stock-install", SCRATCH + "/web", []
 STUB = {"uri": "data:,one", "format": {"name": "stub"}}
@@ -159,6 +160,32 @@ def the_hub_a_bucket_and_a_claim_are_sources():
         k("delete", model.what)
 
 
+def google_storage_a_registry_and_mlflow_are_sources():
+    entries = {"key.json": clouds.google_key(), "STORAGE_EMULATOR_HOST": clouds.URL, "username": "jane", "password": "s3cr3t",
+               "MLFLOW_TRACKING_URI": clouds.URL, "MLFLOW_TRACKING_TOKEN": "s3cr3t-token", "ca.crt": open(clouds.CERTIFICATE).read()}
+    apply({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "clouds"}, "stringData": entries})
+    clouds.image("car", clouds.layer({"etc/x": b"x", "models/weights": b"1"}))
+    for name, uri, text in (("google", "gs://private/tree", "a b d"), ("car", f"oci://{clouds.HOST}/m:car", "weights"),
+                            ("mlflow", "models:/iris/1", "good"), ("damaged", "gs://damaged/digits", None)):
+        model = Served(name, uri, source={"secretName": "clouds"})
+        until(lambda: same(model.ask("GET"), (200, text)) if text and model.settled() else "CRC32C" in model.failure())
+        k("delete", model.what)
+
+
+def a_new_image_replaces_the_gateways_and_no_replica():
+    def images(pods):
+        return {pod["spec"]["containers"][-1]["image"] for pod in pods}
+
+    model = Served("upgraded", "one").ready()
+    replicas, (old,) = [pod["metadata"]["uid"] for pod in model.pods()], images(model.pods())
+    socket = os.path.realpath(os.environ["DATA"] + "/node/runtime-endpoint")
+    subprocess.run(["ctr", "--address", socket, "--namespace=k8s.io", "images", "tag", old, old + "-next"], check=True)
+    with Load(model) as load:
+        k("model", "install", "--image", old + "-next")
+        until(lambda: images(get("pods", "-l", "models.keelson.dev/gateway=upgraded")["items"]) == {old + "-next"})
+    same((load.failures(), [pod["metadata"]["uid"] for pod in model.pods()]), ([], replicas))
+
+
 def local_files_are_uploaded_served_and_rolled_back():
     volume("upload-1"), volume("upload-2")
     publish("tree/big", os.urandom((9 << 20) + 1))
@@ -203,5 +230,6 @@ SITE = f"http://192.0.2.2:{site.server_address[1]}"
 apply(runtime("stub"))
 run([defaults_and_errors_are_those_of_keelson, what_needs_keelsons_nodes_is_refused, nobody_gains_a_right,
      a_quota_that_keeps_the_gateways_out_shows, downloads_have_their_secret_their_digest_and_their_cache,
-     the_hub_a_bucket_and_a_claim_are_sources], [local_files_are_uploaded_served_and_rolled_back],
+     the_hub_a_bucket_and_a_claim_are_sources], [google_storage_a_registry_and_mlflow_are_sources, local_files_are_uploaded_served_and_rolled_back],
+    [a_new_image_replaces_the_gateways_and_no_replica],
     [it_is_removed_without_loss_and_leaves_kserve_alone])
