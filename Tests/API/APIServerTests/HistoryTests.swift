@@ -62,6 +62,25 @@ import Testing
         #expect(cache.number(after: Revision(2)) != nil)
     }
 
+    @Test func `a cache lets changes go after five to ten minutes`() {
+        let keys = RegistryKeys(group: "", resource: "configmaps", isNamespaced: true)
+        let cache = ResourceCache(keys: keys)
+        cache.fill([], at: Revision(1))
+        var kept: [[Int]] = []
+        for (index, minute) in [0, 4, 6, 9, 12].enumerated() {
+            let revision = Revision(Int64(index + 2))
+            let written = KeyValue(
+                key: keys.key(namespace: "default", name: "m"), value: Bytes("{}".utf8),
+                createRevision: Revision(2), modRevision: revision, version: 1, lease: .zero)
+            cache.apply(
+                WatchBatch(revision: revision, events: [Event(kind: .put, keyValue: written)]),
+                at: .now() + .minutes(Int64(minute)))
+            kept.append((0...index).filter { cache.event($0) != nil })
+        }
+        #expect(kept.suffix(2) == [[0, 1, 2, 3], [2, 3, 4]])
+        #expect(cache.number(after: Revision(2)) == nil && cache.number(after: Revision(3)) == 2)
+    }
+
     /// Each watch that comes back late keeps them until its client has read them.
     @Test func `a watch does not catch up with more bytes than it may keep`() async throws {
         try await TestServer.run { server in

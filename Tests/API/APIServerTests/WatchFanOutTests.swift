@@ -9,7 +9,7 @@ import Testing
             let maps = "/api/v1/namespaces/default/configmaps"
             let watch = maps + "?watch=true&labelSelector=burst%3Dyes"
             var streams = [try await server.open("GET", watch)]
-            for _ in 0..<2 * WatchFanOut.pacedMin {
+            for _ in 0..<WatchFanOut.sliceMax + WatchFanOut.pacedMin {
                 streams.append(try await server.open("GET", watch))
             }
             let names = (0..<50).map { "map-\($0)" }

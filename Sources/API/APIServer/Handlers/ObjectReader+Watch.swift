@@ -21,6 +21,7 @@ extension ObjectReader {
             filter: filter, view: try encoder.view(call), allowsBookmarks: options.allowsBookmarks,
             // Each node has a dozen watches, and gives one up after a minute of silence.
             bookmarkMilliseconds: surroundings.bookmarkMilliseconds * (call.user.node == nil ? 1 : 4),
+            bookmarkPhase: UInt32(truncatingIfNeeded: call.user.node?.hashValue ?? 0),
             marksEndOfInitial: options.sendsInitialEvents == true,
             timeoutSeconds: options.timeoutSeconds.flatMap { $0 == 0 ? nil : $0 } ?? seconds)
         var wanted = Revision(max(1, options.resourceVersion ?? 0))

@@ -5,8 +5,8 @@ internal import StoreModel
 /// All objects of one resource and its latest changes, fed by one watch of the store and shared by
 /// all watchers. Belongs to the event loop.
 ///
-/// The changes are a window that is bounded in number and bytes; a watcher that falls behind it is
-/// told so (410) and lists anew. Watchers have no queues of their own: each is a place in the
+/// The changes are a window that is bounded in number, bytes and age; a watcher that falls behind
+/// it is told so (410) and lists anew. Watchers have no queues of their own: each is a place in the
 /// window.
 final class ResourceCache {
     /// An object by its place: NAMESPACE/NAME, or the name alone.
@@ -26,6 +26,8 @@ final class ResourceCache {
     /// Changes kept, and the bytes in them, beyond which the oldest are let go.
     static let eventsMax = 4_000
     static let eventBytesMax = 16 << 20
+    /// Changes stay for one or two such periods, as in the store's history.
+    static let agingPeriod: TimeAmount = .minutes(5)
 
     private let keys: RegistryKeys
     /// In the order of places.
@@ -36,6 +38,8 @@ final class ResourceCache {
     private(set) var windowStart = Revision.zero
     private var events: [CacheEvent] = []
     private var eventBytes = 0
+    /// When the present period began, and the number of its first event.
+    private var period: (start: NIODeadline, number: Int) = (.now(), 0)
     /// Objects that nobody can read.
     private var unreadableCount = 0
     /// When the last of them came or went, or the cache was filled.
@@ -221,8 +225,13 @@ extension ResourceCache {
     /// - Parameter values: those of each event's object, if the feed has extracted them.
     /// - Parameter loop: on which sends to many watches may be delayed.
     func apply(
-        _ batch: WatchBatch, values: [SelectorValues?] = [], on loop: (any EventLoop)? = nil
+        _ batch: WatchBatch, values: [SelectorValues?] = [], on loop: (any EventLoop)? = nil,
+        at now: NIODeadline = .now()
     ) {
+        if now - period.start >= Self.agingPeriod {
+            drop(min(period.number - firstNumber, events.count - fanOut.pendingCount))
+            period = (now, nextNumber)
+        }
         for (index, event) in batch.events.enumerated() {
             append(event, index < values.count ? values[index] : nil)
         }
@@ -240,10 +249,10 @@ extension ResourceCache {
             for session in concerned { session.resume(at: nextNumber - batch.events.count) }
             fanOut.publish(events.suffix(batch.events.count), to: concerned, on: loop)
         } else {
-            fanOut.flush()
             isAskedForProgress = false
-            for (key, session) in awaitingProgress where session.progressed() {
-                awaitingProgress[key] = nil
+            for (key, session) in awaitingProgress {
+                session.pump()
+                if session.progressed() { awaitingProgress[key] = nil }
             }
         }
         tellWaiting()
@@ -271,17 +280,22 @@ extension ResourceCache {
     private func trim(latest: Int) {
         guard events.count > Self.eventsMax || eventBytes > Self.eventBytesMax else { return }
         // A quarter at once, so that moving the rest is paid for by many events.
-        var dropped = 0
+        var (dropped, bytes): (Int, Int) = (0, eventBytes)
         while dropped < events.count - latest,
-            events.count - dropped > Self.eventsMax * 3 / 4
-                || eventBytes > Self.eventBytesMax * 3 / 4
+            events.count - dropped > Self.eventsMax * 3 / 4 || bytes > Self.eventBytesMax * 3 / 4
         {
-            eventBytes -= events[dropped].bytes
-            windowStart = events[dropped].revision
+            bytes -= events[dropped].bytes
             dropped += 1
         }
-        events.removeFirst(dropped)
-        firstNumber += dropped
+        drop(dropped)
+    }
+
+    private func drop(_ count: Int) {
+        guard count > 0 else { return }
+        for event in events.prefix(count) { eventBytes -= event.bytes }
+        windowStart = events[count - 1].revision
+        events.removeFirst(count)
+        firstNumber += count
     }
 
     private func tellWaiting() {

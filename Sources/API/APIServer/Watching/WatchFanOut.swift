@@ -1,19 +1,25 @@
 internal import NIOCore
 
 /// Sends a cache's events to its watches. Each watch costs a system call, however many events it
-/// gets, so after a send to many watches the next waits a little and takes all that came meanwhile.
+/// gets, so many watches are served in slices, with pauses, and each takes all that came meanwhile.
 /// Belongs to the event loop.
 final class WatchFanOut {
     /// Fewer watches than this are never made to wait.
     static let pacedMin: Int = 16
+    /// A request waits for no more sends than this.
+    static let sliceMax: Int = 128
     /// Leaves three quarters of the loop to requests.
     private static let pauseFactor: Int64 = 3
     private static let pauseMax: TimeAmount = .milliseconds(25)
 
+    /// Those that remain of the round under way.
+    private var round: [WatchSession] = []
+    /// How many of the events that round is for.
+    private var roundEventCount: Int = 0
+    /// Those of the next round.
     private var sessions: [ObjectIdentifier: WatchSession] = [:]
     private var events: [CacheEvent] = []
-    private var pauseEnd: NIODeadline = .distantPast
-    private var timer: Scheduled<Void>?
+    private var isPausing: Bool = false
 
     /// The latest events, which some watch has yet to get.
     var pendingCount: Int { events.count }
@@ -24,25 +30,35 @@ final class WatchFanOut {
     ) {
         events += new
         for session in concerned { sessions[ObjectIdentifier(session)] = session }
-        guard let loop, sessions.count >= Self.pacedMin, NIODeadline.now() < pauseEnd else {
-            return flush()
-        }
-        guard timer == nil else { return }
-        timer = loop.assumeIsolated().scheduleTask(deadline: pauseEnd) {
-            self.timer = nil
-            self.flush()
-        }
+        guard let loop, sessions.count + round.count >= Self.pacedMin else { return flush() }
+        if !isPausing { sendAndPause(on: loop) }
     }
 
     func flush() {
-        guard !events.isEmpty else { return }
-        timer?.cancel()
-        let (due, sent): ([ObjectIdentifier: WatchSession], [CacheEvent]) = (sessions, events)
-        (sessions, events, timer) = ([:], [], nil)
+        while !events.isEmpty { send(toAtMost: .max) }
+    }
+
+    private func sendAndPause(on loop: any EventLoop) {
+        isPausing = !events.isEmpty
+        guard isPausing else { return }
         let start: NIODeadline = .now()
-        for session in due.values { session.pump() }
+        send(toAtMost: Self.sliceMax)
+        // Connections write later in this pass of the loop, and that takes most of the time.
+        loop.assumeIsolated().execute {
+            let pause: TimeAmount = min((.now() - start) * Self.pauseFactor, Self.pauseMax)
+            loop.assumeIsolated().scheduleTask(in: pause) { self.sendAndPause(on: loop) }
+        }
+    }
+
+    private func send(toAtMost count: Int) {
+        if round.isEmpty {
+            (round, roundEventCount, sessions) = (Array(sessions.values), events.count, [:])
+        }
+        let due: [WatchSession] = Array(round.suffix(count))
+        round.removeLast(due.count)
+        let sent: [CacheEvent] = round.isEmpty ? Array(events.prefix(roundEventCount)) : []
+        events.removeFirst(sent.count)
+        for session in due { session.pump() }
         for event in sent { event.wasPublished() }
-        let end: NIODeadline = .now()
-        pauseEnd = end + min((end - start) * Self.pauseFactor, Self.pauseMax)
     }
 }

@@ -15,6 +15,8 @@ final class WatchSession: StreamReceiver {
         var allowsBookmarks: Bool
         /// How often.
         var bookmarkMilliseconds: Int64
+        /// Watches with the same number get theirs together, and so in one write to a connection.
+        var bookmarkPhase: UInt32 = 0
         /// Its initial objects are followed by a bookmark that says so.
         var marksEndOfInitial = false
         /// Seconds after which it ends.
@@ -195,8 +197,11 @@ final class WatchSession: StreamReceiver {
     }
 
     private func scheduleBookmark() {
-        let interval = TimeAmount.milliseconds(wish.bookmarkMilliseconds)
-        bookmark = loop.assumeIsolated().scheduleTask(in: interval) {
+        let interval: UInt64 = UInt64(wish.bookmarkMilliseconds) * 1_000_000
+        let phase: UInt64 = UInt64(wish.bookmarkPhase) * 1_000_000 % interval
+        let earliest: UInt64 = loop.now.uptimeNanoseconds + interval * 3 / 4
+        let due: UInt64 = earliest + (interval + phase - earliest % interval) % interval
+        bookmark = loop.assumeIsolated().scheduleTask(deadline: .uptimeNanoseconds(due)) {
             guard !self.isOver else { return }
             // Where nothing happens to the resource, its cache does not know how far the store is.
             self.cache.askForProgress(for: self)

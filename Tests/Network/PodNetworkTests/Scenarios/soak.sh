@@ -61,11 +61,12 @@ sample() {
 deploy 0
 began=$SECONDS round=0
 while [ $((SECONDS - began)) -lt $((MINUTES * 60)) ] || [ $round -lt 8 ]; do
+    due=$((SECONDS + 6))
     deploy $((round += 1))
     must k delete "namespace/n$round" "crd/things.g$round.example.org" --timeout="${PATIENCE}s"
     sample | sed "s/^/$round /" >> "$T/samples"
     # The store keeps minutes of history, so its size follows the rate of the rounds.
-    while [ $((SECONDS - began)) -lt $((round * 4)) ]; do sleep 0.2; done
+    while [ $SECONDS -lt $due ]; do sleep 0.2; done
 done
 step "$round rounds"
 run_python soak "$T/samples" "$MINUTES" || fail "something still grows"
