@@ -526,8 +526,8 @@ let backup: [Module] = [
     module(
         .backup, "BackupService", .library,
         """
-        BackupArchive BackupPolicies Backups Environment EtcdServer Logging ObjectHistory
-        ObjectStorage Primitives ResourceModel StoreModel
+        BackupArchive BackupPolicies Backups Environment EtcdServer HostSystem Logging
+        ObjectHistory ObjectStorage Primitives ResourceModel StoreModel
         """),
     module(
         .backup, "VolumeBackups", .library,

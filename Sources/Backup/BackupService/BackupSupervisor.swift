@@ -2,6 +2,7 @@ internal import BackupArchive
 package import BackupPolicies
 internal import Dispatch
 package import EtcdServer
+internal import HostSystem
 package import Logging
 internal import ObjectStorage
 internal import Primitives
@@ -79,7 +80,7 @@ package actor BackupSupervisor {
                 await follow()
                 // Without a quorum or free space there is another problem, which is reported.
                 try? await publish()
-            } while (try? await Task.sleep(for: .seconds(1))) != nil
+            } while await Ticks.next(every: .seconds(1))
         }
         await stopService()
     }
@@ -191,7 +192,7 @@ package actor BackupSupervisor {
     private func runDrills() async {
         let began: Int64 = BackupService.now
         var ended: Int64 = 0
-        while (try? await Task.sleep(for: .seconds(1))) != nil {
+        while await Ticks.next(every: .seconds(1)) {
             guard drillResult == nil, let running,
                 let due = Self.drillDue(running.resolved.policy, began: began, ended: ended),
                 BackupService.now >= due,

@@ -90,9 +90,8 @@ package final class ChildProcess: SupervisedProcess {
     private func attend(_ run: ChildRun) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                // Wake-ups are most of what an idle server computes.
                 var (isBusy, told): (Bool, JSON?) = (true, nil)
-                while (try? await Task.sleep(for: .milliseconds(isBusy ? 250 : 1_000))) != nil {
+                while await Ticks.next(every: .milliseconds(isBusy ? 250 : 1_000)) {
                     isBusy = await run.enforceLimits(memoryBytesMax: self.definition.memoryBytesMax)
                     let facts: JSON = await self.definition.facts()
                     if exchange(&told, with: facts) != facts { self.probeRequests.send() }

@@ -61,7 +61,7 @@ package struct Supervisor {
             group.addTask {
                 repeat {
                     process.probeRequests.send()
-                } while (try? await Task.sleep(for: interval)) != nil
+                } while await Ticks.next(every: interval)
             }
             var supervisor: Supervisor = Supervisor(process: process, interval: interval, log: log)
             for await _ in process.probeRequests.stream where !Task.isCancelled {

@@ -25,4 +25,10 @@ public struct Clockwork: Sendable {
     public func pause(milliseconds: Int64) async {
         await wait(monotonic().adding(milliseconds: milliseconds))
     }
+
+    /// Waits until the next multiple of a period, at which the machine's other loops wake too.
+    package func tick(milliseconds period: Int64) async {
+        let step: Int64 = period * 1_000_000
+        await wait(MonotonicInstant(nanoseconds: (monotonic().nanoseconds / step + 1) * step))
+    }
 }

@@ -135,7 +135,7 @@ public struct LeaderElection: Sendable {
                     if Task.isCancelled { return }
                     round += 1
                     // Each renewal is a write to the disk.
-                    if settings.isAlone(), round % 5 != 0 { continue }
+                    if settings.isAlone(), round % 6 != 0 { continue }
                     _ = await attempt(&seen, leadership)
                 }
             },

@@ -74,7 +74,7 @@ extension CRIRuntime {
             }
             let isStarting: Bool = outage.map { $0.since.duration(to: .now) < .seconds(3) } ?? false
             // Cancellation ends the loop.
-            try? await Task.sleep(for: isStarting ? .milliseconds(100) : Self.pollInterval)
+            _ = await Ticks.next(every: isStarting ? .milliseconds(100) : Self.pollInterval)
         }
     }
 

@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import NodeMetrics
 internal import Objects
@@ -32,10 +33,7 @@ actor NodePressure {
 
     /// Runs until the task is cancelled.
     func run(workers: @Sendable () async -> [PodWorker]) async {
-        while !Task.isCancelled {
-            guard (try? await Task.sleep(for: .milliseconds(Self.checkMilliseconds))) != nil else {
-                return
-            }
+        while await Ticks.next(every: .milliseconds(Self.checkMilliseconds)) {
             for signal in Eviction.Signal.allCases {
                 // Deleted claims give way first, and before the node is tainted.
                 while signal == .disk, isDiskShort, await kept.removeOldest() {}

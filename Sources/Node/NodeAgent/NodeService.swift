@@ -154,7 +154,7 @@ package actor NodeService {
     private func followNodeAddress() async {
         var known: String = settings.address
         while !Task.isCancelled {
-            await clockwork.pause(milliseconds: 2_000)
+            await clockwork.tick(milliseconds: 2_000)
             guard settings.address != known else { continue }
             known = settings.address
             for worker in workers.values { await worker.take(.nodeMoved(address: known)) }

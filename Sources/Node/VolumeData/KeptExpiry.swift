@@ -28,7 +28,7 @@ actor KeptExpiry {
         // The Node may still list what was removed just before a restart.
         if HostFiles.isFolder(directory + "/volumes/.kept") { published = "" }
         var checks: Int = 0
-        while (try? await Task.sleep(for: .seconds(2))) != nil {
+        while await Ticks.next(every: .seconds(2)) {
             checks += 1
             // Volumes may have a disk of their own, which eviction does not watch.
             while let space = VolumeFiles.space(at: directory + "/volumes"),

@@ -68,7 +68,7 @@ package actor VolumeAgent {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.expiry.run(eviction) }
             group.addTask { [wakeups] in
-                repeat { wakeups.send() } while (try? await Task.sleep(for: .seconds(1))) != nil
+                repeat { wakeups.send() } while await Ticks.next(every: .seconds(1))
             }
             for await _ in wakeups.stream {
                 for (name, entry) in entries where !entry.isBusy && entry.dueAt <= .now {

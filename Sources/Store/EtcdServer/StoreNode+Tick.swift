@@ -38,7 +38,8 @@ extension StoreNode {
         member.tick(now)
         guard !hasEnded else { return }
         router.expire(NIODeadline.now())
-        links.tick(now)
+        let isAlone: Bool = member.membership.voters == [member.id] && member.membership.learners.isEmpty
+        if !isAlone || !links.links.isEmpty { links.tick(now) }
         expireRanges(now)
         credentials.tick(now, member)
         isLearner = member.membership.learners.contains(member.id)

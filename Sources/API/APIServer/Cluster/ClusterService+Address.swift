@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import NIOCore
 internal import ResourceModel
 internal import ServiceModel
@@ -13,7 +14,7 @@ extension ClusterService {
         guard let cluster = facts.cluster else { return }
         var published: String = cluster.way.address
         var settled: String?
-        while (try? await surroundings.clock.sleep(for: .seconds(2))) != nil {
+        while await Ticks.next(every: .seconds(2)) {
             if let outer = cluster.hooks.outerAddress?() { await move(to: outer, cluster) }
             let address: String = cluster.way.address
             // What fails for lack of a quorum is tried again in the next round.
@@ -30,11 +31,14 @@ extension ClusterService {
             (body[name].arrayValue ?? []).prefix(count)
                 .map { String(decoding: ($0.stringValue ?? "").utf8.prefix(800), as: UTF8.self) }
         }
-        let checkIn: ClusterState.CheckIn = ClusterState.CheckIn(
+        var checkIn: ClusterState.CheckIn = ClusterState.CheckIn(
             nanoseconds: surroundings.monotonic(),
             staleAddresses: lines("staleAddresses", atMost: 4),
             componentProblems: lines("componentProblems", atMost: 25))
-        cluster.changing.withLock { $0.checkIns[node] = checkIn }
+        cluster.changing.withLock { state in
+            checkIn.recorded = state.checkIns[node]?.recorded
+            state.checkIns[node] = checkIn
+        }
     }
 
     func agentComponentProblems(_ cluster: ClusterState) -> [String] {

@@ -19,21 +19,20 @@ extension ClusterService {
     }
 
     /// Records what an agent says of its certificates.
-    /// - Returns: whether it needs the present CAs, and a certificate of theirs.
-    func noteCredentials(of node: String, _ given: JSON?, _ cluster: ClusterState)
-        async throws(APIFailure) -> Bool
-    {
-        guard let digest = given["authorities"].stringValue, digest.utf8.count <= 64 else {
-            return false
-        }
+    func noteCredentials(of node: String, _ given: JSON?) async throws(APIFailure) {
+        guard let digest = given["authorities"].stringValue, digest.utf8.count <= 64 else { return }
         var record: JSON = ["authorities": .string(digest)]
         for name in ["client", "server"] {
             record[name] = given[name].integerValue.map(JSON.integer)
         }
         if try await store.records(.credentials).get(node, isLocal: true) != record {
-            // A full store must not fail the check-in. The next one writes it.
-            try? await store.records(.credentials).set(node, record)
+            try await store.records(.credentials).set(node, record)
         }
+    }
+
+    /// Whether an agent with these credentials needs the present CAs, and a certificate of theirs.
+    func areOutdated(_ given: JSON?, _ cluster: ClusterState) async throws(APIFailure) -> Bool {
+        guard let digest = given["authorities"].stringValue else { return false }
         guard digest != JoinToken.hash(await cluster.certificates.clientAuthorities) else {
             return false
         }

@@ -48,6 +48,27 @@ extension ClusterService {
         }
         let given: JSON = try decoder.body(of: request).json
         noteCheckIn(of: node, given, cluster)
+        try await record(given, of: node, digest: request.body.hashValue, cluster)
+        let isOutdated: Bool = try await areOutdated(given["credentials"], cluster)
+        var result: JSON = try await agentFacts(
+            node, registration: given["renew"] == true || isOutdated ? registration : nil, cluster)
+        if given["certifyAddress"] == true, let address = given["address"].stringValue {
+            result["serving"] = try await servingCertificate(
+                for: node, at: address, request, cluster)
+        }
+        return result
+    }
+
+    /// Most check-ins repeat the last one, and are compared with the store only once a minute.
+    private func record(
+        _ given: JSON, of node: String, digest: Int, _ cluster: ClusterState
+    ) async throws(APIFailure) {
+        let now: Int64 = surroundings.monotonic()
+        if let last = cluster.changing.withLock({ $0.checkIns[node]?.recorded }),
+            last.digest == digest, now - last.nanoseconds < 60_000_000_000
+        {
+            return
+        }
         try await noteReturn(of: node)
         let way: [String] = ["address", "authority", "token"].compactMap { given[$0].stringValue }
         // The token becomes a header of the requests that servers relay.
@@ -57,14 +78,9 @@ extension ClusterService {
                 try await record.publish(for: node, store)
             }
         }
-        let isOutdated: Bool = try await noteCredentials(of: node, given["credentials"], cluster)
-        var result: JSON = try await agentFacts(
-            node, registration: given["renew"] == true || isOutdated ? registration : nil, cluster)
-        if given["certifyAddress"] == true, let address = given["address"].stringValue {
-            result["serving"] = try await servingCertificate(
-                for: node, at: address, request, cluster)
-        }
-        return result
+        // A full store must not fail the check-in. The next one writes it.
+        guard (try? await noteCredentials(of: node, given["credentials"])) != nil else { return }
+        cluster.changing.withLock { $0.checkIns[node]?.recorded = (digest, now) }
     }
 
     private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure) -> JSON {

@@ -1,4 +1,5 @@
 internal import HTTPClient
+internal import HostSystem
 internal import ResourceModel
 internal import ServiceModel
 internal import Synchronization
@@ -12,7 +13,7 @@ extension ClusterService {
         // The probe carries no credentials, and clients verify the server themselves.
         identity.trustsAnyone = true
         var pool: HTTPConnectionPool?
-        while (try? await surroundings.clock.sleep(for: .seconds(3))) != nil {
+        while await Ticks.next(every: .seconds(3)) {
             let records = (try? await store.records(.servers).all(isLocal: true)) ?? []
             let port: String = ":\(cluster.way.target.port)"
             let addresses: [IPv4Address] = records.compactMap { _, record in

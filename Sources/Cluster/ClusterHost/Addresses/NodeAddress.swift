@@ -66,7 +66,7 @@ final class NodeAddress: Sendable {
     func run() async {
         var known: Set<IPv4Address> = []
         var quietRounds: Int = 0
-        while (try? await Task.sleep(for: Self.interval)) != nil {
+        while await Ticks.next(every: Self.interval) {
             let present: Set<IPv4Address> = Self.allOfMachine
             quietRounds = present == known ? quietRounds + 1 : 0
             known = present

@@ -139,7 +139,7 @@ struct NodeComponent: ComponentWork {
                 }
             }
             group.addTask {
-                while (try? await Task.sleep(for: .seconds(2))) != nil,
+                while await Ticks.next(every: .seconds(2)),
                     context.addresses("portHosts") == hosts, context.authorities == authorities
                 {}
             }

@@ -1,5 +1,6 @@
 internal import APIServer
 internal import EtcdClient
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -72,7 +73,7 @@ final class StoreOverrides: Sendable {
                 isOutdated.withLock { $0 = isRecorded && !isSame }
                 if !isRecorded { isRecorded = isSame ? true : (try? await record()) != nil }
             }
-            try? await Task.sleep(for: Self.interval)
+            _ = await Ticks.next(every: Self.interval)
         }
         await remote?.close()
     }

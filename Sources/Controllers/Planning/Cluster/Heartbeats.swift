@@ -4,7 +4,7 @@ import ResourceModel
 /// their leases is by their own clocks, which may be wrong by minutes: that it has changed counts,
 /// not what it says.
 package struct Heartbeats: Sendable {
-    /// The Lease that the leading controllers renew every two seconds, or ten on a single server.
+    /// The Lease that the leading controllers renew every two seconds, or twelve on a single server.
     package static let controllersLease: ObjectKey = ObjectKey("kube-system", "keelson-controllers")
     /// With its renewals missing for longer, no node's would have come through either.
     private static let gapSecondsMax: Int64 = 15

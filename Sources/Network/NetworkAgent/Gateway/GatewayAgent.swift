@@ -92,7 +92,7 @@ package actor GatewayAgent {
             group.addTask { await Supervisor.run(Supervised(agent: self), log: self.log) }
             group.addTask { for await _ in self.reports.stream { await self.publish() } }
             while !Task.isCancelled {
-                await clockwork.pause(milliseconds: 1_000)
+                await clockwork.tick(milliseconds: 1_000)
                 await tick(services)
             }
         }

@@ -67,7 +67,7 @@ actor PluginRegistry {
                 // The Node may be deleted and registered again.
                 if isStale || scans.isMultiple(of: 120) { await republish() }
             }
-            await clockwork.pause(milliseconds: isUsed ? 500 : 2_000)
+            await clockwork.tick(milliseconds: isUsed ? 500 : 2_000)
         }
     }
 
