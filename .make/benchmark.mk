@@ -45,6 +45,10 @@ benchmark-idle: test-deps $(if $(KEELSON),,keelson) ## Measures an idle server's
 	@$(MAKE) --no-print-directory '$(PREVIOUS)'
 	bash Sources/Tools/benchmark/Scale/idle.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
+benchmark-archive: test-deps $(if $(KEELSON),,keelson) ## Measures `keelson get` from the archive beside the .deb's; as root
+	@$(call install,$(DIST_PACKAGES))
+	bash Sources/Tools/benchmark/Scale/startup.sh '$(PROGRAM)'
+
 SERVICES ?= 100 10000
 benchmark-services: test-deps $(if $(KEELSON),,keelson) ## Measures one change of endpoints among many Services; as root (SERVICES=counts)
 	bash Sources/Tools/benchmark/Scale/services.sh '$(PROGRAM)' $(SERVICES)

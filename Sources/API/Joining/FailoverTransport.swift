@@ -20,13 +20,17 @@ package final class FailoverTransport: APITransport {
 
     private let onFailover: @Sendable (_ server: String, _ reason: String) -> Void
     private let state: Mutex<State>
+    private let watchSilenceMax: Duration
 
-    /// - Parameter servers: URLs; at least one.
+    /// - Parameters:
+    ///   - servers: URLs; at least one.
+    ///   - watchSilenceMax: longer than the time between the servers' bookmarks.
     package init(
         servers: [String], authority: String, certificate: String, key: String,
+        watchSilenceMax: Duration = .seconds(60),
         onFailover: @escaping @Sendable (_ server: String, _ reason: String) -> Void = { _, _ in }
     ) {
-        self.onFailover = onFailover
+        (self.onFailover, self.watchSilenceMax) = (onFailover, watchSilenceMax)
         let identity: HTTPIdentity = Self.identity(authority, certificate, key)
         state = Mutex(
             State(
@@ -95,8 +99,7 @@ package final class FailoverTransport: APITransport {
                 ],
                 connectTimeout: .seconds(3), timeout: isWatch ? nil : .seconds(60))
             sent.proxy = ""
-            // A watch gets a bookmark every few seconds.
-            sent.stallTimeout = .seconds(isWatch ? 60 : 12)
+            sent.stallTimeout = isWatch ? watchSilenceMax : .seconds(12)
             // The server responds only once its bucket has, which may be over a slow link.
             if request.target.hasPrefix(VolumeKeys.route + "/node/"),
                 !request.target.hasSuffix("/order")

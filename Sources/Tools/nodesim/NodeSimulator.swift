@@ -83,9 +83,11 @@ struct NodeSimulator: AsyncParsableCommand {
                 to: CertificateSubject(
                     commonName: "system:node:" + name, organizations: ["system:nodes"]),
                 for: .client, now: Self.clockwork.wall().seconds)
+            // kube-apiserver sends a bookmark once a minute, and for some resources none.
             transport = FailoverTransport(
                 servers: [server], authority: try String(contentsOfFile: serverCA, encoding: .utf8),
-                certificate: identity.certificate, key: identity.key)
+                certificate: identity.certificate, key: identity.key,
+                watchSilenceMax: .seconds(3_600))
         }
         let log: Logger = Logger(
             label: name, factory: { StreamLogHandler.standardError(label: $0) })

@@ -21,6 +21,8 @@ SERVICES = 100
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 NODES_IN_A_PROCESS = 100
 CREATORS = 16
+# Creators that run further ahead of the nodes take their CPU, until they miss their heartbeats.
+PENDING_MAX = 300
 # Each node is a thread, so a low priority alone would leave a thousand of them most of the machine.
 BESIDE = ["taskset", "--cpu-list", ",".join(map(str, sorted(os.sched_getaffinity(0))[::2])), "chrt", "--idle", "0"]
 
@@ -150,6 +152,8 @@ class Simulation:
     async def create_pods(self, first):
         api = self.connection()
         for number in range(first, self.pods, CREATORS):
+            while number > self.running + PENDING_MAX:
+                await asyncio.sleep(0.02)
             await api.call("POST", f"/api/v1/namespaces/{'default' if number % 100 else 'guarded'}/pods", {
                 "apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"pod-{number}"},
                 "spec": {"automountServiceAccountToken": False, "containers": [{
