@@ -92,7 +92,9 @@ struct ImageRepair {
             guard let size = HostFiles.status(path(of: layer.archive))?.st_size else { continue }
             // A tar file that is cut between two entries reads as a whole one.
             if size != layer.archiveBytes
-                || LayerComparison.differs(archive: path(of: layer.archive), from: directory)
+                || LayerComparison.differs(
+                    archive: path(of: layer.archive), from: directory,
+                    lower: directories.prefix { $0 != directory }.compactMap(\.self))
             {
                 damaged = layer
             }

@@ -103,6 +103,14 @@ renew() { must k delete pods --all --grace-period 1; }
 renew
 works deployment/web
 
+step "so are files, links and directories that lost their names"
+for lost in pause bin/sh www; do
+    must rm -r "$SNAPSHOTS"/*/fs/$lost
+    if [ $lost = pause ]; then renew; else must says '^repaired localhost/hello:1$' import; fi
+    eventually says . find "$SNAPSHOTS" -path "*/fs/$lost"
+    works deployment/web
+done
+
 step "an import repairs what no container notices, and a damaged archive"
 page() { k exec deployment/web -- cat /www/index.html; }
 damage index.html 0
