@@ -69,4 +69,15 @@ import Testing
         #expect(event.value(at: "metadata.namespace") == "default")
         #expect(event.value(at: "involvedObject.namespace") == nil)
     }
+
+    @Test func `objects that have gone quiet are forgotten, but not while they are muted`() {
+        var aggregator = EventAggregator(instance: "host")
+        for number in 0..<100 { _ = aggregator.record(note("m", uid: "u\(number)"), at: now) }
+        for _ in 0..<25 { _ = aggregator.record(note("m"), at: now) }
+        #expect(aggregator.count == 303)
+        let later = now.adding(seconds: 601)
+        let written = (0..<25).compactMap { _ in aggregator.record(note("m"), at: later) }
+        #expect(written.count == 2)
+        #expect(aggregator.count == 3)
+    }
 }

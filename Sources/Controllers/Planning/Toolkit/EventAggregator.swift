@@ -44,6 +44,7 @@ package struct EventAggregator: Sendable {
     private var told = Remembered<EventNote, Told>(limit: rememberedMax)
     private var similar = Remembered<EventNote, Similar>(limit: rememberedMax)
     private var allowances = Remembered<String, Allowance>(limit: rememberedMax)
+    private var lastExpiry: WallTime?
 
     /// Remembers nothing yet.
     package init(instance: String) {
@@ -52,6 +53,7 @@ package struct EventAggregator: Sendable {
 
     /// What is to be written because of a note; nil if the object has told too much.
     package mutating func record(_ note: EventNote, at now: WallTime) -> Write? {
+        expire(now)
         guard takeAllowance(note, now) else { return nil }
         let note = merged(note, now)
         if var earlier = told[note], now.seconds(since: earlier.last) <= Self.windowSeconds {
@@ -65,6 +67,20 @@ package struct EventAggregator: Sendable {
         let event = event(note, now)
         told[note] = Told(reference: Resource(event).reference, count: 1, last: now)
         return .create(event)
+    }
+
+    /// How many entries it holds.
+    package var count: Int { told.count + similar.count + allowances.count }
+
+    /// Once a minute, drops what can no longer change a write.
+    private mutating func expire(_ now: WallTime) {
+        guard lastExpiry.map({ abs(now.seconds(since: $0)) >= 60 }) ?? true else { return }
+        lastExpiry = now
+        told.drop { now.seconds(since: $0.last) > Self.windowSeconds }
+        similar.drop { now.seconds(since: $0.last) > Self.windowSeconds }
+        allowances.drop {
+            $0.tokens + Double(now.seconds(since: $0.last)) / Self.refillSeconds >= Self.burstMax
+        }
     }
 
     private mutating func takeAllowance(_ note: EventNote, _ now: WallTime) -> Bool {
@@ -138,6 +154,12 @@ private struct Remembered<Key: Hashable & Sendable, Value: Sendable>: Sendable {
             entries[key] = newValue.map { ($0, turn) }
             if entries.count > limit { dropOldest() }
         }
+    }
+
+    var count: Int { entries.count }
+
+    mutating func drop(where isExpired: (Value) -> Bool) {
+        entries = entries.filter { !isExpired($0.value.value) }
     }
 
     /// Drops the older half at once, so that it costs little for each.
