@@ -414,7 +414,7 @@ let node: [Module] = [
         .node, "NodeCache", .library,
         """
         APIClient Authorization Encryption HostSystem Logging Primitives Reconciliation
-        ResourceModel Runtimes
+        ResourceModel Runtimes ServiceModel
         """,
         release: "-Osize"),
     module(

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import Primitives
+internal import ServiceModel
 
 /// The objects that one list and watch cover.
 struct Selection: Hashable, Sendable {
@@ -44,8 +45,8 @@ struct Selection: Hashable, Sendable {
         }
         guard path == "/api/v1/nodes", fieldSelector.isEmpty else { return [] }
         return [
-            "metadata.annotations", "spec.podCIDR", "status.addresses", "status.conditions.type",
-            "status.conditions.status",
+            "metadata.annotations." + ReservedPorts.annotation, "spec.podCIDR", "status.addresses",
+            "status.conditions.type", "status.conditions.status",
         ]
     }
 }

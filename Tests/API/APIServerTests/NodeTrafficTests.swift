@@ -56,7 +56,7 @@ import Testing
     @Test func `a watch of some fields hears only of their changes`() async throws {
         try await TestServer.run { server in
             let nodes = "/api/v1/nodes"
-            let fields = "fields=spec.taints.key,metadata.labels"
+            let fields = "fields=spec.taints.key,metadata.labels,metadata.annotations.a.dev/b"
             let spec: JSON = ["taints": [["key": "a", "effect": "NoSchedule"]], "providerID": "p"]
             try await server.create(nodes, "n", ["spec": spec])
             let list = try await server.send("GET", "\(nodes)?\(fields)").json
@@ -67,6 +67,10 @@ import Testing
                 "GET", "\(nodes)?\(fields)&watch=true&resourceVersion=\(version)")
             var lines = stream.lines()
             _ = try await server.merge(nodes + "/n", ["spec": ["unschedulable": true]])
+            for key in ["a.dev/bc", "a.dev/b"] {
+                _ = try await server.merge(nodes + "/n", ["metadata": ["annotations": [key: "c"]]])
+            }
+            #expect(await lines.next()["object"]["metadata"]["annotations"] == ["a.dev/b": "c"])
             let last = try await server.merge(nodes + "/n", ["metadata": ["labels": ["a": "b"]]])
             let heard = await lines.next()["object"]["metadata"]
             #expect(heard["labels"] == ["a": "b"])

@@ -1,35 +1,33 @@
 internal import Primitives
 internal import ResourceModel
 
-/// The parts of an object that `?fields=PATH,...` asks for. A path passes through lists, and what
-/// identifies the object is always kept.
+/// The parts of an object that `?fields=PATH,...` asks for. A path passes through lists, a name in
+/// it may have dots, and what identifies the object is always kept.
 struct FieldProjection: Sendable, Hashable {
     private static let pathsMax: Int = 32
     private static let bytesMax: Int = 2_048
-    private static let identity: [[String]] = [
-        ["apiVersion"], ["kind"], ["metadata", "name"], ["metadata", "namespace"],
-        ["metadata", "uid"], ["metadata", "resourceVersion"],
-    ]
+    private static let identity: String =
+        "apiVersion,kind,metadata.name,metadata.namespace,metadata.uid,metadata.resourceVersion"
+    private static let dot: UInt8 = UInt8(ascii: ".")
 
     private let text: String
-    private let paths: [[String]]
+    /// Each ends with a dot.
+    private let paths: [ArraySlice<UInt8>]
 
     init(_ text: String) throws(APIFailure) {
-        func split(_ text: String, at separator: UInt8) -> [String] {
-            text.utf8.split(separator: separator, omittingEmptySubsequences: false)
-                .map { String(decoding: $0, as: UTF8.self) }
+        func paths(in text: String) -> [ArraySlice<UInt8>] {
+            Bytes(text.utf8).split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+                .map { $0 + [Self.dot] }
         }
-        let given: [[String]] = split(text, at: UInt8(ascii: ",")).map {
-            split($0, at: UInt8(ascii: "."))
-        }
+        let given: [ArraySlice<UInt8>] = paths(in: text)
         guard text.utf8.count <= Self.bytesMax, given.count <= Self.pathsMax,
-            !given.contains(where: { $0.contains("") })
+            !given.contains(where: { $0.first == Self.dot || $0.contains([Self.dot, Self.dot]) })
         else {
             throw .badRequest(
                 "fields must be up to \(Self.pathsMax) paths of \(Self.bytesMax) bytes together, "
                     + "as in metadata.labels,status.podIP")
         }
-        (self.text, paths) = (text, Self.identity + given)
+        (self.text, self.paths) = (text, paths(in: Self.identity) + given)
     }
 
     static func == (left: FieldProjection, right: FieldProjection) -> Bool {
@@ -39,11 +37,14 @@ struct FieldProjection: Sendable, Hashable {
     func hash(into hasher: inout Hasher) { hasher.combine(text) }
 
     var mayKeepManagedFields: Bool {
-        paths.contains { $0.last == "metadata" || $0.contains("managedFields") }
+        paths.contains {
+            $0.reversed().starts(with: "metadata.".utf8.reversed())
+                || $0.contains("managedFields".utf8)
+        }
     }
 
     func applied(to object: JSON) -> JSON {
-        Self.part(of: object, at: paths, depth: 0) ?? .emptyObject
+        Self.part(of: object, at: paths) ?? .emptyObject
     }
 
     /// Whether two versions of an object differ in more than their resource version.
@@ -54,16 +55,19 @@ struct FieldProjection: Sendable, Hashable {
     }
 
     /// Nil for an object without any of the paths.
-    private static func part(of value: JSON, at paths: [[String]], depth: Int) -> JSON? {
-        if paths.contains(where: { $0.count == depth }) { return value }
+    private static func part(of value: JSON, at paths: [ArraySlice<UInt8>]) -> JSON? {
+        if paths.contains(where: \.isEmpty) { return value }
         if let items = value.arrayValue {
-            return .array(items.map { part(of: $0, at: paths, depth: depth) ?? .emptyObject })
+            return .array(items.map { part(of: $0, at: paths) ?? .emptyObject })
         }
         var kept: JSONObject = JSONObject()
         for member in value.objectValue?.members ?? [] {
-            let matching: [[String]] = paths.filter { $0[depth] == member.name }
-            guard !matching.isEmpty else { continue }
-            kept[member.name] = part(of: member.value, at: matching, depth: depth + 1)
+            let name: String.UTF8View = member.name.utf8
+            let rests: [ArraySlice<UInt8>] = paths.filter {
+                $0.starts(with: name) && $0.dropFirst(name.count).first == dot
+            }.map { $0.dropFirst(name.count + 1) }
+            guard !rests.isEmpty else { continue }
+            kept[member.name] = part(of: member.value, at: rests)
         }
         return kept.members.isEmpty ? nil : .object(kept)
     }
