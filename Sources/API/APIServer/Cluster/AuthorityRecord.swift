@@ -15,6 +15,9 @@ struct AuthorityRecord: Sendable {
     private(set) var chain: [String] = []
     /// Whether client certificates of the latest retired CA are still accepted.
     var isRotating: Bool = false
+    /// After a rotation, the CA of the store's members: its `certificate` and `key`, and the
+    /// `previous` certificate with the `link` in which that has signed it.
+    private(set) var members: JSON?
 
     init(_ authority: CertificateAuthority) { self.authority = authority }
 
@@ -27,6 +30,7 @@ struct AuthorityRecord: Sendable {
         retired = (json["retired"].arrayValue ?? []).compactMap(\.stringValue)
         chain = (json["chain"].arrayValue ?? []).compactMap(\.stringValue)
         isRotating = json["isRotating"] == true
+        members = json["members"]
     }
 
     var encoded: Bytes {
@@ -38,6 +42,7 @@ struct AuthorityRecord: Sendable {
         json["retired"] = .array(retired.map(JSON.string))
         json["chain"] = .array(chain.map(JSON.string))
         json["isRotating"] = .bool(isRotating)
+        json["members"] = members
         return json.encoded
     }
 
@@ -47,20 +52,50 @@ struct AuthorityRecord: Sendable {
             separator: "\n")
     }
 
-    /// With a new CA.
-    func rotated(now: Int64) throws(CertificateError) -> AuthorityRecord {
-        guard authority.mayCrossSign else {
-            throw .unusable("its certificate limits the path length, so it cannot sign a successor")
-        }
-        var next: AuthorityRecord = AuthorityRecord(
-            try CertificateAuthority(commonName: "keelson-ca-\(now)", now: now))
-        let link: String = try authority.crossSign(
-            next.authority, serial: CertificateAuthority.randomSerial,
-            validity: CertificateAuthority.validity(
-                seconds: CertificateAuthority.authoritySeconds, now: now))
+    /// What the members' CA files are to hold. During a rotation the certificate is followed by those
+    /// with which a member and one that still has the previous CA accept each other.
+    var memberAuthority: CertificateAuthority.Identity? {
+        guard let members else { return nil }
+        let names: [String] = ["certificate"] + (isRotating ? ["link", "previous"] : [])
+        return CertificateAuthority.Identity(
+            certificate: names.compactMap { members[$0].stringValue }.joined(),
+            key: members["key"].stringValue ?? "")
+    }
+
+    /// With new CAs.
+    /// - Parameter peers: the `certificate` and `key` of the members' CA, if Keelson manages it.
+    func rotated(peers: JSON? = nil, now: Int64) throws(CertificateError) -> AuthorityRecord {
+        let (successor, link) = try Self.succeed(authority, as: "keelson-ca", now: now)
+        var next: AuthorityRecord = AuthorityRecord(successor)
         next.retired = [authority.identity.certificate] + retired.prefix(Self.retiredMax - 1)
         next.chain = [link] + chain.prefix(Self.retiredMax - 1)
         next.isRotating = true
+        if let pem = peers["certificate"].stringValue, let key = peers["key"].stringValue {
+            let (successor, link) = try Self.succeed(
+                CertificateAuthority(CertificateAuthority.Identity(certificate: pem, key: key)),
+                as: "keelson-peer-ca", now: now)
+            next.members = [
+                "certificate": .string(successor.identity.certificate),
+                "key": .string(successor.identity.key), "link": .string(link),
+                "previous": .string(pem),
+            ]
+        }
         return next
+    }
+
+    /// - Returns: a new CA, and its certificate as the old one has signed it.
+    private static func succeed(
+        _ old: CertificateAuthority, as name: String, now: Int64
+    ) throws(CertificateError) -> (CertificateAuthority, String) {
+        guard old.mayCrossSign else {
+            throw .unusable("its certificate limits the path length, so it cannot sign a successor")
+        }
+        let new: CertificateAuthority = try CertificateAuthority(
+            commonName: "\(name)-\(now)", now: now)
+        let link: String = try old.crossSign(
+            new, serial: CertificateAuthority.randomSerial,
+            validity: CertificateAuthority.validity(
+                seconds: CertificateAuthority.authoritySeconds, now: now))
+        return (new, link)
     }
 }

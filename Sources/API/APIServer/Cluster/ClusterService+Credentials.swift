@@ -15,7 +15,22 @@ extension ClusterService {
             throw .internalError("cannot take up the cluster CA: \(error)")
         }
         await cluster.noteAuthorities()
+        await refreshPeerAuthority(cluster)
         try await tokens.refreshKeys()
+    }
+
+    private func refreshPeerAuthority(_ cluster: ClusterState) async {
+        let record: AuthorityRecord = await cluster.certificates.record
+        guard let next = record.memberAuthority else { return }
+        var failure: String?
+        do {
+            try await cluster.hooks.administration?.replacePeerAuthority(
+                certificate: next.certificate, key: next.key,
+                previous: record.members["previous"].stringValue ?? "")
+        } catch {
+            failure = "\(error)"
+        }
+        cluster.changing.withLock { $0.peerAuthorityFailure = failure }
     }
 
     /// Records what an agent says of its certificates.
@@ -111,10 +126,20 @@ extension ClusterService {
                             + "\(outdated.prefix(20).joined(separator: ", ")). Wait until they have "
                             + "checked in, or use --force and join them again")
                 }
+                let behind: [String] = isForced ? [] : try await outdatedServers(record, cluster)
+                guard behind.isEmpty else {
+                    throw .badRequest(
+                        "the store members of these servers have no certificate of the new CA yet: "
+                            + "\(behind.joined(separator: ", ")). Wait until they run, or use "
+                            + "--force, remove them and join them again")
+                }
                 record.isRotating = false
             } else {
+                // This member must have left the last rotation behind.
+                try await refreshCredentials(cluster)
                 do throws(CertificateError) {
-                    record = try record.rotated(now: surroundings.now())
+                    record = try record.rotated(
+                        peers: cluster.hooks.administration?.peerAuthority, now: surroundings.now())
                 } catch {
                     throw .badRequest("cannot replace the CA: \(error)")
                 }
@@ -170,5 +195,24 @@ extension ClusterService {
         )
         return try await store.records(.agents).all().map(\.name)
             .filter { reports[$0]["authorities"].stringValue != digest }
+    }
+
+    private func outdatedServers(
+        _ record: AuthorityRecord, _ cluster: ClusterState
+    ) async throws(APIFailure) -> [String] {
+        guard let wanted = record.memberAuthority, let administration = cluster.hooks.administration
+        else { return [] }
+        try await refreshCredentials(cluster)
+        // A cluster that was restored on other machines has another CA for its members.
+        guard
+            cluster.peerCertificate == wanted.certificate
+                || cluster.changing.withLock({ $0.peerAuthorityFailure }) != nil
+        else { return [] }
+        let current: [JSON] = try await servers(cluster).filter {
+            $0["peerAuthority"] == .string(JoinToken.hash(wanted.certificate))
+        }
+        return try await administration.members().filter { member in
+            !current.contains { $0["member"] == .string(member.hexID) }
+        }.map { $0.name.isEmpty ? $0.hexID : $0.name }
     }
 }

@@ -47,7 +47,7 @@ extension ClusterService {
         // A full store, or one without a leader, takes its Event only when the problem is over.
         var unrecorded: [ClusterProblem] = []
         var known: Set<String> = []
-        var authority: String = cluster.way.authority
+        var authorities: [String?] = [cluster.way.authority, cluster.peerCertificate]
         while !Task.isCancelled {
             // A store that takes no writes is asked until it does.
             if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
@@ -58,8 +58,11 @@ extension ClusterService {
             // A store that is away is a problem of its own, and the next round reads again.
             try? await refreshCredentials(cluster)
             await cluster.certificates.renewIfDue()
-            if exchange(&authority, with: cluster.way.authority) != cluster.way.authority {
-                isPublished = !cluster.settings.hasOtherServers && isPublished
+            let present: [String?] = [cluster.way.authority, cluster.peerCertificate]
+            if exchange(&authorities, with: present) != present {
+                // Others may have joined since the start.
+                let isAlone: Bool = (try? await servers(cluster).count) == 1
+                isPublished = isAlone && !cluster.settings.hasOtherServers && isPublished
             }
             let status: MemberStatus? = try? await cluster.hooks.administration?.status()
             let found: [ClusterProblem] = await problems(cluster, status)
@@ -171,7 +174,16 @@ extension ClusterService {
                     + "the data directory and restart with --replace-cluster-ca, or run: "
                     + "keelson certificate rotate ca")
         }
-        if let failure = await cluster.certificates.failure {
+        if let end = cluster.peerCertificate.map(CertificateAuthority.expiry),
+            end - surroundings.now() < Self.expiryWarningSeconds
+        {
+            add(
+                .certificateExpiring,
+                "the CA of the store's members expires at \(Timestamp.text(seconds: end)): run: "
+                    + "keelson certificate rotate ca")
+        }
+        let peerFailure: String? = cluster.changing.withLock { $0.peerAuthorityFailure }
+        if let failure = await cluster.certificates.failure ?? peerFailure {
             add(.jobFailing, "certificates cannot be renewed: \(failure)")
         }
         for text in cluster.hooks.componentProblems() + agentComponentProblems(cluster) {

@@ -87,6 +87,7 @@ struct ClusterService: Sendable {
             own["member"] = .string(status.hexID)
             own["name"] = cluster.hooks.memberName.map(JSON.string)
             own["peers"] = administration.peerAuthority == nil ? "flags" : "managed"
+            own["peerAuthority"] = cluster.peerCertificate.map { .string(JoinToken.hash($0)) }
             others.removeAll { $0["member"] == own["member"] }
             // Records outlive members that `member remove` or a restore has taken away.
             if status.leader != 0, !others.isEmpty,
@@ -219,8 +220,9 @@ struct ClusterService: Sendable {
         cluster.changing.withLock { $0.checkIns[name] = nil }
         try await revokeAgents(named: name)
         try await noteReturn(of: name)
-        try await store.records(.nodes).delete(name)
-        try await store.records(.credentials).delete(name)
+        for kind in [ClusterRecords.Kind.nodes, .credentials] {
+            try await store.records(kind).delete(name)
+        }
         return result
     }
 }

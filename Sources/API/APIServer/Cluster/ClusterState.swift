@@ -12,6 +12,8 @@ final class ClusterState: Sendable {
         var transport: LocalTransport?
         /// The CAs that nothing is to trust any more.
         var retiredAuthorities: [String] = []
+        /// Why the members' CA could not be replaced.
+        var peerAuthorityFailure: String?
         /// The reasons of the problems that the last check found.
         var problems: [String] = []
         /// By agent, its last check-in at this server.
@@ -44,6 +46,8 @@ final class ClusterState: Sendable {
 
     var way: NodeWay { changing.withLock { $0.way } }
     var url: String { "https://" + way.address }
+    /// Nil unless Keelson manages the CA of the store's members.
+    var peerCertificate: String? { hooks.administration?.peerAuthority["certificate"].stringValue }
 
     /// Agrees on the cluster CA. Needs a quorum.
     func settle(_ store: ObjectStore) async throws(APIFailure) {

@@ -6,6 +6,8 @@ package import VolumeProtocol
 package protocol StoreAdministration: Sendable {
     /// The `certificate` and `key` of the CA for store peers; nil if flags configure the peers.
     var peerAuthority: JSON? { get }
+    /// Replaces that CA and this member's certificate, unless the CA is neither this nor `previous`.
+    func replacePeerAuthority(certificate: String, key: String, previous: String) async throws
     /// Needs no quorum.
     func status() async throws(APIFailure) -> MemberStatus
     func members() async throws(APIFailure) -> [StoreMember]

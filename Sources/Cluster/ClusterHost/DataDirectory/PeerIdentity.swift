@@ -39,6 +39,22 @@ struct PeerIdentity: Sendable {
         try issue(for: host)
     }
 
+    /// Follows a rotation. A CA that is neither of the two stays: after a restore the store may know
+    /// those of another cluster, or of an earlier time.
+    func replaceAuthority(certificate: String, key: String, previous: String) throws {
+        guard let present = authority, present["certificate"] != .string(certificate),
+            try present["key"] == .string(key)
+                || CertificateAuthority.load(authorityStem)?.owns(previous) == true
+        else { return }
+        let url: ServerURL? = try MembershipFile(in: dataDirectory)?.peerURL
+        let next: CertificateAuthority = try CertificateAuthority(
+            CertificateAuthority.Identity(certificate: certificate, key: key))
+        // The CA's certificate is replaced last, so that an interrupted write is repeated.
+        try PrivateFiles.write(
+            files(from: next, for: IPv4Address(url?.host ?? "") ?? .localhost)
+                + next.identity.files(authorityStem))
+    }
+
     /// Makes what is missing or due, and points the store at it.
     func prepare(_ store: inout StoreSettings, host: IPv4Address) throws {
         do {
@@ -56,11 +72,23 @@ struct PeerIdentity: Sendable {
         let found: CertificateAuthority? = try CertificateAuthority.load(authorityStem)
         let signer: CertificateAuthority =
             try found ?? CertificateAuthority(commonName: "keelson-peer-ca", now: now)
-        let own: CertificateAuthority.Identity = try signer.issue(
+        try PrivateFiles.write(
+            (found == nil ? signer.identity.files(authorityStem) : [])
+                + files(from: signer, for: host))
+    }
+
+    /// A new certificate, which is sent with the CA's own chain.
+    private func files(
+        from signer: CertificateAuthority, for host: IPv4Address
+    ) throws -> [(path: String, text: String)] {
+        var own: CertificateAuthority.Identity = try signer.issue(
             to: CertificateSubject(commonName: "keelson-peer"),
             for: .peer(addresses: [host.octets]), now: now)
-        try PrivateFiles.write(
-            (found == nil ? signer.identity.files(authorityStem) : []) + own.files(stem))
+        let pem: String = signer.identity.certificate
+        if let second = pem.dropFirst().firstRange(of: "\n-----BEGIN") {
+            own.certificate += pem[second.lowerBound...].dropFirst()
+        }
+        return own.files(stem)
     }
 
     /// Runs until the task is cancelled. The store reads the files again by itself.

@@ -30,6 +30,10 @@ actor EmbeddedAdministration: StoreAdministration {
 
     nonisolated var peerAuthority: JSON? { peers?.authority }
 
+    func replacePeerAuthority(certificate: String, key: String, previous: String) throws {
+        try peers?.replaceAuthority(certificate: certificate, key: key, previous: previous)
+    }
+
     /// Whether a server has asked to join since the start.
     nonisolated var acceptsPeers: Bool { hasPeerPort.load(ordering: .acquiring) }
 
