@@ -19,7 +19,10 @@ package enum VolumeKeys {
     package static let container: String = "backup.keelson.dev/container"
     package static let timeoutSeconds: String = "backup.keelson.dev/timeout-seconds"
 
-    /// On a Node: JSON, from each deleted volume that it keeps to its `time` and `bytes`.
+    /// With a node's name, the key of a map from each deleted volume that it keeps to its `time` and
+    /// `bytes`.
+    package static let keptPrefix: String = "/keelson/kept-volumes/"
+    /// On a Node: the same as text, where the node or its server is of release a6afa5f.
     package static let kept: String = "backup.keelson.dev/kept-volumes"
 
     // On a PersistentVolume. Its node can write them, so they never grant access.

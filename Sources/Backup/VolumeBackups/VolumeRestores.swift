@@ -157,13 +157,22 @@ package struct VolumeRestores {
         let nodes: [JSON] = try await store.range(
             RangeRequest(.prefix("/registry/core/nodes/")), isSerializable: false
         ).answer.keyValues.compactMap { try? JSON(parsing: $0.value) }
+        var lists: [String: JSON] = [:]
+        for record in try await store.range(
+            RangeRequest(.prefix(VolumeKeys.keptPrefix)), isSerializable: false
+        ).answer.keyValues {
+            let name: ArraySlice<UInt8> = record.key.dropFirst(VolumeKeys.keptPrefix.utf8.count)
+            lists[String(decoding: name, as: UTF8.self)] = try? JSON(parsing: record.value)
+        }
         for node in nodes {
-            let list: String = VolumeKeys.annotation(VolumeKeys.kept, of: node) ?? "{}"
-            guard let entry = (try? JSON(parsing: Bytes(list.utf8)))[volume] else { continue }
+            let name: String = node["metadata"]["name"].stringValue ?? ""
+            let text: String = VolumeKeys.annotation(VolumeKeys.kept, of: node) ?? "{}"
+            guard let entry = (lists[name] ?? (try? JSON(parsing: Bytes(text.utf8))))[volume]
+            else { continue }
             let size: String = VolumeKeys.size(entry["bytes"].integerValue ?? 0)
             let age: String = HumanDuration.age(
                 entry["time"].stringValue, nowSeconds: VolumeService.nowMilliseconds / 1_000)
-            return (node["metadata"]["name"].stringValue ?? "", " \(age) ago (\(size))")
+            return (name, " \(age) ago (\(size))")
         }
         return nil
     }

@@ -38,10 +38,29 @@ package struct VolumeService: Sendable {
                 let policy: BackupPolicy = try await policy() ?? BackupPolicy(.emptyObject)
                 let seconds: JSON = .integer(policy.keepDeletedMilliseconds / 1_000)
                 return (["keepDeletedSeconds": seconds] as JSON).encoded
+            case "kept" where call.method == "PUT" && call.path.count == 2:
+                try await noteKept(on: call.path[1], call)
+                return JSON.emptyObject.encoded
             default: throw APIFailure.pageNotFound
             }
         } catch {
             throw APIFailure(ofBackups: error)
+        }
+    }
+
+    private func noteKept(on node: String, _ call: VolumeCall) async throws {
+        guard call.node == node || call.isAdministrator else {
+            throw APIFailure.forbidden(
+                GroupName("nodes", group: ""), node, "only a node lists the volumes that it keeps")
+        }
+        guard call.body.count <= 256 << 10, let list = (try? JSON(parsing: call.body)).objectValue
+        else {
+            throw APIFailure.badRequest("expected an object of at most 256 KiB")
+        }
+        var record: StoredDocument = try await store.document(VolumeKeys.keptPrefix + node)
+        record.value = .object(list)
+        guard try await store.save([record]) else {
+            throw APIFailure(409, .conflict, "the list was changed meanwhile")
         }
     }
 

@@ -6,8 +6,8 @@ internal import ResourceModel
 internal import Runtimes
 internal import VolumeProtocol
 
-/// Removes kept directories when their time is over or their disk is short, and lists the others
-/// on the Node, for the preview of a restore.
+/// Removes kept directories when their time is over or their disk is short, and tells the server of
+/// the others, so that a restore finds them.
 actor KeptExpiry {
     private static let settingsChecks: Int = 15
 
@@ -16,7 +16,10 @@ actor KeptExpiry {
     private let directory: String
     private let client: ObjectClient
     private let log: Logger
-    private var published: String?
+    /// Nil while the server may have another list.
+    private var published: JSON? = .emptyObject
+    /// The Node's annotation; empty while that is unknown.
+    private var annotated: String? = ""
 
     init(kept: KeptVolumes, node: String, directory: String, client: ObjectClient, log: Logger) {
         (self.kept, self.node, self.directory) = (kept, node, directory)
@@ -25,8 +28,8 @@ actor KeptExpiry {
 
     /// Runs until the task is cancelled.
     func run(_ eviction: Eviction) async {
-        // The Node may still list what was removed just before a restart.
-        if HostFiles.isFolder(directory + "/volumes/.kept") { published = "" }
+        // The server may still list what was removed just before a restart.
+        if HostFiles.isFolder(directory + "/volumes/.kept") { published = nil }
         var checks: Int = 0
         while await Ticks.next(every: .seconds(2)) {
             checks += 1
@@ -41,8 +44,8 @@ actor KeptExpiry {
                 if checks % Self.settingsChecks == 0 {
                     try await removeCaches()
                     if await !kept.isEmpty {
-                        // A restore of the cluster may have taken the annotation.
-                        published = ""
+                        // A restore of the cluster may have taken the list.
+                        published = nil
                         try await expire()
                     }
                 }
@@ -54,13 +57,26 @@ actor KeptExpiry {
     }
 
     func publish() async throws {
-        let summary: String? = try await kept.summary()
+        let summary: JSON = try await kept.summary()
         guard summary != published else { return }
-        _ = try await client.call(
-            APIRequest(
-                "PATCH", "/api/v1/nodes/" + node, contentType: "application/merge-patch+json",
-                body: VolumeKeys.patch([VolumeKeys.kept: summary]).encoded))
-        published = summary
+        var annotation: String?
+        do throws(APIFailure) {
+            _ = try await client.call(
+                APIRequest(
+                    "PUT", VolumeKeys.route + "/kept/" + node, contentType: "application/json",
+                    body: summary.encoded))
+        } catch {
+            guard error.code == 404 else { throw error }
+            // A server of release a6afa5f reads the Node.
+            annotation = summary.encodedText
+        }
+        if annotation != nil || annotated != nil {
+            _ = try await client.call(
+                APIRequest(
+                    "PATCH", "/api/v1/nodes/" + node, contentType: "application/merge-patch+json",
+                    body: VolumeKeys.patch([VolumeKeys.kept: annotation]).encoded))
+        }
+        (published, annotated) = (summary, annotation)
     }
 
     func expire() async throws {

@@ -22,7 +22,7 @@ package actor KeptVolumes {
         let reason: Reason?
     }
 
-    /// A Node's annotations have 256 KiB.
+    /// The list may have 256 KiB.
     private static let publishedMax: Int = 500
 
     private let volumes: String
@@ -97,8 +97,8 @@ package actor KeptVolumes {
         try await folders.remove(path)
     }
 
-    /// The value of the Node's annotation; nil if nothing is kept.
-    func summary() async throws -> String? {
+    /// The `time` and `bytes` of the latest deleted volumes.
+    func summary() async throws -> JSON {
         var summary: JSON = .emptyObject
         for entry in entries.filter({ $0.reason == .deleted }).suffix(Self.publishedMax) {
             let path: String = "\(directory)/\(entry.name)"
@@ -110,6 +110,6 @@ package actor KeptVolumes {
                 "bytes": .integer(sizes[entry.name] ?? 0),
             ]
         }
-        return summary == .emptyObject ? nil : summary.encodedText
+        return summary
     }
 }

@@ -104,7 +104,8 @@ struct VolumeTests {
         try eventually("its volume to go") { try plane("get", "pv", "-o", "name").isEmpty ? true : nil }
         try FileManager.default.removeItem(atPath: plane.scratch.path + "/data/node/volumes/.kept")
         try eventually("the node to notice") {
-            try plane("get", "nodes", "-o", "json").contains("\"backup.keelson.dev/kept-volumes") ? nil : true
+            try plane.shell("keelson snapshot apply before pvc/data-db-0 --dry-run").output
+                .contains("as of its deletion") ? nil : true
         }
         let again = try plane.shell("keelson snapshot apply before pvc/data-db-0")
         #expect(again.exitCode == 1)

@@ -73,6 +73,7 @@ struct ClusterRecords: Sendable {
     enum Kind: String {
         case tokens, agents, servers, nodes, revoked, waiting, awaited
         case credentials = "agent-credentials"
+        case keptVolumes = "kept-volumes"
     }
 
     let store: ObjectStore

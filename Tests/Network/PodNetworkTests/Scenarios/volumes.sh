@@ -42,6 +42,7 @@ echo later > "$original/later"
 must k delete namespace shop
 eventually test ! -e "$original"
 eventually says 'as of its deletion' apply --dry-run
+must not says kept-volumes k get nodes -o json
 must apply
 running shop
 must says later k exec -n shop app-0 -- cat /data/later
