@@ -96,8 +96,8 @@ package struct ModelShelf: Sendable {
     private var hashes: [String: String] = [:]
     /// Those of `hashes` that are not on the disk yet.
     private var unsaved: [String: String] = [:]
-    /// By name, for the namespaces whose pods have asked since the start.
-    private var namespaceUIDs: [String: String] = [:]
+    /// By name, for the namespaces whose pods use the cache.
+    package private(set) var namespaceUIDs: [String: String] = [:]
     private var fetches: [ModelVolume: Fetch] = [:]
     private var queue: [ModelVolume] = []
     private var users: [String: [ModelVolume]] = [:]
@@ -153,6 +153,8 @@ package struct ModelShelf: Sendable {
                 queue.removeAll { $0 == volume }
             }
         }
+        let used: Set<String> = Set(users.values.joined().map(\.namespace))
+        namespaceUIDs = namespaceUIDs.filter { used.contains($0.key) }
     }
 
     /// Whether a pod asks for it.

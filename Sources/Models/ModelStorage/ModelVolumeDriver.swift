@@ -72,6 +72,8 @@ package actor ModelVolumeDriver: VolumeDriver {
         let uid: String = Self.uid(of: pod)
         var own: PodModels = pods[uid] ?? PodModels()
         defer { pods[uid] = own }
+        // The cache keeps a grant only for its users.
+        await retain(for: pod)
         let wasFetched: Bool = ModelReport(of: pod)?.isFetched == true
         for (name, volume) in wanted where own.directories[name] == nil {
             if case .fetched(let digest, _) = ModelReport(of: pod) {

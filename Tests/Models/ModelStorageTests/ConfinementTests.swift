@@ -160,4 +160,16 @@ import Testing
             #expect((restarted.model(of: volume) != nil) == (uid == "first"))
         }
     }
+
+    @Test func `a namespace is forgotten with its last pod`() {
+        var volume = ModelVolume(uri: "s3://private/model", sha256: "")
+        volume.namespace = "team"
+        var shelf = ModelShelf(ModelShelf.Bounds(bytesMax: 100))
+        for pod in ["a", "b"] { shelf.use([volume], by: pod) }
+        shelf.identify(volume, namespaceUID: "first")
+        shelf.release("a")
+        #expect(shelf.namespaceUIDs == ["team": "first"])
+        shelf.release("b")
+        #expect(shelf.namespaceUIDs.isEmpty)
+    }
 }
