@@ -13,6 +13,7 @@ struct FieldProjection: Sendable, Hashable {
     private let text: String
     /// Each ends with a dot.
     private let paths: [ArraySlice<UInt8>]
+    let mayKeepManagedFields: Bool
 
     init(_ text: String) throws(APIFailure) {
         func paths(in text: String) -> [ArraySlice<UInt8>] {
@@ -28,6 +29,12 @@ struct FieldProjection: Sendable, Hashable {
                     + "as in metadata.labels,status.podIP")
         }
         (self.text, self.paths) = (text, paths(in: Self.identity) + given)
+        mayKeepManagedFields = given.contains {
+            let names: [String] = $0.split(separator: Self.dot).map {
+                String(decoding: $0, as: UTF8.self)
+            }
+            return names.last == "metadata" || names.contains("managedFields")
+        }
     }
 
     static func == (left: FieldProjection, right: FieldProjection) -> Bool {
@@ -35,13 +42,6 @@ struct FieldProjection: Sendable, Hashable {
     }
 
     func hash(into hasher: inout Hasher) { hasher.combine(text) }
-
-    var mayKeepManagedFields: Bool {
-        paths.contains {
-            $0.reversed().starts(with: "metadata.".utf8.reversed())
-                || $0.contains("managedFields".utf8)
-        }
-    }
 
     func applied(to object: JSON) -> JSON {
         Self.part(of: object, at: paths) ?? .emptyObject
@@ -63,9 +63,14 @@ struct FieldProjection: Sendable, Hashable {
         var kept: JSONObject = JSONObject()
         for member in value.objectValue?.members ?? [] {
             let name: String.UTF8View = member.name.utf8
-            let rests: [ArraySlice<UInt8>] = paths.filter {
-                $0.starts(with: name) && $0.dropFirst(name.count).first == dot
-            }.map { $0.dropFirst(name.count + 1) }
+            let count: Int = name.count
+            var rests: [ArraySlice<UInt8>] = []
+            for path in paths
+            where path.count > count && path[path.startIndex + count] == dot
+                && path.starts(with: name)
+            {
+                rests.append(path.dropFirst(count + 1))
+            }
             guard !rests.isEmpty else { continue }
             kept[member.name] = part(of: member.value, at: rests)
         }
