@@ -80,10 +80,54 @@ extension ObjectReader {
                 guard state.isOpen else { throw .busy }
                 return
             }
+            guard call.user.node == nil else {
+                try await extendWindow(call, to: revision)
+                continue
+            }
             known = try await readHistory(
                 call, after: known, until: state.windowStart, into: &history)
         }
         throw .expired("too old resource version: \(revision) (\(known))")
+    }
+
+    /// After a restart or a failover all nodes resume at once. They share one read of the history,
+    /// and list again where it does not fit in the window.
+    private func extendWindow(_ call: ResourceCall, to start: Revision) async throws(APIFailure) {
+        let keys: RegistryKeys = call.resource.keys
+        let ticket: WriteQueues.Ticket = await writeQueues.acquire(.history(keys), on: loop)
+        defer { writeQueues.release(ticket) }
+        let window: (start: Revision, mayExtend: Bool)? = try await caches.onLoop { caches in
+            caches.known(keys).map { ($0.windowStart, $0.mayExtend(to: start)) }
+        }
+        guard let window, start < window.start else { return }
+        guard window.mayExtend else {
+            throw .expired("too old resource version: \(start) (\(window.start))")
+        }
+        var (history, end): ([Change], Revision) = ([], start)
+        do throws(APIFailure) {
+            end = try await readHistory(
+                call, after: start, until: window.start, countMax: ResourceCache.eventsMax,
+                into: &history)
+        } catch {
+            guard error.code == 410 else { throw error }
+            history = []
+        }
+        // Thousands of watches are to select among them.
+        let fields: SelectorValues.Fields? = SelectorValues.fields(of: keys)
+        func cached(_ object: VersionedObject) -> VersionedObject {
+            var object: VersionedObject = object
+            object.selectorValues = SelectorValues(of: object.bytes, fields: fields)
+            object.lastProjection = LastProjection(in: keys)
+            return object
+        }
+        let changes: [Change] = history.map {
+            Change(
+                revision: $0.revision, place: $0.place, object: $0.object.map(cached),
+                previous: $0.previous.map(cached))
+        }
+        try await caches.onLoop { [end] caches in
+            caches.known(keys)?.extend(with: changes.map(\.event), after: start, until: end)
+        }
     }
 
     /// On the loop. Answers false where there are too many watches, and where the resource has
@@ -122,7 +166,7 @@ extension ObjectReader {
     /// Reads the changes between two revisions; answers up to where it has read.
     private func readHistory(
         _ call: ResourceCall, after start: Revision, until end: Revision,
-        into history: inout [Change]
+        countMax: Int = historyMax, into history: inout [Change]
     ) async throws(APIFailure) -> Revision {
         let keys = call.resource.keys
         var request = WatchRequest(keys.range(namespace: nil), startRevision: start.next)
@@ -153,7 +197,7 @@ extension ObjectReader {
                 if isMended { throw .watchCompacted(floor: batch.revision) }
                 history += changes
                 bytes += changes.reduce(0) { $0 + $1.bytes }
-                guard history.count <= Self.historyMax, bytes <= Self.historyBytesMax else {
+                guard history.count <= countMax, bytes <= Self.historyBytesMax else {
                     break
                 }
                 if batch.revision >= end { return batch.revision }

@@ -8,6 +8,7 @@ struct ObjectReader: Sendable {
     let caches: NIOLoopBound<CacheDirectory>
     let encoder: ResponseEncoder
     let surroundings: Surroundings
+    let writeQueues: WriteQueues
 
     var loop: any EventLoop { caches.eventLoop }
 

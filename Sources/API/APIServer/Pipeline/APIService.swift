@@ -85,7 +85,8 @@ final class APIService: Sendable {
             admission: admission, registry: registry, store: store, caches: caches,
             wakeHousekeeper: wakeHousekeeper)
         reader = ObjectReader(
-            registry: registry, caches: caches, encoder: encoder, surroundings: surroundings)
+            registry: registry, caches: caches, encoder: encoder, surroundings: surroundings,
+            writeQueues: writeQueues)
         let allocator: ServiceAllocator = ServiceAllocator(
             store: store, reader: reader, caches: caches, settledNetwork: settledNetwork,
             writeQueues: writeQueues)

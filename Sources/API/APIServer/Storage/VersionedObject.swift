@@ -11,6 +11,8 @@ struct VersionedObject: Sendable, Equatable {
     var revision: Revision
     /// Set for an object of a watch cache.
     var selectorValues: SelectorValues?
+    /// Set for a Node of the watch cache.
+    var lastProjection: LastProjection?
 
     /// What the store has under a key.
     init(bytes: Bytes, revision: Revision) {

@@ -10,6 +10,8 @@ final class WriteQueues: Sendable {
     enum Name: Hashable {
         case serviceAllocation
         case quota(namespace: String)
+        /// Of the store's history to the front of a watch cache.
+        case history(RegistryKeys)
     }
 
     struct Ticket: Sendable {

@@ -47,13 +47,6 @@ struct FieldProjection: Sendable, Hashable {
         Self.part(of: object, at: paths) ?? .emptyObject
     }
 
-    /// Whether two versions of an object differ in more than their resource version.
-    func showsChange(from old: JSON, to new: JSON) -> Bool {
-        var before: JSON = applied(to: old)
-        before["metadata"]["resourceVersion"] = new["metadata"]["resourceVersion"]
-        return before != applied(to: new)
-    }
-
     /// Nil for an object without any of the paths.
     private static func part(of value: JSON, at paths: [ArraySlice<UInt8>]) -> JSON? {
         if paths.contains(where: \.isEmpty) { return value }

@@ -78,14 +78,22 @@ struct ObjectView: Sendable {
         case .metadata(let version):
             Self.partial(parsed(object), version).write(to: &bytes)
         case .table(let version, _): writeTable(object, version, to: &bytes)
-        case .fields(let projection): projection.applied(to: parsed(object, for: projection)).write(to: &bytes)
+        case .fields(let projection): projected(object, projection).write(to: &bytes)
         }
     }
 
     /// Whether a watcher is to hear of an object's modification.
     func showsChange(from old: VersionedObject, to new: VersionedObject) -> Bool {
         guard case .fields(let projection) = form else { return true }
-        return projection.showsChange(from: parsed(old, for: projection), to: parsed(new, for: projection))
+        var before: JSON = projected(old, projection)
+        let after: JSON = projected(new, projection)
+        before["metadata"]["resourceVersion"] = after["metadata"]["resourceVersion"]
+        return before != after
+    }
+
+    private func projected(_ object: VersionedObject, _ projection: FieldProjection) -> JSON {
+        func compute() -> JSON { projection.applied(to: parsed(object, for: projection)) }
+        return object.lastProjection?.value(of: projection, compute: compute) ?? compute()
     }
 
     /// Most of an object's bytes are its managed fields.

@@ -76,6 +76,7 @@ struct CacheFeed: Sendable {
             for keyValue in page.answer.keyValues {
                 var object = ObjectStore.object(checked(keyValue))
                 object.selectorValues = SelectorValues(of: object.bytes, fields: fields)
+                object.lastProjection = LastProjection(in: keys)
                 found.append(.init(place: keys.place(of: keyValue.key), object: object))
             }
             guard page.answer.hasMore, let last = page.answer.keyValues.last else {

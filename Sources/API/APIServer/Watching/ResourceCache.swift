@@ -36,6 +36,8 @@ final class ResourceCache {
     private(set) var revision = Revision.zero
     /// Changes after this revision are in the window, or can still come.
     private(set) var windowStart = Revision.zero
+    /// The window cannot be extended back to this revision, or to an earlier one.
+    private var outOfReach: Revision = .zero
     private var events: [CacheEvent] = []
     private var eventBytes = 0
     /// When the present period began, and the number of its first event.
@@ -204,12 +206,33 @@ extension ResourceCache {
     func fill(_ entries: [Entry], at revision: Revision) {
         fanOut.flush()
         sorted = SortedEntries(entries)
+        outOfReach = .zero
         unreadableCount = entries.count(where: { !$0.object.isReadable })
         unreadableChange = revision
         self.revision = revision
         isAskedForProgress = false
         emptyWindow()
         tellWaiting()
+    }
+
+    /// Whether the changes since a revision before the window may still fit in it.
+    func mayExtend(to start: Revision) -> Bool {
+        start > outOfReach && events.count < Self.eventsMax * 3 / 4
+            && eventBytes < Self.eventBytesMax * 3 / 4
+    }
+
+    /// Puts the store's history in front of the window, if it fits.
+    /// - Parameter history: all changes after `start` up to `end`, which is `start` if there is none.
+    func extend(with history: [CacheEvent], after start: Revision, until end: Revision) {
+        guard start < windowStart else { return }
+        let older: ArraySlice<CacheEvent> = history.prefix { $0.revision <= windowStart }
+        let bytes: Int = older.reduce(eventBytes) { $0 + $1.bytes }
+        guard end >= windowStart, older.count + events.count <= Self.eventsMax,
+            bytes <= Self.eventBytesMax
+        else { return outOfReach = max(outOfReach, start) }
+        for event in older { event.wasPublished() }
+        events.insert(contentsOf: older, at: 0)
+        (firstNumber, eventBytes, windowStart) = (firstNumber - older.count, bytes, start)
     }
 
     /// All watchers lose their places, and list anew.
@@ -262,6 +285,7 @@ extension ResourceCache {
         let place = keys.place(of: change.keyValue.key)
         var object = change.kind == .put ? ObjectStore.object(change.keyValue) : nil
         object?.selectorValues = values
+        object?.lastProjection = LastProjection(in: keys)
         let previous = sorted.set(object, at: place)
         let event = CacheEvent(
             revision: change.keyValue.modRevision, place: place, object: object,
