@@ -23,6 +23,8 @@ final class HTTPMultiplexer: Sendable {
     private struct State {
         var orders: [Order] = []
         var isRunning: Bool = false
+        /// Whether a stream may have been stopped since the thread last looked.
+        var wasWoken: Bool = false
         /// The address of the multi handle; zero without one.
         var multi: UInt = 0
     }
@@ -41,6 +43,7 @@ final class HTTPMultiplexer: Sendable {
 
     private func wake() {
         state.withLock { state in
+            state.wasWoken = true
             if let multi = unsafe UnsafeMutableRawPointer(bitPattern: state.multi) {
                 unsafe curl_multi_wakeup(multi)
             }
@@ -72,7 +75,10 @@ final class HTTPMultiplexer: Sendable {
             unsafe withExtendedLifetime(stream) { unsafe stream.order.transfer.end(failure) }
         }
         while true {
-            for order in state.withLock({ exchange(&$0.orders, with: []) }) {
+            let (orders, wasWoken): ([Order], Bool) = state.withLock {
+                (exchange(&$0.orders, with: []), exchange(&$0.wasWoken, with: false))
+            }
+            for order in orders {
                 unsafe streams[UInt(bitPattern: order.connection.easy)] = Self.begin(
                     order, on: multi)
             }
@@ -93,7 +99,7 @@ final class HTTPMultiplexer: Sendable {
                     for other in unsafe Array(streams.keys) { end(other, failure) }
                 }
             }
-            for key in unsafe Array(streams.keys)
+            for key in unsafe wasWoken ? Array(streams.keys) : []
             where unsafe streams[key]?.order.transfer.isStopped == true {
                 end(key, .stopped)
             }

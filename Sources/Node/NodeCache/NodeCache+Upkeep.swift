@@ -135,11 +135,17 @@ extension NodeCache {
         diskProblem = nil
     }
 
-    private func sweep(removesFiles: Bool) async throws {
+    func sweep(removesFiles: Bool) async throws {
         let own: Feed? = feeds.first { $0.key.isNodePods }?.value
-        // The cache has encoded them.
-        let pods: [JSON] = (own?.objects ?? [:]).values.compactMap { try? JSON(parsing: $0) }
-        let needed: Set<String> = Set(pods.flatMap(PodNeeds.paths))
+        if own?.version == 0 || own?.version != needs.version {
+            // The cache has encoded them.
+            let pods: [JSON] = (own?.objects ?? [:]).values.compactMap { try? JSON(parsing: $0) }
+            needs = (
+                own?.version, Set(pods.flatMap(PodNeeds.paths)),
+                Set(pods.compactMap { $0["metadata"]["uid"].stringValue })
+            )
+        }
+        let needed: Set<String> = needs.paths
         let isConfirmed: Bool = own?.isCurrent == true
         for (selection, var feed) in feeds {
             feed.prune()
@@ -156,8 +162,7 @@ extension NodeCache {
             feeds[selection] = isIdle && !isKept ? nil : feed
         }
         guard isConfirmed else { return }
-        let uids: Set<String> = Set(pods.compactMap { $0["metadata"]["uid"].stringValue })
-        tokens = tokens.filter { uids.contains($0.value.pod) }
+        tokens = tokens.filter { needs.uids.contains($0.value.pod) }
         guard removesFiles, let disk else { return }
         // What a running container was made from is not asked for until it restarts.
         let names: [String] =

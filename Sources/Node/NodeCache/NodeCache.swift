@@ -21,6 +21,8 @@ package actor NodeCache: APITransport {
     var feeds: [Selection: Feed] = [:]
     /// The last response to each request for a token, by that request.
     var tokens: [String: (pod: String, response: Bytes, isUnsaved: Bool)] = [:]
+    /// What the node's pods refer to, and their UIDs, as of a version of their list.
+    var needs: (version: Int64?, paths: Set<String>, uids: Set<String>) = (nil, [], [])
     /// Whether the last request has found no server.
     var isAway: Bool = false
     /// Why the disk does not take the cache, while that is so.

@@ -167,6 +167,30 @@ private actor Server: APITransport {
         }
     }
 
+    @Test func `a token is kept for as long as its pod`() async throws {
+        let cache = NodeCache(
+            server, disk: nil, clockwork: .ofMachine,
+            log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        async let _ = cache.run()
+        let client = ObjectClient(cache, manager: "test")
+        let path = "/api/v1/namespaces/a/serviceaccounts/default/token"
+        await server.set(path, ["status": ["token": "t"]])
+        await server.set("/api/v1/pods", items: [])
+        _ = try await client.list(.pod, fieldSelector: "spec.nodeName=n")
+        try await eventually { await cache.feeds.values.allSatisfy(\.isCurrent) }
+        try await cache.sweep(removesFiles: false)
+        let request: JSON = ["spec": ["boundObjectRef": ["uid": "u"]]]
+        _ = try await client.call(APIRequest("POST", path, body: request.encoded))
+        for (type, version, count) in [("ADDED", 6, 1), ("DELETED", 7, 0)] {
+            var pod = object("p", version)
+            pod["metadata"]["uid"] = "u"
+            await server.tell(.string(type), pod)
+            try await eventually { await cache.feeds.values.first?.version == Int64(version) }
+            try await cache.sweep(removesFiles: false)
+            #expect(await cache.tokens.count == count)
+        }
+    }
+
     @Test func `of other nodes and their pods it asks only for what the network needs`()
         async throws
     {
