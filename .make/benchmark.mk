@@ -35,7 +35,7 @@ NODES ?= 1000 5000
 benchmark-fairness: $(if $(KEELSON),,keelson) ## Measures one user's latency while another floods the API
 	/usr/bin/python3 -B Sources/Tools/benchmark/Scale/fairness.py --keelson '$(PROGRAM)'
 
-benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates agents with 30 pods each, beside stock Kubernetes (NODES=counts FLAGS=)
+benchmark-scale: tools $(if $(KEELSON),,keelson) ## Simulates agents with 30 pods each, beside stock Kubernetes; as root (NODES=counts FLAGS=)
 	@[ -d $(TOOLS)/etcd ] || $(MACHINE)/debian.py trixie etcd-server $(TOOLS)/etcd
 	KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product nodesim
 	/usr/bin/python3 Sources/Tools/benchmark/Scale/scale.py --keelson '$(PROGRAM)' --nodesim .build/release/nodesim \

@@ -1,7 +1,7 @@
 """Simulates nodes against Keelson and against stock Kubernetes: `make benchmark-scale`.
 
-The nodes are those of `nodesim`, on half of the cores and at the lowest priority. Beside the pods there are Services whose endpoints
-change, and a NetworkPolicy for one pod in a hundred. No container runs.
+The nodes are those of `nodesim`, and get the CPU time that the servers leave; that takes root. Beside the pods there are Services whose
+endpoints change, and a NetworkPolicy for one pod in a hundred. No container runs. At the end the API server is killed and started again.
 """
 import argparse
 import asyncio
@@ -21,10 +21,13 @@ SERVICES = 100
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 NODES_IN_A_PROCESS = 100
 CREATORS = 16
-# Creators that run further ahead of the nodes take their CPU, until they miss their heartbeats.
-PENDING_MAX = 300
-# Each node is a thread, so a low priority alone would leave a thousand of them most of the machine.
-BESIDE = ["taskset", "--cpu-list", ",".join(map(str, sorted(os.sched_getaffinity(0))[::2])), "chrt", "--idle", "0"]
+RESTART_SECONDS_MAX = 300
+# Creators that run further ahead of the nodes take their CPU, until those of one process miss their heartbeats.
+PENDING_MAX = 50
+CGROUPS = "/sys/fs/cgroup/cpu" if os.path.exists("/sys/fs/cgroup/cpu/cpu.shares") else "/sys/fs/cgroup"
+# Each node is a thread, so a low priority of each would leave a thousand of them most of the machine.
+IDLE_CGROUP = f"{CGROUPS}/keelson-scale-{os.getpid()}"
+BESIDE = ["sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', IDLE_CGROUP]
 
 
 class Connection:
@@ -79,7 +82,7 @@ class Simulation:
     def __init__(self, port, nodes, options):
         self.port, self.nodes, self.options, self.pods = port, nodes, options, nodes * options.pods
         self.latencies, self.tasks, self.simulators = [], [], []
-        self.running = 0
+        self.created, self.running = 0, 0
 
     def connection(self):
         return Connection(self.port, self.latencies)
@@ -149,19 +152,50 @@ class Simulation:
             await api.call("GET", f"/api/v1/nodes/node-{number % self.nodes}")
             await asyncio.sleep(0.05)
 
-    async def create_pods(self, first):
+    async def create_pods(self, numbers):
         api = self.connection()
-        for number in range(first, self.pods, CREATORS):
-            while number > self.running + PENDING_MAX:
+        for number in numbers:
+            while self.created > self.running + PENDING_MAX:
                 await asyncio.sleep(0.02)
             await api.call("POST", f"/api/v1/namespaces/{'default' if number % 100 else 'guarded'}/pods", {
                 "apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"pod-{number}"},
                 "spec": {"automountServiceAccountToken": False, "containers": [{
                     "name": "c", "image": "pause",
                     "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}]}})
+            self.created += 1
+
+    async def load(self, numbers, seconds):
+        """Creates pods, and returns when they run or the time is up."""
+        deadline, total = time.monotonic() + seconds, self.created + len(numbers)
+        creators = [self.create_pods(numbers[first::CREATORS]) for first in range(CREATORS)]
+        work = list(map(asyncio.create_task, [self.change_endpoints(), self.read(), *creators]))
+        try:
+            while self.running < total and time.monotonic() < deadline:
+                await asyncio.sleep(0.1)
+                for task in self.tasks + work:
+                    if task.done():
+                        task.result()
+        finally:
+            for task in work:
+                task.cancel()
+        return self.running >= total
+
+    async def restart(self, servers):
+        """The seconds from a kill of the API server until it has given as many new pods to the nodes as there are nodes."""
+        began = time.monotonic()
+        index = next(index for index, server in enumerate(servers) if f"{self.port}" in " ".join(server.args))
+        servers[index].kill()
+        servers[index].wait()
+        servers[index] = start(servers[index].args)
+        await self.until_ready()
+        is_done = await self.load(range(self.pods, self.pods + self.nodes), RESTART_SECONDS_MAX)
+        return f"{'' if is_done else 'over '}{time.monotonic() - began:.0f}"
 
     async def run(self, servers):
+        os.mkdir(IDLE_CGROUP)
         try:
+            with open(f"{IDLE_CGROUP}/cpu.idle", "w") as file:
+                file.write("1")
             return await self.measure(servers)
         finally:
             for task in self.tasks:
@@ -170,16 +204,22 @@ class Simulation:
                 if simulator.returncode is None:
                     simulator.kill()
                 await simulator.wait()
+            os.rmdir(IDLE_CGROUP)
 
-    async def measure(self, servers):
-        for attempt in range(600):
+    async def until_ready(self):
+        deadline = time.monotonic() + RESTART_SECONDS_MAX
+        while time.monotonic() < deadline:
             try:
                 api = self.connection()
                 await api.call("GET", "/api/v1/namespaces/kube-node-lease")
                 await api.call("GET", "/readyz")
-                break
+                return api
             except (OSError, RuntimeError, asyncio.IncompleteReadError):
                 await asyncio.sleep(0.2)
+        raise RuntimeError("the API server is not ready")
+
+    async def measure(self, servers):
+        api = await self.until_ready()
         await self.prepare(api)
         await self.start_nodes(await self.credentials(api))
         await asyncio.sleep(15)
@@ -187,21 +227,21 @@ class Simulation:
         await asyncio.sleep(20)
         beat = f"{(cpu_seconds(servers) - spent) * 1e3 / (2 * self.nodes):.2f}"
         if not self.pods:
-            return f"0 | | | {peak_mebibytes(servers):.0f} | | {beat}"
+            return f"0 | | | {peak_mebibytes(servers):.0f} | | {beat} |"
         self.latencies.clear()
         began, spent = time.monotonic(), cpu_seconds(servers)
-        work = [self.change_endpoints(), self.read()] + [self.create_pods(first) for first in range(CREATORS)]
-        self.tasks += map(asyncio.create_task, work)
-        while self.running < self.pods and time.monotonic() - began < self.options.seconds:
-            await asyncio.sleep(0.1)
-            for task in self.tasks:
-                if task.done():
-                    task.result()
+        await self.load(range(self.pods), self.options.seconds)
         if not self.running:
             raise RuntimeError("no pod was scheduled")
-        return (f"{self.running} of {self.pods} | {self.running / (time.monotonic() - began):.0f} | "
-                f"{sorted(self.latencies)[len(self.latencies) * 99 // 100] * 1e3:.0f} | "
-                f"{peak_mebibytes(servers):.0f} | {(cpu_seconds(servers) - spent) * 1e3 / self.running:.2f} | {beat}")
+        row = (f"{self.running} of {self.pods} | {self.running / (time.monotonic() - began):.0f} | "
+               f"{sorted(self.latencies)[len(self.latencies) * 99 // 100] * 1e3:.0f} | "
+               f"{peak_mebibytes(servers):.0f} | {(cpu_seconds(servers) - spent) * 1e3 / self.running:.2f} | {beat}")
+        print(row, file=open("log", "a"), flush=True)
+        return f"{row} | {await self.restart(servers)}"
+
+
+def start(command):
+    return subprocess.Popen(command, stderr=open("log", "a"))
 
 
 def with_children(servers):
@@ -268,7 +308,7 @@ def measure(system, nodes, options):
                 if "kube-scheduler" in command:
                     # It backs off for long from an API server that is not there yet.
                     time.sleep(8)
-                servers.append(subprocess.Popen(command.split(), stderr=open("log", "a")))
+                servers.append(start(command.split()))
             return asyncio.run(Simulation(port, nodes, options).run(servers))
         except Exception:
             print(open("log").read()[-2000:])
@@ -295,8 +335,8 @@ def main():
     options = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     print("| system | nodes | pods running | pods a second | API p99, ms | peak memory, MiB | CPU for each pod, ms "
-          "| CPU for each heartbeat, ms |")
-    print("|---|---|---|---|---|---|---|---|")
+          "| CPU for each heartbeat, ms | restart, s |")
+    print("|---|---|---|---|---|---|---|---|---|")
     for system in [keelson] + ([previous] if options.previous else []) + ([kubernetes] if options.tools else []):
         for nodes in options.nodes if options.only in (None, system.__name__) else []:
             if system is kubernetes and nodes > options.peer_nodes_max:
