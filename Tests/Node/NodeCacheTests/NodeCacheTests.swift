@@ -60,11 +60,19 @@ private actor Server: APITransport {
         return ["metadata": metadata, "spec": spec]
     }
 
+    /// It stands still, so that a slow machine's cache forgets nothing as idle.
+    private static var clockwork: Clockwork {
+        let instant = Clockwork.ofMachine.monotonic()
+        return Clockwork(wall: Clockwork.ofMachine.wall, monotonic: { instant }) { _ in
+            try? await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
     private func running(key: String = "k", _ body: (ObjectClient) async throws -> Void)
         async throws
     {
         let cache = NodeCache(
-            server, disk: CacheDisk(directory: directory, secret: key), clockwork: .ofMachine,
+            server, disk: CacheDisk(directory: directory, secret: key), clockwork: Self.clockwork,
             log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         async let _ = cache.run()
         try await body(ObjectClient(cache, manager: "test"))
@@ -169,7 +177,7 @@ private actor Server: APITransport {
 
     @Test func `a token is kept for as long as its pod`() async throws {
         let cache = NodeCache(
-            server, disk: nil, clockwork: .ofMachine,
+            server, disk: nil, clockwork: Self.clockwork,
             log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         async let _ = cache.run()
         let client = ObjectClient(cache, manager: "test")
