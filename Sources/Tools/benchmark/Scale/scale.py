@@ -181,7 +181,7 @@ class Simulation:
         return self.running >= total
 
     async def restart(self, servers):
-        """The seconds from a kill of the API server until it has given as many new pods to the nodes as there are nodes."""
+        """The seconds from a kill of the API server until as many new pods run as there are nodes, and all nodes are ready."""
         began = time.monotonic()
         index = next(index for index, server in enumerate(servers) if f"{self.port}" in " ".join(server.args))
         servers[index].kill()
@@ -189,7 +189,12 @@ class Simulation:
         servers[index] = start(servers[index].args)
         await self.until_ready()
         is_done = await self.load(range(self.pods, self.pods + self.nodes), RESTART_SECONDS_MAX)
-        return f"{'' if is_done else 'over '}{time.monotonic() - began:.0f}"
+        while is_done and time.monotonic() - began < RESTART_SECONDS_MAX:
+            nodes = json.loads(await self.connection().call("GET", "/api/v1/nodes"))["items"]
+            if all(node["status"]["conditions"][0]["status"] == "True" for node in nodes):
+                return f"{time.monotonic() - began:.0f}"
+            await asyncio.sleep(3)
+        return f"over {RESTART_SECONDS_MAX}"
 
     async def run(self, servers):
         os.mkdir(IDLE_CGROUP)
