@@ -16,7 +16,7 @@ test: test-deps ## Runs everything that a commit must pass; ends with `N passed,
 
 package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package
 	@$(call install,dpkg-dev)
-	@manifests/system/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
+	@Sources/Tools/Packaging/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 
 help: ## Lists these commands
 	@echo "Keelson: make COMMAND [NAME=value]"

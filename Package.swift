@@ -16,11 +16,13 @@ enum Subject: String {
     case dashboard = "Dashboard"
     case cli = "CLI"
     case tools = "Tools"
+    case scenarios = "Scenarios"
 
     /// The other subjects that its modules may import. `make tidy` holds the sources to it.
     var imports: [Subject] {
         switch self {
         case .base: []
+        case .scenarios: []
         case .store: [.base]
         case .api: [.base, .store]
         // ClusterHost wires the others together; they import its Supervision and Quarantine.
@@ -131,7 +133,7 @@ let base: [Module] = [
     module(.base, "CertificatesTests", .liveTests, "Certificates Primitives"),
     module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Primitives Wire"),
-    module(.base, "TestSupport", .testSupport, exclude: ["Harness"]),
+    module(.base, "TestSupport", .testSupport),
     module(.base, "EndToEndSupport", .testSupport, "TestSupport"),
 ]
 
@@ -442,7 +444,7 @@ let node: [Module] = [
     module(
         .node, "ContainerTests", .liveTests,
         "Containerd Logging PodModel ResourceModel Runtimes",
-        exclude: ["Machine", "Support/proto_peer.py"],
+        exclude: ["Support/proto_peer.py"],
         needs: "keelson"),
     module(.node, "FieldSupportTests", .tests, "Controllers Kinds PodModel ResourceModel"),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
@@ -465,11 +467,6 @@ let network: [Module] = [
         .network, "NetworkAgentTests", .tests,
         "NetworkAgent Planning ResourceModel ServiceModel ServiceRules"),
     module(.network, "ServiceRulesTests", .tests, "ServiceModel ServiceRules"),
-    module(
-        .network, "PodNetworkTests", .liveTests,
-        "Primitives history",
-        exclude: ["Scenarios"],
-        needs: "keelson"),
     module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
@@ -639,7 +636,6 @@ let models: [Module] = [
         Primitives Reconciliation ResourceModel Runtimes
         """,
         exclude: ["Support/server.py"]),
-    module(.models, "ModelServingTests", .liveTests, exclude: ["Scenarios"], needs: "keelson"),
     module(.models, "ModelsEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
@@ -652,7 +648,6 @@ let dashboard: [Module] = [
         Primitives ResourceModel
         """,
         release: "-Onone"),
-    module(.dashboard, "DashboardTests", .liveTests, exclude: ["Scenarios"], needs: "keelson"),
 ]
 
 let cli: [Module] = [
@@ -722,8 +717,7 @@ let tools: [Module] = [
         """
         ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
         Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
-        """,
-        exclude: ["Backup/recording.py", "Backup/recording.sh", "Backup/snapshots.py", "Backup/volumes.sh", "Containers", "Etcd/stock_client.py", "Scale"]),
+        """),
     module(
         .tools, "nodesim", .executable,
         """
@@ -746,7 +740,7 @@ let tools: [Module] = [
         packageAccess: false),
     module(
         .tools, "websites", .executable, "KeelsonOperator",
-        exclude: ["Benchmark", "rbac.yaml"], packageAccess: false),
+        exclude: ["rbac.yaml"], packageAccess: false),
     module(.tools, "OperatorTests", .tests, "KeelsonOperator KeelsonOperatorTesting websites"),
     module(.tools, "VerificationTests", .tests, "Primitives StoreModel Verification"),
     module(
@@ -776,6 +770,7 @@ let tools: [Module] = [
         .tools, "AgreementTests", .tests,
         "AdmissionControl Describing Kinds Planning PodModel Primitives ResourceModel"),
     module(.tools, "TidyTests", .tests),
+    module(.scenarios, "ScenarioTests", .liveTests, "Primitives history", needs: "keelson"),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 

@@ -51,4 +51,4 @@ stop: ## Stops what `make run` started
 	@'$(PROGRAM)' down --purge --data-dir '$(DATA)/server'
 
 install: $(if $(KEELSON),,deps keelson) ## Installs the binary, man pages, completions and units (PREFIX= DESTDIR=)
-	@manifests/system/install '$(PROGRAM)' '$(PREFIX)' '$(DESTDIR)'
+	@Sources/Tools/Packaging/install '$(PROGRAM)' '$(PREFIX)' '$(DESTDIR)'

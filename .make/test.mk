@@ -13,7 +13,7 @@ PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade test-co
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
 # These run one at a time and mostly wait, so `make test` runs them beside all others.
-CLUSTER_SCENARIOS := ^PodNetworkTests\.ClusterScenarioTests/
+CLUSTER_SCENARIOS := ^ScenarioTests\.ClusterScenarioTests/
 END_TO_END_MODULES := $(notdir $(wildcard Tests/*/*EndToEndTests))
 # A pattern for the suites with a tag of Tests/Base/TestThreads/Tags.swift.
 tagged = ($(shell grep -rlE --include='*.swift' '\.tags.*\.$(1)' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
@@ -50,7 +50,7 @@ test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pa
 	    --skip '$(FULL_TESTS)' --skip '$(CLUSTER_SCENARIOS)'
 
 test-scenarios: test-deps ## Runs the scenarios of joined clusters; as root (FILTER=pattern)
-	@$(call build_only,PodNetworkTests keelson)
+	@$(call build_only,ScenarioTests keelson)
 	$(TEST) --filter '$(CLUSTER_SCENARIOS)$(FILTER)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
@@ -75,14 +75,13 @@ drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
-SCENARIOS := Tests/Network/PodNetworkTests/Scenarios
 HISTORY := $(if $(IS_BUILT),.build-test/release,.build/debug)/history
 faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
-	bash $(SCENARIOS)/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
-	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash $(SCENARIOS)/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
+	bash Tests/Scenarios/Upgrades/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
+	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash Tests/Scenarios/Cluster/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
 	    $$(($(MINUTES) * 60)) '$(SEED)' seaweedfs
-	TIME_LIMIT=$$(($(MINUTES) * 20 + 900)) bash Tests/Models/ModelServingTests/Scenarios/faults.sh '$(PROGRAM)' \
+	TIME_LIMIT=$$(($(MINUTES) * 20 + 900)) bash Tests/Scenarios/Models/faults.sh '$(PROGRAM)' \
 	    $$(($(MINUTES) * 20)) '$(SEED)'
 
 MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git iproute2 lz4 $\
@@ -98,15 +97,15 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 	    $(if $(UPGRADES),--previous '$(PREVIOUS)') $(if $(SEED),--seed $(SEED))
 
 test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
-	bash $(SCENARIOS)/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 # Only a debug build has the faults.
 soak: tools $(if $(KEELSON),,keelson) ## Churns objects on a node, and fails if anything grows; as root (MINUTES=)
-	bash $(SCENARIOS)/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
+	bash Tests/Scenarios/Cluster/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
 
 test-containment: test-deps ## Breaks the work for one object on three servers under load; as root
 	KEELSON_ONLY=keelson $(BUILD) $(LOOP) --product keelson
-	bash $(SCENARIOS)/containment.sh .build/debug/keelson
+	bash Tests/Scenarios/Cluster/containment.sh .build/debug/keelson
 
 # Its programs are only unpacked, and come first on the tests' PATH.
 CONTAINERD2 := $(abspath $(TOOLS))/containerd2
@@ -114,16 +113,16 @@ test-containerd2: tools ## Runs the container scenarios on containerd 2; as root
 	@$(call install,debian-archive-keyring)
 	@[ -d $(CONTAINERD2) ] || $(MACHINE)/debian.py sid containerd $(CONTAINERD2)
 	@$(CONTAINERD2)/usr/bin/containerd --version | grep ' v\?2\.'
-	@$(call build_only,ContainerTests PodNetworkTests)
+	@$(call build_only,ContainerTests ScenarioTests)
 	PATH=$(CONTAINERD2)/usr/bin:$$PATH KEELSON_TEST_PATH=$(CONTAINERD2)/usr/bin $(TEST) $(LIVE_WIDTH) \
-	    --filter '^(ContainerTests|PodNetworkTests\.PodNetworkTests)[./]$(if $(FILTER),.*$(FILTER))'
+	    --filter '^(ContainerTests|ScenarioTests\.NodeScenarioTests)[./]$(if $(FILTER),.*$(FILTER))'
 
 newcomer: tools ## Follows README.md from an empty directory, with the real build (some 10 minutes)
 	@$(call build_only,PackagingEndToEndTests)
 	KEELSON_NEWCOMER_BUILDS=1 $(TEST) --filter '^PackagingEndToEndTests\.NewcomerTests'
 
 test-kserve-samples: test-deps tools $(if $(KEELSON),,keelson) ## Applies the samples of a checkout of KServe; as root (KSERVE=DIR)
-	bash Tests/Models/ModelServingTests/Scenarios/run.sh '$(PROGRAM)' process kserve_samples '$(abspath $(KSERVE))'
+	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process kserve_samples '$(abspath $(KSERVE))'
 
 CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndToEndTests/Python/conformance
 

@@ -47,7 +47,7 @@ PLAYWRIGHT := 'playwright~=1.66.0' 'axe-playwright-python~=0.1.8'
 # `make faults` slows a disk down with strace.
 TEST_PACKAGES += strace
 
-MACHINE := /usr/bin/python3 -B Tests/Node/ContainerTests/Machine
+MACHINE := /usr/bin/python3 -B Tests/Scenarios/Machine
 
 deps: ## Installs the system packages that are missing (apt, with sudo unless root)
 	@$(call install,$(if $(KEELSON),,--swift '$(SWIFT)') $(PACKAGES))
@@ -79,7 +79,7 @@ tools: test-deps ## Fetches etcd, Kubernetes and their clients for the end-to-en
 	    $(TOOLS)/pluginregistration.proto '*/staging/src/k8s.io/kubelet/pkg/apis/pluginregistration/v1/api.proto'
 	@[ -s $(TOOLS)/csi.pb.go ] || $(MACHINE)/debian.py trixie docker.io \
 	    $(TOOLS)/csi.pb.go '*/container-storage-interface/spec/lib/go/csi/csi.pb.go'
-	@/usr/bin/python3 -B manifests/system/sources.py containerd runc containernetworking-plugins restic
+	@/usr/bin/python3 -B Sources/Tools/Packaging/sources.py containerd runc containernetworking-plugins restic
 
 seaweedfs: ## Fetches the S3 server for the suites named Full...
 	@$(call conda,seaweedfs,seaweedfs)
@@ -108,7 +108,7 @@ model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and
 	@$(call conda,llama,'llama.cpp=*=cpu*')
 	@[ -f $(TOOLS)/smollm/smollm.gguf ] || (mkdir -p $(TOOLS)/smollm && cd $(TOOLS)/smollm \
 	    && curl -fsSL --remote-name-all '$(SMOLLM)/{config.json,tokenizer.json,tokenizer_config.json,model.safetensors}' \
-	    && ../model-clients/bin/python3 $(CURDIR)/Tests/Models/ModelServingTests/Scenarios/smollm_gguf.py . part 2 \
+	    && ../model-clients/bin/python3 $(CURDIR)/Tests/Scenarios/Models/smollm_gguf.py . part 2 \
 	    && mv part smollm.gguf && rm model.safetensors)
 
 # Shell that installs Python packages in a virtual environment in $(TOOLS).

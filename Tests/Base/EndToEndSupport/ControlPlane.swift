@@ -16,7 +16,7 @@ final class ControlPlane {
     private var starter: [String] = []
     private var process: ChildProcess?
 
-    /// Set by Scenarios/end-to-end.sh of PodNetworkTests, which runs these tests on containerd.
+    /// Set by Tests/Scenarios/Node/end-to-end.sh, which runs these tests on containerd.
     private static let runtime = ProcessInfo.processInfo.environment["KEELSON_TEST_RUNTIME"]
 
     /// What everybody here sends to be the administrator.

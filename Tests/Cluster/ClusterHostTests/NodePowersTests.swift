@@ -45,7 +45,7 @@ import Testing
             $0.hasPrefix("| `")
         }
         #expect(rows == NodePower.all.map { "| `\($0.name)` | \($0.power) | \($0.safeguard) |" })
-        let tried = try text("Tests/Network/PodNetworkTests/Scenarios/node-powers.sh")
+        let tried = try text("Tests/Scenarios/API/node-powers.sh")
             .matches(of: /\ntry_(\w+)\(\)/).map { $0.1.replacing("_", with: "-") }
         #expect(tried == NodePower.all.map { $0.name[...] })
     }

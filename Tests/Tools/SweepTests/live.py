@@ -10,7 +10,7 @@ import ssl
 import sys
 import urllib.parse
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../Base/TestSupport/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../Scenarios/Harness")
 from harness import PATIENCE, Failure, until
 
 PORT, CA, TOKEN, PART, ARGUMENT = sys.argv[1:]

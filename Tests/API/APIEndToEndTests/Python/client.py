@@ -12,7 +12,7 @@ from kubernetes import client, config, dynamic, stream, watch
 from kubernetes.client.exceptions import ApiException
 from kubernetes.leaderelection import electionconfig, leaderelection
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Scenarios/Harness")
 from harness import until
 
 NAMESPACE = "default"

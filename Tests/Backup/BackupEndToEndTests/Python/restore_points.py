@@ -19,7 +19,7 @@ import sys
 import time
 import urllib.request
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Scenarios/Harness")
 from harness import Process, free_port, until
 
 KEELSON, COUNT = sys.argv[1], int(sys.argv[2])

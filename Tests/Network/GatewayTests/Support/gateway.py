@@ -15,7 +15,7 @@ import unittest
 
 import grpc
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Base/TestSupport/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Scenarios/Harness")
 import harness
 from harness import free_port, until
 

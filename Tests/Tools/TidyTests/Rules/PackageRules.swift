@@ -38,10 +38,16 @@ private func mismatchedTargets(in tree: Tree) -> [Violation] {
             tree.names(in: "\(top)/\(subject)").map { "\(top)/\(subject)/\($0)" }
         }
     }
+    // Scenarios, benchmarks and packaging are directories of scripts.
+    let compiled = present.filter { directory in
+        tree.paths.contains { path in
+            [".swift", ".h"].contains(where: path.hasSuffix) && path.hasPrefix(directory + "/")
+        }
+    }
     return declared.subtracting(present.map { $0.lowercased() }).sorted().map {
         Violation(path: $0, line: 0, message: "is a module of Package.swift, but no directory")
     }
-        + present.filter { !declared.contains($0.lowercased()) }.map {
+        + compiled.filter { !declared.contains($0.lowercased()) }.map {
             Violation(path: $0, line: 0, message: "is a directory, but no module of Package.swift")
         }
 }

@@ -11,7 +11,7 @@ import sys
 import tempfile
 import time
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../../Base/TestSupport/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../../Scenarios/Harness")
 from harness import Process, free_port
 from harness import until as until
 

@@ -1,2 +1,0 @@
-# Sourced by the scenarios of this directory.
-. "$(dirname "${BASH_SOURCE[0]}")/../../../Base/TestSupport/Harness/harness.sh"

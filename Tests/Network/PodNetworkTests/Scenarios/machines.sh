@@ -1,3 +1,0 @@
-# Sourced by the scenarios that plug and start several machines themselves.
-. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-use_machines

@@ -1,0 +1,142 @@
+# PostgreSQL under writes is rehearsed, and outlives the deletion of its namespace, the loss of its node, and the loss of every disk.
+. "$(dirname "$0")/../Harness/harness.sh"
+. "$HERE/volume-helpers.sh"
+use_machines
+seaweedfs
+openssl rand -base64 32 > /run/key
+# The checkout may be in a directory that only root can enter.
+mkdir /run/postgresql /run/data
+mount --bind "$ROOT/.build/tools/postgresql" /run/postgresql
+BIN=/run/postgresql/bin
+export ETCD_ELECTION_TIMEOUT=3000
+plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 1 1
+others() {
+    for name in s2 s3; do start $name $(invitation server); done
+    start a1 $(invitation agent)
+    eventually ready_nodes 4
+}
+with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd \
+    --backup-dir s3://bucket/prod --backup-continuous --encryption-key-file /run/key
+others
+cp "$KUBECONFIG" /run/kubeconfig
+
+must k create namespace shop
+must k apply -n shop -f - <<END
+{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: app}, ports: [{port: 5432}]}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: app}
+spec:
+  selector: {matchLabels: {app: app}}
+  template:
+    metadata: {labels: {app: app}}
+    spec:
+      terminationGracePeriodSeconds: 2
+      securityContext: {runAsUser: 65534, runAsGroup: 65534}
+      affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100,
+        preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a1]}]}}]}}
+      containers:
+      - name: c
+        image: host
+        env: [{name: PGDATA, value: /run/data/pg}]
+        command:
+        - sh
+        - -ec
+        - |
+          [ -d \$PGDATA ] || { $BIN/initdb -U postgres --data-checksums; echo 'host all all all trust' >> \$PGDATA/pg_hba.conf; }
+          # A container would have a PID namespace, in which the old process ID means nothing.
+          rm -f \$PGDATA/postmaster.pid
+          exec $BIN/postgres -h '*' -k '' -c dynamic_shared_memory_type=mmap -c max_wal_size=64MB
+        volumeMounts: [{name: data, mountPath: /run/data}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
+END
+service=$(k get service db -n shop -o 'jsonpath={.spec.clusterIP}')
+client() { on "${MACHINE:-s1}" env PGHOST="$service" PGUSER=postgres PGCONNECT_TIMEOUT=5 "$BIN/$1" "${@:2}"; }
+sql() { client psql -qAtX -v ON_ERROR_STOP=1 -c "$1"; }
+eventually sql 'create table orders (id int primary key); create extension amcheck'
+must client pgbench -qi
+must says '^a1$' node_of shop
+
+# write: commits rows until the database goes, and notes each acknowledged one.
+write() {
+    local first; first=$(sql 'select coalesce(max(id), 0) + 1 from orders')
+    client pgbench -n -c 2 -R 100 -T 1000 > /dev/null 2>&1 &
+    : > "$T/committed"
+    seq "$first" 10000000 | sed 's/.*/insert into orders values (&) returning id; select from pg_sleep(0.01);/' \
+        | client psql -qAtX -v ON_ERROR_STOP=1 >> "$T/committed" 2> /dev/null &
+    eventually test "$first" -gt 0 -a -s "$T/committed"
+}
+committed() { grep . "$T/committed" | tail -n 1; }
+# has_rows LAST: every row up to that one is there, the balances agree, and PostgreSQL finds no damage.
+has_rows() {
+    eventually sql 'select 1'
+    must says "^$1$" sql "select count(*) from orders where id <= $1"
+    must says '^t$' sql 'select (select sum(abalance) from pgbench_accounts) = (select sum(bbalance) from pgbench_branches)
+        and (select sum(bbalance) from pgbench_branches) = (select sum(delta) from pgbench_history)'
+    must client pg_amcheck --heapallindexed --parent-check postgres
+    must says '^0$' sql 'select sum(checksum_failures) from pg_stat_database'
+}
+
+step "a rehearsal on a fifth machine"
+write
+last=$(committed)
+must k volume backup data-app-0 -n shop
+must k create configmap saved
+eventually with_s3 k snapshot apply s3://bucket/prod configmaps/saved --dry-run --encryption-key-file /run/key
+state() { k get pods,pvc,pv -A -o 'jsonpath={..uid} {..restartCount}'; k volume list data-app-0 -n shop | cut -d' ' -f1; }
+state > "$T/state"
+plug r1 2 1
+must nft -f - <<< 'table ip watch { chain c { type filter hook forward priority 0; ip saddr 10.9.2.1 counter; }; }'
+with_s3 start r1 server --api-listen 10.9.2.1:6443 --runtime containerd --restore-from s3://bucket/prod --rehearsal --encryption-key-file /run/key
+MACHINE=r1 has_rows "$last"
+KUBECONFIG=$T/r1/kubeconfig must k delete namespace shop
+KUBECONFIG=$T/r1/kubeconfig must k delete backuppolicy,nodes --all
+stop r1
+must says 'packets 0 ' nft list table ip watch
+must diff "$T/state" <(state)
+must with_s3 k snapshot verify s3://bucket/prod --encryption-key-file /run/key
+must test "$(committed)" -gt "$last"
+
+step "the namespace is deleted"
+must says frozen k volume backup data-app-0 -n shop
+cat "$T/heard"
+before=$(date -u +%FT%T.%3NZ)
+must k delete namespace shop
+last=$(committed)
+must k restore -n shop --to "$before" --yes
+grep -i volume "$T/said"
+has_rows "$last"
+
+step "its node is lost"
+write
+last=$(committed)
+must k volume backup data-app-0 -n shop
+wipe() {
+    stop "$1" -KILL
+    eventually on "$1" "$KEELSON" down --purge --data-dir "$T/$1"
+    must rm -rf "${T:?}/$1"
+}
+wipe a1
+must k volume move data-app-0 -n shop --to s2
+cat "$T/said"
+has_rows "$last"
+must says '^s2$' node_of shop
+must k node remove a1
+
+step "every disk is lost"
+write
+last=$(committed)
+must k volume backup data-app-0 -n shop
+must k create configmap last
+eventually with_s3 k snapshot apply s3://bucket/prod configmaps/last --dry-run --encryption-key-file /run/key
+for name in s1 s2 s3; do wipe $name; done
+export KUBECONFIG=/run/kubeconfig
+with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd \
+    --restore-from s3://bucket/prod --encryption-key-file /run/key
+others
+has_rows "$last"
+must says 'shop/data-app-0 goes with the node; last backup .*keelson volume move data-app-0 -n shop' k node remove s2
+must k volume move data-app-0 -n shop
+has_rows "$last"
+passed

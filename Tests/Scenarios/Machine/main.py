@@ -1,0 +1,163 @@
+"""Follows docs/guides/INSTALLING.md on virtual machines; docs/internals/TESTING.md lists the steps."""
+
+import argparse
+import os
+import random
+import resource
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from collections.abc import Callable
+from pathlib import Path
+
+import checks
+import debian
+import image
+import manual
+import network
+import steps_archive
+import steps_install
+import steps_node
+import steps_pods
+import steps_power
+import steps_volumes
+from lab import Lab
+from manual import ROOT
+
+PREVIOUS_COMMIT: str = "a6afa5f"
+STEPS: dict[str, Callable[[Lab], None]] = {
+    "install": steps_install.install,
+    "deployment": steps_pods.deployment,
+    "model": steps_pods.model,
+    "nfs": steps_volumes.nfs,
+    "volume-backup": steps_volumes.backup,
+    "limits": steps_pods.limits,
+    "host": steps_pods.host,
+    "protection": steps_node.protection,
+    "doctor": steps_node.doctor,
+    "backup": steps_install.backup,
+    "reboot": steps_power.reboot,
+    "power-cuts": steps_power.power_cuts,
+    "firewall": steps_node.firewall,
+    "identity": steps_node.identity,
+    "join": steps_install.join,
+    "removal": steps_install.removal,
+    "upgrade": steps_install.upgrade,
+    "archive": steps_archive.archive,
+}
+# The others get the machine that the step before them left, or else a new one with a server.
+BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "archive"}
+
+
+def parse() -> argparse.Namespace:
+    parser: argparse.ArgumentParser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--keelson", type=Path, required=True)
+    parser.add_argument("--previous", type=Path, help=f"the binary of commit {PREVIOUS_COMMIT}")
+    parser.add_argument("--cache", type=Path, default=ROOT / ".build/machine")
+    parser.add_argument("--releases", nargs="+", choices=debian.CODENAMES, default=debian.CODENAMES)
+    parser.add_argument("--steps", nargs="+", choices=STEPS, default=STEPS)
+    parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
+    options: argparse.Namespace = parser.parse_args()
+    if list(options.releases) == [image.BARE_RELEASE]:
+        options.steps = ["archive"]
+    if "upgrade" in options.steps and options.previous is None:
+        parser.error("the step upgrade needs --previous")
+    if os.geteuid() != 0:
+        parser.error("the machines' images and network need root")
+    return options
+
+
+def make_packages(options: argparse.Namespace, work: Path) -> None:
+    def package(scripts: Path, binary: Path, name: str, **environment: str) -> None:
+        subprocess.run(
+            [scripts / "package", binary.resolve(), work / "files" / name],
+            env=os.environ | environment,
+            stdout=subprocess.DEVNULL,
+            check=True,
+        )
+
+    if "archive" in options.steps or image.BARE_RELEASE in options.releases:
+        places: list[str] = [f"KEELSON={options.keelson.resolve()}", f"DESTDIR={work}/files/dist"]
+        subprocess.run(["make", "-C", ROOT, "dist", *places], stdout=subprocess.DEVNULL, check=True)
+    if set(options.steps) != {"archive"}:
+        package(ROOT / "Sources/Tools/Packaging", options.keelson, "current")
+    if "upgrade" in options.steps:
+        # With that commit's own units and scripts. Without git its version is the lower one.
+        tree: Path = work / "previous"
+        tree.mkdir()
+        archive: bytes = subprocess.check_output(
+            ["git", "archive", PREVIOUS_COMMIT, "manifests", "docs", "README.md"], cwd=ROOT
+        )
+        subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
+        package(tree / "manifests/system", options.previous, "previous", GIT_DIR=str(tree / "none"))
+
+
+def cpu_seconds(lab: Lab) -> float:
+    """Of this process's children: those that have ended, and the machines that run."""
+    ended: resource.struct_rusage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    ticks: int = 0
+    for machine in lab.machines.values():
+        if machine.is_running:
+            fields: list[str] = Path(f"/proc/{machine.qemu.pid}/stat").read_text().split()
+            ticks += int(fields[13]) + int(fields[14])
+    return ended.ru_utime + ended.ru_stime + ticks / os.sysconf("SC_CLK_TCK")
+
+
+def run_step(lab: Lab, name: str) -> bool:
+    start, cpu = time.monotonic(), cpu_seconds(lab)
+    checks.mismatches.clear()
+    ended_early: list[str] = []
+    try:
+        if name not in BRING_THEIR_MACHINE and lab.client is None:
+            lab.install()
+        STEPS[name](lab)
+    except Exception:  # noqa: BLE001 - a fault of the test itself also needs the journal
+        ended_early.append(traceback.format_exc(limit=-4))
+    passed: bool = not checks.mismatches and not ended_early
+    if not passed:
+        print(*lab.logs(), *checks.mismatches, *ended_early, sep="\n")
+        print(f"error: repeat with make test-machine DEBIAN={lab.release}", end=" ")
+        print(f"STEPS={name} SEED={lab.seed}")
+    if ended_early:
+        # What it left would fail the next step too.
+        lab.close()
+    print(
+        f"Debian {lab.release} {name:<11} {'passed' if passed else 'FAILED'}"
+        f" {time.monotonic() - start:4.0f} s, {cpu_seconds(lab) - cpu:4.0f} s of CPU"
+    )
+    return passed
+
+
+def main() -> int:
+    sys.stdout.reconfigure(line_buffering=True)
+    options: argparse.Namespace = parse()
+    cache: Path = options.cache.resolve()
+    cache.mkdir(parents=True, exist_ok=True)
+    images: dict[str, image.Image] = {each: image.cached(each, cache) for each in options.releases}
+    results: list[bool] = []
+    with tempfile.TemporaryDirectory(prefix="run-", dir=cache) as name:
+        work: Path = Path(name)
+        make_packages(options, work)
+        archive: Path = work / "files/hello.tar"
+        subprocess.check_call([ROOT / "manifests/quickstart/containers/build-image", archive])
+        network.isolate()
+        peer: network.Peer = network.Peer(work / "files", archive)
+        for release, disk in images.items():
+            lab: Lab = Lab(release, disk, options.keelson.resolve(), peer, work, options.seed)
+            steps: list[str] = ["archive"] if release == image.BARE_RELEASE else options.steps
+            try:
+                results += [run_step(lab, step) for step in steps]
+            finally:
+                lab.close()
+    untested: set[str] = set(manual.BLOCKS) - manual.followed
+    if untested and all(results) and set(options.steps) == set(STEPS):
+        print(f"error: no step follows these blocks of docs/guides/INSTALLING.md: {sorted(untested)}")
+        results.append(False)
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

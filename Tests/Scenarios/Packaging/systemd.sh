@@ -1,0 +1,70 @@
+# docs/guides/INSTALLING.md with the real package under systemd: install, run, restore, remove.
+. "$(dirname "$0")/../Harness/harness.sh"
+must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/package"
+. "$SCENARIOS/Harness/systemd-machine.sh"
+as_user() { inside setpriv --reuid nobody --regid nogroup --clear-groups env HOME=/tmp "$@"; }
+hello_responds() {
+    inside $CURL --max-time 5 "http://$(inside keelson get service hello -o 'jsonpath={.spec.clusterIP}')/" |
+        grep 'Hello from a container'
+}
+D=/var/lib/keelson/server
+quickstart=/usr/share/doc/keelson/manifests/quickstart
+
+step "install and start"
+must inside tee /tmp/keelson.deb < "$T"/package/keelson_*.deb
+must inside dpkg --install /tmp/keelson.deb
+must inside systemctl enable --now keelson-server keelson-store
+must inside $quickstart/containers/build-image /tmp/hello.tar
+must inside keelson image import /tmp/hello.tar
+must inside keelson apply -f $quickstart/containers
+eventually hello_responds
+must says "needs sudo, or a copy of $D/kubeconfig" as_user keelson get nodes
+must says 'ermission denied' as_user keelson get nodes --kubeconfig $D/kubeconfig
+must says 'systemctl stop keelson-server' inside keelson down
+must says 'systemd manages this server' inside keelson down --data-dir $D
+must says 'cannot listen on 127.0.0.1:6443: [Aa]ddress already in use' inside keelson up
+
+step "pods outlive a restart"
+pods=$(inside pgrep --exact httpd)
+must inside systemctl restart keelson-server
+eventually hello_responds
+must test "$(inside pgrep --exact httpd)" = "$pods"
+
+step "restore the server after the loss of its directory"
+must inside keelson snapshot save /tmp/server.snapshot
+must inside systemctl stop keelson-server
+must inside rm -rf $D
+must inside keelson snapshot restore /tmp/server.snapshot --data-dir $D
+must inside systemctl start keelson-server
+must inside keelson image import /tmp/hello.tar
+eventually hello_responds
+for pod in $pods; do must inside test ! -e "/proc/$pod"; done
+
+step "restore the server with --restore-from, which a restart does not repeat"
+must inside keelson create configmap later
+must inside sh -c "echo 'KEELSON_FLAGS=\"--restore-from /tmp/server.snapshot\"' > /etc/default/keelson-server"
+must inside systemctl restart keelson-server
+must fails_with NotFound inside keelson get configmap later
+must inside keelson create configmap later
+must inside systemctl restart keelson-server
+must inside keelson get configmap later
+eventually hello_responds
+
+step "restore the store, which runs as another user"
+must inside etcdctl put answer 42
+must inside keelson snapshot save /tmp/store.snapshot --endpoints 127.0.0.1:2379
+must inside systemctl stop keelson-store
+must inside mv /var/lib/keelson-store/member /tmp/member.old
+must inside keelson snapshot restore /tmp/store.snapshot --data-dir /var/lib/keelson-store
+must inside timeout 120 systemctl start keelson-store
+must says '^42$' inside etcdctl get answer
+
+step "an upgrade stops nothing; a removal stops everything and keeps the data"
+must inside dpkg --install /tmp/keelson.deb
+must inside systemctl is-active keelson-server
+must inside dpkg --remove keelson
+eventually not says 'keelson|containerd|pause|httpd' inside ps -e -o comm=
+must fails_with 'does not exist' inside ip link show kbr0
+must not says keelson inside ls /etc/systemd/system/multi-user.target.wants
+must inside test -d $D/member
+passed

@@ -1,0 +1,65 @@
+import Foundation
+import Primitives
+import TestSupport
+import TestThreads
+import Testing
+
+@testable import history
+
+/// Clusters of several machines, each a network namespace.
+@Suite(
+    .ownThreads, .serialized, .tags(.allSubjects),
+    .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct ClusterScenarioTests {
+    @Test(arguments: [
+        "Cluster/cluster", "Cluster/joining", "Cluster/certificates", "API/guards",
+        "Node/machine-checks", "Backup/restore", "Cluster/stuck-log",
+        "Cluster/identity", "API/node-powers", "Harness/harness-checks", "Backup/recovery",
+        "Backup/volumes", "API/store-overrides",
+        "Cluster/components", "Cluster/outage", "Cluster/rotation",
+    ])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(arguments: ["Node/csi", "Node/nfs"])
+    func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `a node repairs its network after a firewall's reload`() throws {
+        try Scenario.run("Network/breakage", "1", "flush_ruleset")
+    }
+
+    @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
+        try Scenario.run("Upgrades/released", "959ea89")
+    }
+
+    @Test func `a released volume backup restores`() throws {
+        try Scenario.run("Upgrades/released-volumes", "a6afa5f")
+    }
+
+    @Test func `a minute of faults loses nothing`() throws {
+        try Scenario.run("Cluster/faults", BuiltPrograms.besideTests("history"))
+    }
+
+    @Test func `the history leaves out the revisions of other clients`() {
+        let numbering = Numbering(revisions: [Revision(7), Revision(9)])
+        #expect([6, 7, 8, 9, 10].map { numbering[Revision($0)].rawValue } == [1, 2, 2, 3, 3])
+    }
+}
+
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullClusterScenarioTests {
+    @Test(arguments: [
+        "API/external-store", "Node/pressure", "Backup/backup-policy", "Backup/volume-failures",
+        "Backup/backup-damage",
+        "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo",
+    ])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(
+        .enabled(
+            if: ["seaweedfs/bin/weed", "postgresql/bin/postgres"].allSatisfy {
+                FileManager.default.isExecutableFile(atPath: BuiltPrograms.tools + "/" + $0)
+            }, "needs `make tools seaweedfs`"))
+    func `PostgreSQL outlives its namespace, its node and every disk`() throws {
+        try Scenario.run("Backup/volume-postgres")
+    }
+}

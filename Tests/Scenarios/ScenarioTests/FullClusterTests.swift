@@ -1,0 +1,32 @@
+import Foundation
+import TestSupport
+import TestThreads
+import Testing
+
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullClusterTests {
+    @Test func `running servers and agents renew their certificates`() throws {
+        try Scenario.run("Cluster/renewal")
+    }
+
+    @Test func `problems show in status, metrics and Events`() throws {
+        try Scenario.run("Cluster/problems")
+    }
+
+    @Test func `policies, models and Ingress work across nodes`() throws {
+        try Scenario.run("Network/across")
+    }
+
+    @Test func `whatever breaks on a node is repaired or named`() throws {
+        try Scenario.run(
+            "Network/breakage", ProcessInfo.processInfo.environment["KEELSON_SEED"] ?? "1")
+    }
+
+    @Test func `churn leaves no descriptors or series behind`() throws {
+        try Scenario.run("Cluster/soak", "3")
+    }
+
+    @Test func `agents serve the quickstart through ten minutes without a server`() throws {
+        try Scenario.run("Cluster/long-outage")
+    }
+}

@@ -1,0 +1,15 @@
+import Foundation
+import TestSupport
+import TestThreads
+import Testing
+
+@Suite(
+    .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"),
+    .enabled(
+        if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/kubernetes/bin/kubelet"),
+        "Kubernetes is not installed"))
+struct FullKubeletTests {
+    @Test func `a stock kubelet runs a Deployment with tokens, logs and exec`() throws {
+        try Scenario.run("API/kubelet")
+    }
+}

@@ -1,0 +1,60 @@
+import Foundation
+import TestSupport
+import TestThreads
+import Testing
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "the pod network needs root"))
+struct NodeScenarioTests {
+    @Test(arguments: [
+        "Network/services", "Cluster/lifecycle", "Network/policies", "API/tenant", "API/workloads",
+        "Node/doctor",
+    ])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(arguments: ["Node/resources", "Node/power-cuts", "Node/shutdown", "Node/shims"])
+    func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `what is awkward about a machine works, or is refused with the remedy`() throws {
+        try Scenario.run("Node/ordinary-machines")
+    }
+
+    @Test func `the archive is a node in a busybox root, and its image runs a store`() throws {
+        try Scenario.run("Packaging/archive")
+    }
+
+    @Test func `a running pod is entered, debugged and resized`() throws {
+        try Scenario.run("Node/running-pods")
+    }
+
+    @Test(arguments: ["process", "containerd"])
+    func `a pod gets its token, names, restrictions and probes`(runtime: String) throws {
+        try Scenario.run("Node/pods", runtime)
+    }
+}
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
+struct FullApplicationTests {
+    @Test func `an application is updated, killed and restored`() throws {
+        try Scenario.run("Cluster/application")
+    }
+
+    @Test func `the package is installed, restored and removed under systemd`() throws {
+        try Scenario.run("Packaging/systemd")
+    }
+
+    @Test func `a node keeps DNS, collects images and survives a reboot`() throws {
+        try Scenario.run("Node/node")
+    }
+
+    @Test(
+        .enabled(
+            if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/helm/bin/helm"),
+            "helm is not installed"))
+    func `the chart of helm create installs and passes its test`() throws {
+        try Scenario.run("API/helm")
+    }
+
+    @Test func `the end-to-end tests of pods and Services pass on containerd`() throws {
+        try Scenario.run("Node/end-to-end", CommandLine.arguments[0])
+    }
+}

@@ -1,0 +1,29 @@
+import Foundation
+import TestSupport
+import TestThreads
+import Testing
+
+private let hasKubernetes = FileManager.default.isExecutableFile(
+    atPath: BuiltPrograms.tools + "/kubernetes/bin/kube-apiserver")
+
+/// Recording and restoring a stock Kubernetes.
+@Suite(
+    .ownThreads, .tags(.allSubjects),
+    .enabled(
+        if: TestHost.isRoot && hasKubernetes, "needs root, and kube-apiserver from `make tools`"))
+struct StockScenarioTests {
+    @Test func `the guide undoes a mistake`() throws {
+        try Scenario.run("Backup/stock", "guide")
+    }
+}
+
+@Suite(
+    .ownThreads, .serialized,
+    .enabled(
+        if: TestHost.isRoot && hasKubernetes, "needs root, and kube-apiserver from `make tools`"))
+struct FullStockScenarioTests {
+    @Test(arguments: [
+        "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
+    ])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+}
