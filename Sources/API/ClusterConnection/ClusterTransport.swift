@@ -42,10 +42,16 @@ public final class ClusterTransport: APITransport {
 
     public func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         do {
-            return Response(answer: try await perform(httpRequest(request)))
+            return Response(answer: try await perform(httpRequest(request)), transport: self)
         } catch {
-            throw .serviceUnavailable(error.description)
+            throw failure(error)
         }
+    }
+
+    /// After a timeout, the idle connections may be as dead as the one that was used.
+    fileprivate func failure(_ error: HTTPFailure) -> APIFailure {
+        if case .timedOut = error { pool.withLock { $0 = nil } }
+        return .serviceUnavailable(error.description)
     }
 
     private func perform(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
@@ -85,8 +91,11 @@ public final class ClusterTransport: APITransport {
         }
         let query: [Substring] = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
         if query.contains("watch=true") || query.contains("follow=true") { sent.timeout = nil }
-        if query.contains("watch=true"), !query.contains(where: { $0.hasPrefix("timeoutSeconds=") })
-        {
+        if let given = query.first(where: { $0.hasPrefix("timeoutSeconds=") }) {
+            if let seconds = Int32(given.trimmingPrefix("timeoutSeconds=")), seconds > 0 {
+                sent.timeout = .seconds(seconds) + .seconds(10)
+            }
+        } else if query.contains("watch=true") {
             let timeout: WatchTimeout = WatchTimeout()
             sent.address += "&timeoutSeconds=\(timeout.seconds)"
             sent.timeout = timeout.onClient
@@ -106,6 +115,7 @@ public final class ClusterTransport: APITransport {
 
 private struct Response: APIAnswer {
     let answer: HTTPAnswer
+    let transport: ClusterTransport
 
     var status: Int { answer.status }
 
@@ -113,7 +123,7 @@ private struct Response: APIAnswer {
         do {
             return try await answer.next()
         } catch {
-            throw .serviceUnavailable(error.description)
+            throw transport.failure(error)
         }
     }
 

@@ -17,6 +17,23 @@ package struct Credential: Sendable, Equatable {
 package final class CredentialCache: Sendable {
     private static let tokenFileSeconds: Int64 = 60
 
+    /// Consecutive refreshes that failed or were rejected. From the third on, the next one waits.
+    private struct Backoff {
+        var count: Int = 0
+        var last: ContinuousClock.Instant = .now
+        var failure: HTTPFailure?
+
+        var isWaiting: Bool {
+            count >= 3 && .now < last + .seconds(min(30, 1 << min(count - 3, 5)))
+        }
+
+        mutating func note(_ failure: HTTPFailure?) {
+            count = .now > last + .seconds(120) ? 1 : count + 1
+            (last, self.failure) = (.now, failure)
+        }
+    }
+
+    private let backoff: Mutex<Backoff> = Mutex(Backoff())
     private let fetch: @Sendable () throws(HTTPFailure) -> Credential
     private let cached: Mutex<Credential?> = Mutex(nil)
     /// Refreshes block, so they have a thread of their own.
@@ -70,16 +87,24 @@ package final class CredentialCache: Sendable {
 
     /// The server responded 401 to this credential.
     func reject(_ credential: Credential) {
-        cached.withLock { if $0 == credential { $0 = nil } }
+        cached.withLock { cached in
+            guard cached == credential, !backoff.withLock({ $0.isWaiting }) else { return }
+            backoff.withLock { $0.note(nil) }
+            cached = nil
+        }
     }
 
     private func refresh() -> Result<Credential, HTTPFailure> {
         if let valid { return .success(valid) }
+        if let failure = backoff.withLock({ $0.isWaiting ? $0.failure : nil }) {
+            return .failure(failure)
+        }
         do {
             let fresh: Credential = try fetch()
             cached.withLock { $0 = fresh }
             return .success(fresh)
         } catch {
+            backoff.withLock { $0.note(error) }
             return .failure(error)
         }
     }

@@ -44,6 +44,9 @@ package struct SnapshotName: Sendable, Equatable {
         String(UInt64.random(in: 1 << 44..<1 << 48), radix: 16)
     }
 
+    /// A recorder names each later timeline of a source by adding digits to the name of its first.
+    package static func origin(of cluster: String) -> String { String(cluster.prefix(12)) }
+
     private static func isCluster(_ text: Substring) -> Bool {
         !text.isEmpty && text.allSatisfy { $0.isASCII && $0.isHexDigit }
     }

@@ -115,8 +115,15 @@ extension BackupStore {
     package func put(_ segment: Segment) throws {
         let sink: any BackupSink = try create(segment.name.text, replaces: true)
         defer { sink.abort() }
-        try sink.write(segment.bytes)
-        try sink.finish()
+        do {
+            try sink.write(segment.bytes)
+            try sink.finish()
+        } catch {
+            // The response to an earlier upload may have been lost, and a locked bucket refuses a second.
+            guard localDisk == nil, (try? size(of: segment.name.text)) == segment.bytes.count else {
+                throw error
+            }
+        }
     }
 
     /// Reads and verifies a segment as a whole.

@@ -36,6 +36,9 @@ extension Timeline {
         let isAmbiguous: Bool = able.contains { other in
             guard other.cluster != latest.cluster else { return false }
             if case .revision = target { return true }
+            if SnapshotName.origin(of: other.cluster) == SnapshotName.origin(of: latest.cluster) {
+                return false
+            }
             return other.newestRevision > latest.newestRevision
                 || other.newestMilliseconds > latest.oldestMilliseconds
         }

@@ -33,6 +33,7 @@ package struct PolicySeed: Sendable {
         func duration(_ nanoseconds: Int64?) -> JSON? {
             nanoseconds.map { .string(PolicyDuration.text(milliseconds: $0 / 1_000_000)) }
         }
+        try checkBackupScheme(settings.location)
         let location: String? =
             settings.location.isEmpty
             ? nil

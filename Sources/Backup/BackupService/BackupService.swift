@@ -62,6 +62,7 @@ package final class BackupService: Sendable {
     package convenience init(
         recording settings: BackupSettings, keys: BackupKeys, member: String, log: Logger
     ) throws {
+        try checkBackupScheme(settings.location)
         try self.init(
             settings, keys: keys, member: member, formerMember: nil, isShared: true, log: log
         ) {

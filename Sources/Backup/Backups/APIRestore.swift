@@ -61,7 +61,11 @@ package enum APIRestore {
                 keep("metadata", "labels", label)
                 keep("spec", "template", "metadata", "labels", label)
             }
-        case "persistentvolumes" where present != nil: keep("spec", "claimRef")
+        case "persistentvolumes" where present != nil:
+            keep("spec", "claimRef")
+            if present["spec"]["persistentVolumeReclaimPolicy"] == "Retain" {
+                keep("spec", "persistentVolumeReclaimPolicy")
+            }
         case "persistentvolumes":
             // Reserved for a claim of that name, which will have a new UID.
             for field in ["uid", "resourceVersion"] { object["spec"]["claimRef"]?[field] = nil }

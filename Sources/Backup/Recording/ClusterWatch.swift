@@ -8,8 +8,11 @@ internal import Synchronization
 
 /// A cluster as a recorder reaches it.
 package struct RecordedAPI: Sendable {
-    /// The resources that can be listed and watched, and the API groups whose discovery fails.
-    package typealias Discovery = (resources: [RecordedResource], failedGroups: [String])
+    /// The resources that can be listed and watched, the stored ones that cannot be watched, and the API
+    /// groups whose discovery fails.
+    package typealias Discovery = (
+        resources: [RecordedResource], unwatchable: [String], failedGroups: [String]
+    )
 
     let transport: any APITransport
     let scope: RecordingScope
@@ -42,15 +45,19 @@ final class ClusterWatch: Sendable {
     private static let listsMax: Int = 4
 
     let mirror: Mirror
+    let audit: RecordingAudit
     let isContinuous: Bool
     private let api: RecordedAPI
     private let coverage: SharedCoverage
     private let state: Mutex<State> = Mutex(State())
 
-    var transport: any APITransport { api.transport }
     var scope: RecordingScope { api.scope }
 
-    init(_ api: RecordedAPI, into mirror: Mirror, _ coverage: SharedCoverage, isContinuous: Bool) {
+    init(
+        _ api: RecordedAPI, into mirror: Mirror, _ coverage: SharedCoverage, isContinuous: Bool,
+        log: Logger
+    ) {
+        audit = RecordingAudit(log: log)
         (self.api, self.mirror, self.coverage, self.isContinuous) = (
             api, mirror, coverage, isContinuous
         )
@@ -81,6 +88,7 @@ final class ClusterWatch: Sendable {
                 try await Task.sleep(for: .milliseconds(5))
             }
             onListed()
+            if isContinuous { group.addTask { try await self.audit.run(self) } }
             var last: Int64 = BackupService.now
             while isContinuous {
                 try await Task.sleep(for: .milliseconds(250))
@@ -103,6 +111,9 @@ final class ClusterWatch: Sendable {
         let before: [String] = state.withLock { exchange(&$0.failedGroups, with: failed) }
         cover { coverage in
             for name in before { coverage.unreadable[name] = nil }
+            for name in discovery.unwatchable where scope.includes(resource: name) {
+                coverage.unreadable[name] = RecordingStatus.notWatchable
+            }
             for name in failed { coverage.unreadable[name] = "its APIService is not available" }
         }
     }
@@ -116,6 +127,10 @@ final class ClusterWatch: Sendable {
             mirror.has(ObjectName(kind: Self.definitions, name: resource.name))
             || found.failedGroups.contains(ObjectName(kind: resource.name, name: "").group)
         return isExpected ? resource : nil
+    }
+
+    func reader(of resource: RecordedResource) -> ResourceReader {
+        ResourceReader(resource: resource, scope: scope, transport: api.transport)
     }
 
     func cover(_ change: (inout Coverage) -> Void) { coverage.value.withLock { change(&$0) } }

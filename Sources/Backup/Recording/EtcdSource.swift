@@ -1,5 +1,6 @@
 internal import BackupArchive
 internal import BackupService
+internal import Backups
 internal import Environment
 internal import EtcdAPI
 internal import EtcdClient
@@ -18,6 +19,9 @@ final class EtcdSource: ChangeSource {
         var known: (revision: Revision, at: ContinuousClock.Instant)?
         var watch: (any KeyValueWatch)?
         var next: Revision = .zero
+        /// The last write that was recorded. An etcd without it has another history.
+        var witness: KeyValue?
+        var heard: Int64 = BackupService.now
     }
 
     private final class Download: Sendable {
@@ -29,9 +33,23 @@ final class EtcdSource: ChangeSource {
     private let client: RemoteClient
     private let content: Mutex<State>
 
-    init(_ client: RemoteClient, identity: String) {
-        self.client = client
-        content = Mutex(State(identity: identity))
+    private let onRollback: @Sendable (_ since: Int64) -> Void
+
+    init(
+        _ client: RemoteClient, identity: String, witness: KeyValue?,
+        onRollback: @escaping @Sendable (_ since: Int64) -> Void
+    ) {
+        (self.client, self.onRollback) = (client, onRollback)
+        content = Mutex(State(identity: identity, witness: witness))
+    }
+
+    static func lastWrite(in image: BackupImage) -> KeyValue? {
+        var reader: BackupReader = BackupReader(image, range: .everything, keysOnly: true)
+        var last: KeyValue?
+        while let next = reader.next() {
+            if next.modRevision > last?.modRevision ?? .zero { last = next }
+        }
+        return last.flatMap { image.page(KeyRange(key: $0.key), limit: 1, keysOnly: false).first }
     }
 
     func state() throws -> BackupSource.State {
@@ -45,14 +63,50 @@ final class EtcdSource: ChangeSource {
         }
     }
 
+    /// Starts a new timeline if etcd was restored, even if it has passed its old revision since.
     func catchUp() throws {
-        let revision: Revision = try wait { [client] in
-            try await client.range(RangeRequest(KeyRange(key: [0])), isSerializable: false).revision
+        let before: State = content.withLock { $0 }
+        let (revision, isContinued): (Revision, Bool) = try wait { [self] in
+            let revision: Revision = try await client.range(
+                RangeRequest(KeyRange(key: [0])), isSerializable: false
+            ).revision
+            guard
+                revision
+                    >= max(before.known?.revision ?? .zero, before.witness?.modRevision ?? .zero)
+            else { return (revision, false) }
+            return (revision, try await has(before.witness))
         }
-        content.withLock { $0.known = (revision, .now) }
+        content.withLock { state in
+            guard state.identity == before.identity else { return }
+            (state.known, state.heard) = ((revision, .now), BackupService.now)
+            guard !isContinued else { return }
+            Self.fork(&state, SnapshotName.newCluster())
+            onRollback(before.heard)
+        }
     }
 
-    func setIdentity(_ identity: String) { content.withLock { $0.identity = identity } }
+    private func has(_ write: KeyValue?) async throws -> Bool {
+        guard let write else { return true }
+        do throws(KeyValueFailure) {
+            let found: KeyValue? = try await client.range(
+                RangeRequest(KeyRange(key: write.key), revision: write.modRevision),
+                isSerializable: false
+            ).answer.keyValues.first
+            return found?.modRevision == write.modRevision && found?.value == write.value
+        } catch {
+            // If changes were compacted unseen, the watch fails and a new snapshot follows.
+            guard case .store(.compacted) = error else { throw error }
+            return true
+        }
+    }
+
+    private static func fork(_ state: inout State, _ suffix: String) {
+        state.identity = SnapshotName.origin(of: state.identity) + suffix.prefix(6)
+        state.watch?.close()
+        (state.watch, state.witness) = (nil, nil)
+    }
+
+    func setIdentity(_ identity: String) { content.withLock { Self.fork(&$0, identity) } }
 
     func follow(from first: Revision?) throws -> Revision {
         if first == nil { try catchUp() }
@@ -75,8 +129,16 @@ final class EtcdSource: ChangeSource {
         let changes: [RevisionChange] = try wait {
             try await self.read(watch, from: next, through: last)
         }
-        content.withLock { $0.next = changes.last?.revision.next ?? next }
-        return changes
+        guard let end = changes.last?.revision else { return [] }
+        // The watch reconnects by itself, and may have read another history.
+        try catchUp()
+        return content.withLock { state in
+            guard state.watch != nil else { return [] }
+            state.next = end.next
+            state.witness =
+                changes.flatMap(\.events).last { $0.kind == .put }?.keyValue ?? state.witness
+            return changes
+        }
     }
 
     /// Every revision has an event, since all keys are watched.

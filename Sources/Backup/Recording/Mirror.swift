@@ -37,6 +37,8 @@ final class Mirror: ChangeSource {
         var queuedBytes: Int = 0
         var wanted: Revision = .zero
         var isSnapshotting: Bool = false
+        /// The resource that is being audited, and its keys that were reported since.
+        var tracked: (resource: String?, keys: Set<Bytes>) = (nil, [])
 
         func value(at place: Place) throws -> Bytes {
             guard place.offset >= writtenBytes else {
@@ -58,6 +60,7 @@ final class Mirror: ChangeSource {
 
         /// - Parameter value: nil deletes.
         mutating func set(_ key: Bytes, of resource: String, to value: Bytes?) throws {
+            if tracked.resource == resource { tracked.keys.insert(key) }
             let old: Place? = places[resource]?[key]
             if try old?.count == value?.count && old.map(self.value) == value { return }
             let next: Revision = revision.next
@@ -149,6 +152,19 @@ final class Mirror: ChangeSource {
     func has(_ object: ObjectName) -> Bool {
         content.withLock { $0.places[object.kind]?[Bytes(object.key.utf8)] != nil }
     }
+
+    func has(_ value: Bytes?, at key: Bytes, of resource: String) throws -> Bool {
+        let own: Bytes? = try content.withLock { state in
+            try state.places[resource]?[key].map { try state.value(at: $0) }
+        }
+        // A list and a watch may order the fields differently.
+        return try own == value
+            || own.map { try JSON(parsing: $0) } == value.map { try JSON(parsing: $0) }
+    }
+
+    func trackChanges(of resource: String?) { content.withLock { $0.tracked = (resource, []) } }
+
+    var trackedKeys: Set<Bytes> { content.withLock { $0.tracked.keys } }
 
     func keys(of resource: String) -> Set<Bytes> {
         content.withLock { $0.places[resource].map { Set($0.keys) } ?? [] }

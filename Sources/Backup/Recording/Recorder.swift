@@ -12,6 +12,7 @@ package import Logging
 internal import Primitives
 internal import ResourceModel
 internal import Storage
+internal import StoreModel
 internal import Synchronization
 
 /// `keelson backup run`: writes another cluster's changes to a backup location
@@ -52,7 +53,7 @@ package final class Recorder: Sendable {
         let gauges: [(name: String, help: String, value: Int)] = [
             (
                 "unreadable_resources", "Resources that cannot be listed or watched.",
-                status.unreadable.count
+                status.faults.count
             ),
             (
                 "open_gaps", "Gaps of the recording that still last.",
@@ -82,7 +83,20 @@ package final class Recorder: Sendable {
             do {
                 let id: UInt64 = try await client.status().header.clusterID
                 let status: RecordingStatus = try await claim("etcd \(id)") { run in
-                    let source: EtcdSource = EtcdSource(client, identity: run.status.cluster)
+                    let witness: KeyValue? = try await blocking {
+                        try self.timeline(of: run).flatMap(self.newestImage).flatMap(
+                            EtcdSource.lastWrite)
+                    }
+                    let source: EtcdSource = EtcdSource(
+                        client, identity: run.status.cluster, witness: witness
+                    ) { [log] since in
+                        log.warning(
+                            "etcd was restored to an earlier revision; starting a new timeline")
+                        run.coverage.value.withLock {
+                            $0.lose("", since: since)
+                            $0.regain("", at: BackupService.now)
+                        }
+                    }
                     if let end = run.earlierEnd {
                         // The revisions since are all there, but are dated as they are read.
                         run.coverage.value.withLock {
@@ -102,7 +116,7 @@ package final class Recorder: Sendable {
     }
 
     private struct Run: Sendable {
-        let file: String
+        let files: StatusFiles
         var status: RecordingStatus
         let coverage: SharedCoverage = SharedCoverage()
         var earlierEnd: Int64?
@@ -116,9 +130,7 @@ package final class Recorder: Sendable {
         var digest: Digest = Digest()
         digest.update(Bytes(cluster.utf8))
         let id: String = String(digest.text.prefix(12))
-        let (file, location): (String, String) = (
-            "\(RecordingStatus.directory)/\(id).status", settings.backups.location
-        )
+        let location: String = settings.backups.location
         let taken: ArchiveError = .failed(
             "another recorder is writing this cluster to \(location): stop it, or give both --leader-elect"
         )
@@ -126,11 +138,11 @@ package final class Recorder: Sendable {
         defer { lock?.close() }
         var earlier: RecordingStatus?
         if isBucketLocation(location) {
-            earlier = try await status(in: file)
+            earlier = try await status(of: id)
             // A bucket has no locks: one that was killed is told from one that runs by its silence.
             while let known = earlier, known.isRunning(now: BackupService.now) {
                 try await Task.sleep(for: .seconds(1))
-                earlier = try await status(in: file)
+                earlier = try await status(of: id)
                 guard earlier?.isStopped == true || earlier == known else { throw taken }
             }
         } else {
@@ -142,20 +154,23 @@ package final class Recorder: Sendable {
                 guard case .locked = error else { throw error }
                 throw taken
             }
-            earlier = try await status(in: file)
+            earlier = try await status(of: id)
         }
-        var run: Run = Run(file: file, status: RecordingStatus(cluster: earlier?.cluster ?? id))
+        let files: StatusFiles = try await blocking {
+            try StatusFiles.of(id, in: try openBackupStore(location))
+        }
+        var run: Run = Run(files: files, status: RecordingStatus(cluster: earlier?.cluster ?? id))
         (run.status.source, run.status.isContinuous) = (name, settings.backups.isContinuous)
         run.status.completeMilliseconds = earlier?.completeMilliseconds
         if let earlier { run.earlierEnd = run.coverage.value.withLock { $0.resume(earlier) } }
         return try await body(run)
     }
 
-    private func status(in file: String) async throws -> RecordingStatus? {
+    private func status(of id: String) async throws -> RecordingStatus? {
         try await blocking { [self] in
             do {
-                return try RecordingStatus(
-                    file, in: try openBackupStore(settings.backups.location), keys: keys)
+                let store: any BackupStore = try openBackupStore(settings.backups.location)
+                return try StatusFiles.of(id, in: store).newest(in: store, keys: keys)
             } catch let error as SnapshotError {
                 log.warning("the earlier gaps are lost", metadata: ["reason": "\(error)"])
                 return nil
@@ -179,7 +194,8 @@ package final class Recorder: Sendable {
         return try await claim(scope.clusterUID.isEmpty ? name : scope.clusterUID) { run in
             let mirror: Mirror = try await blocking { try self.mirror(of: run, api.scope) }
             let watch: ClusterWatch = ClusterWatch(
-                api, into: mirror, run.coverage, isContinuous: settings.backups.isContinuous)
+                api, into: mirror, run.coverage, isContinuous: settings.backups.isContinuous,
+                log: log)
             if let end = run.earlierEnd {
                 watch.cover {
                     for name in [""] + mirror.positions.keys { $0.lose(name, since: end) }
@@ -210,7 +226,7 @@ package final class Recorder: Sendable {
                             "resources": "\(mirror.positions.count)",
                             "objects": "\(mirror.objectCount)",
                         ])
-                    return try await self.archive(mirror, run)
+                    return try await self.archive(mirror, run, audit: watch.audit)
                 }
                 defer { group.cancelAll() }
                 for try await case let status? in group { return status }
@@ -219,34 +235,43 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// The archive's newest state, so that the watches resume where it ends. Blocks.
-    private func mirror(of run: Run, _ scope: RecordingScope) throws -> Mirror {
-        let store: any BackupStore = try openBackupStore(settings.backups.location)
-        let timeline: Timeline? = try Timeline.all(in: store).first {
+    private func timeline(of run: Run) throws -> Timeline? {
+        try Timeline.all(in: try openBackupStore(settings.backups.location)).first {
             $0.cluster == run.status.cluster
         }
+    }
+
+    /// Nil if the archive cannot be continued, or need not be. Blocks.
+    private func newestImage(of timeline: Timeline) throws -> BackupImage? {
+        guard settings.backups.isContinuous else { return nil }
+        let onFault: @Sendable (BackendError) -> Never = { [log] error in
+            log.critical("failed to read the archive", metadata: ["reason": "\(error)"])
+            exit(1)
+        }
+        do {
+            let local: LocalSnapshot = try PointInTime(
+                try openBackupStore(settings.backups.location), timeline, keys: keys,
+                onFault: onFault
+            ).rebuild(.newest).snapshot
+            return try BackupImage(path: local.path, disk: local.disk, onFault: onFault)
+        } catch let error as SnapshotError {
+            log.warning(
+                "cannot continue the archive; listing again", metadata: ["reason": "\(error)"])
+        } catch ArchiveError.failed(let reason) {
+            log.warning(
+                "cannot continue the archive; listing again", metadata: ["reason": "\(reason)"])
+        }
+        return nil
+    }
+
+    /// The archive's newest state, so that the watches resume where it ends. Blocks.
+    private func mirror(of run: Run, _ scope: RecordingScope) throws -> Mirror {
+        let timeline: Timeline? = try timeline(of: run)
         let mirror: Mirror = try Mirror(
             identity: run.status.cluster, after: timeline?.newestRevision ?? .zero)
-        if let timeline, settings.backups.isContinuous {
-            let onFault: @Sendable (BackendError) -> Never = { [log] error in
-                log.critical("failed to read the archive", metadata: ["reason": "\(error)"])
-                exit(1)
-            }
-            var image: BackupImage?
-            do {
-                let local: LocalSnapshot = try PointInTime(
-                    store, timeline, keys: keys, onFault: onFault
-                ).rebuild(.newest).snapshot
-                image = try BackupImage(path: local.path, disk: local.disk, onFault: onFault)
-            } catch let error as SnapshotError {
-                log.warning(
-                    "cannot continue the archive; listing again", metadata: ["reason": "\(error)"])
-            } catch ArchiveError.failed(let reason) {
-                log.warning(
-                    "cannot continue the archive; listing again", metadata: ["reason": "\(reason)"])
-            }
-            if let image { try mirror.load(image) }
-            if let image, RecordingScope(of: image) != scope {
+        if let image = try timeline.flatMap(newestImage) {
+            try mirror.load(image)
+            if RecordingScope(of: image) != scope {
                 for (name, position) in mirror.positions {
                     try mirror.apply([], of: name, reaching: Position(position.resource, at: ""))
                     if !scope.includes(resource: name) { try mirror.forget(name) }
@@ -257,7 +282,9 @@ package final class Recorder: Sendable {
         return mirror
     }
 
-    private func archive(_ source: any ChangeSource, _ run: Run) async throws -> RecordingStatus {
+    private func archive(_ source: any ChangeSource, _ run: Run, audit: RecordingAudit? = nil)
+        async throws -> RecordingStatus
+    {
         let service: BackupService = try service()
         guard settings.backups.isContinuous else {
             return try await blocking {
@@ -269,8 +296,14 @@ package final class Recorder: Sendable {
         var status: RecordingStatus = try await blocking {
             try self.publish(run, source, service, isLast: false)
         }
+        var audited: Int64?
         service.start(source)
         while (try? await Task.sleep(for: .milliseconds(500))) != nil {
+            if let taken = service.progress.snapshot,
+                exchange(&audited, with: taken) ?? taken != taken
+            {
+                audit?.scheduleAll()
+            }
             let (gaps, unreadable): ([RecordingGap], [String: String]) = run.coverage.value.withLock
             {
                 ($0.gaps(now: BackupService.now), $0.unreadable)
@@ -316,7 +349,7 @@ package final class Recorder: Sendable {
             ?? status.completeMilliseconds
         if progress.snapshot != earlier?.snapshotMilliseconds,
             let oldest = try store.scheduledSnapshots().first(where: {
-                $0.cluster == status.cluster
+                status.covers($0.cluster)
             })
         {
             run.coverage.value.withLock { $0.forgetGaps(before: oldest.milliseconds) }
@@ -328,14 +361,14 @@ package final class Recorder: Sendable {
             log.warning("resources are not recorded", metadata: ["reason": "\(line)"])
         }
         running.withLock { [status] in $0 = (service, status) }
-        try status.save(as: run.file, in: store, keys: keys)
+        try run.files.append(status, in: store, keys: keys)
         return status
     }
 }
 
 extension RecordingStatus {
     /// Whether a resource could not be read for another reason than a lack of permission.
-    package var hasFailedLists: Bool { unreadable.values.contains { $0 != ClusterWatch.forbidden } }
+    package var hasFailedLists: Bool { faults.values.contains { $0 != ClusterWatch.forbidden } }
 }
 
 /// Runs work outside the cooperative pool.

@@ -1,4 +1,4 @@
-package import BackupArchive
+internal import BackupArchive
 internal import Environment
 internal import Primitives
 package import ResourceModel
@@ -33,6 +33,10 @@ package struct RecordingStatus: Sendable, Equatable {
     static let intervalMilliseconds: Int64 = 5_000
     /// A recorder that has been silent for so long has ended.
     static let silenceMilliseconds: Int64 = 20_000
+
+    /// Reasons in `unreadable` that limit a recording, and are no fault.
+    static let notPermitted: String = "not permitted to this user"
+    static let notWatchable: String = "the server cannot watch it"
 
     /// In the names of its snapshots and segments.
     package var cluster: String
@@ -98,10 +102,27 @@ package struct RecordingStatus: Sendable, Equatable {
         !isStopped && now - writtenMilliseconds < Self.silenceMilliseconds
     }
 
+    /// The resources that should be recorded and are not.
+    var faults: [String: String] {
+        unreadable.filter { ![Self.notPermitted, Self.notWatchable].contains($0.value) }
+    }
+
     /// One line for each reason.
-    package var unreadableLines: [String] {
-        Dictionary(grouping: unreadable.keys) { unreadable[$0] ?? "" }
-            .map { "cannot read \($0.value.sorted().joined(separator: ", ")): \($0.key)" }.sorted()
+    package var unreadableLines: [String] { Self.lines(faults).map { "cannot read " + $0 } }
+
+    package var omissionLines: [String] {
+        let faults: [String: String] = faults
+        return Self.lines(unreadable.filter { faults[$0.key] == nil }).map { "Not recorded: " + $0 }
+    }
+
+    private static func lines(_ reasons: [String: String]) -> [String] {
+        Dictionary(grouping: reasons.keys) { reasons[$0] ?? "" }
+            .map { "\($0.value.sorted().joined(separator: ", ")): \($0.key)" }.sorted()
+    }
+
+    /// Whether a timeline is one of this recorder's.
+    package func covers(_ timeline: String) -> Bool {
+        SnapshotName.origin(of: timeline) == SnapshotName.origin(of: cluster)
     }
 
     package func problems(now: Int64) -> [String] {
@@ -126,14 +147,8 @@ package struct RecordingStatus: Sendable, Equatable {
 
     // MARK: In the location
 
-    /// The files of all recorders of a location.
-    package static func files(in store: any BackupStore) throws -> [String] {
-        try store.list(directory, after: nil).map(\.name).filter { $0.hasSuffix(".status") }
-            .map { "\(directory)/\($0)" }
-    }
-
     /// Nil if there is no such file.
-    package init?(_ name: String, in store: any BackupStore, keys: BackupKeys) throws {
+    init?(_ name: String, in store: any BackupStore, keys: BackupKeys) throws {
         var content: Bytes = []
         var reader: PackReader = PackReader(path: store.path(of: name), keys: keys) {
             content += $0

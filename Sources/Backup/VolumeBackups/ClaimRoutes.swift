@@ -40,7 +40,7 @@ struct ClaimRoutes {
             return row
         case ("GET", "backups"):
             return ["items": .array(try await backups(situation).map { .string($0.name) })]
-        case ("POST", "backup"): return try await backUp(situation)
+        case ("POST", "backup"): return try await backUp(situation, call)
         case ("POST", "restore"): return try await restore(situation, call)
         case ("POST", "move"): return try await move(situation, call)
         default: throw APIFailure.pageNotFound
@@ -182,12 +182,15 @@ struct ClaimRoutes {
         return ["request": .string(request.id)]
     }
 
-    private func backUp(_ situation: VolumeSituation) async throws -> JSON {
+    private func backUp(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
         guard try await !service.locations().own.isReadOnly else {
             throw VolumeError("a rehearsal takes no backups")
         }
         guard situation.policy?.backsUpVolumes == true else { throw VolumeError(Self.disabled) }
-        return try await submit(VolumeRequest(.backup), situation)
+        var request: VolumeRequest = VolumeRequest(.backup)
+        // The body is optional.
+        request.isRestorePoint = (try? call.json())["isRestorePoint"] == true
+        return try await submit(request, situation)
     }
 
     private func restore(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {

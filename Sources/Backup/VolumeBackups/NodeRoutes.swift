@@ -213,6 +213,7 @@ struct NodeRoutes {
         let prunes: Bool = try await VolumeArchive.with(own) { [backup] in
             try $0.commit(
                 backup, of: situation.identity, isRepaired: body["isRepaired"] == true,
+                mayExpire: situation.request?.isRestorePoint != true,
                 mayPrune: isDue && situation.request == nil)
         }
         let place: String = "\(own.settings.policy.locationMark)/\(own.directory)"

@@ -86,7 +86,10 @@ struct VolumeArchive {
     /// Records a backup and applies the retention.
     /// - Parameter isRepaired: whether the node has rebuilt the index before it.
     /// - Returns: whether restic should prune.
-    func commit(_ backup: VolumeBackup, of claim: ClaimIdentity, isRepaired: Bool, mayPrune: Bool)
+    func commit(
+        _ backup: VolumeBackup, of claim: ClaimIdentity, isRepaired: Bool, mayExpire: Bool,
+        mayPrune: Bool
+    )
         throws -> Bool
     {
         let root: String = claim.repository
@@ -99,8 +102,11 @@ struct VolumeArchive {
             (inventory.needsIndex, inventory.wholeSinceMilliseconds) = (false, backup.milliseconds)
         }
         let all: [VolumeBackup] = try backups(of: claim)
-        var expired: Set<String> = Self.expired(
-            all, settings.policy, snapshots: [], nowSeconds: backup.seconds)
+        var expired: Set<String> =
+            !mayExpire
+            ? []
+            : Self.expired(
+                all, settings.policy, snapshots: [], nowSeconds: backup.seconds)
         if !expired.isEmpty {
             expired = Self.expired(
                 all, settings.policy, snapshots: try snapshotTimes(), nowSeconds: backup.seconds)

@@ -16,6 +16,8 @@ package struct VolumeRequest: Sendable, Equatable {
     /// The moment of a restore, since 1970; nil for the last backup.
     package var seconds: Int64?
     package var overwrites: Bool = false
+    /// A backup before a restore expires no other: that may be the one to be restored.
+    var isRestorePoint: Bool = false
     /// The node to which the volume moves.
     var target: String?
 
@@ -31,6 +33,7 @@ package struct VolumeRequest: Sendable, Equatable {
         seconds = json["seconds"].integerValue
         overwrites = json["overwrites"] == true
         target = json["target"].stringValue
+        isRestorePoint = json["isRestorePoint"] == true
     }
 
     var json: JSON {
@@ -40,6 +43,7 @@ package struct VolumeRequest: Sendable, Equatable {
         json["source"] = source.map { .string($0.description) }
         json["seconds"] = seconds.map(JSON.integer)
         json["target"] = target.map(JSON.string)
+        if isRestorePoint { json["isRestorePoint"] = true }
         return json
     }
 

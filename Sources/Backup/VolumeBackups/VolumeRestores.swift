@@ -13,6 +13,8 @@ package struct VolumeRestores {
         let request: String?
         /// Without a request, the claim's annotations are the ID of its outcome.
         let mark: String?
+        /// Whether the volume has data that the restore replaces.
+        var overwrites: Bool = false
         var shown: String = ""
         var changedAt: ContinuousClock.Instant?
 
@@ -103,7 +105,9 @@ package struct VolumeRestores {
         step.note = nil
         guard overwrites || source.namespace != identity.namespace, !isDryRun else {
             pending.append(
-                Pending(claim: identity, request: nil, mark: VolumeKeys.mark(of: claim)))
+                Pending(
+                    claim: identity, request: nil, mark: VolumeKeys.mark(of: claim),
+                    overwrites: overwrites && exists))
             return label + text
         }
         var request: VolumeRequest = VolumeRequest(.restore)
@@ -182,7 +186,7 @@ package struct VolumeRestores {
         pending.map {
             [
                 "namespace": .string($0.claim.namespace), "name": .string($0.claim.name),
-                "id": .string($0.request ?? $0.mark ?? ""),
+                "id": .string($0.request ?? $0.mark ?? ""), "overwrites": .bool($0.overwrites),
             ]
         }
     }

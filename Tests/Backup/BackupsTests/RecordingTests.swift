@@ -48,6 +48,21 @@ import Testing
         #expect(try mirror.takeChanges().isEmpty)
     }
 
+    @Test(arguments: [
+        "gs://b/p", "S3://bucket", "s3:/bucket", "sftp:host:dir", "https://user:word@host/p",
+        "file:///tmp",
+    ])
+    func `a location of another service is refused`(location: String) {
+        let error = #expect(throws: ArchiveError.self) { try openBackupStore(location) }
+        #expect(!"\(String(describing: error))".contains("word"))
+        #expect(throws: ArchiveError.self) { try openBackupFile(location) }
+    }
+
+    @Test(arguments: ["at-12:00.snapshot", "./gs://b", "/mnt/c:/backups"])
+    func `a path may have a colon`(path: String) throws {
+        #expect(try openBackupStore(path).localDisk != nil)
+    }
+
     @Test func `one outage is one gap, which lasts until its watches have settled`() {
         var coverage = Coverage()
         for resource in ["pods", "secrets"] { coverage.lose(resource, since: 1_000) }

@@ -4,7 +4,7 @@ POST /_faults with a JSON list queues one fault for each of the next requests: "
 of a response), "lost" (done, but no response), "late" (an error behind status 200), "garbled"
 (a damaged request body) or "" (none). Uploads need Content-MD5, as with Object Lock.
 POST /_down and /_up refuse and resume all requests. Listings have pages of three keys.
-POST /_lock forbids deletion. Parts must be of one size, as for R2.
+POST /_lock forbids deletion, and /_immutable overwriting. Parts must be of one size, as for R2.
 /sts, /container and /latest/ give credentials as AWS's services do, for as many seconds as the
 token says; GET /_grants counts them.
 """
@@ -78,6 +78,7 @@ class Handler(BaseHTTPRequestHandler):
             return self.credentials(path, dict(parse_qsl(body.decode())))
         if path.startswith("/_"):
             state["locked"] |= path == "/_lock"
+            state["immutable"] = state.get("immutable") or path == "/_immutable"
             faults.extend(json.loads(body or "[]"))
             state["down"] = path == "/_down"
             return self.reply(200, str(len(uploads)))
@@ -101,6 +102,8 @@ class Handler(BaseHTTPRequestHandler):
         if "uploads" in query or "uploadId" in query:
             return self.multipart(key, query, body)
         if self.command == "PUT":
+            if state.get("immutable") and key in objects:
+                return self.error(409, "ObjectLockedByBucketPolicy")
             objects[key] = (body, time.gmtime())
             return self.reply(200)
         if self.command == "DELETE":

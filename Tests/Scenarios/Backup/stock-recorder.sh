@@ -9,9 +9,10 @@ must k create namespace shop
 must k create configmap settings -n shop --from-literal=colour=red
 must k create secret generic password -n shop --from-literal=word=sesame
 
-step "two recorders with the manifest's account and arguments, in a bucket"
+step "two recorders with the manifest's account and arguments, in a locked bucket"
 exec 5< <(sleep 10000 | python3 -B "$ROOT/Tests/Base/MockS3/s3.py")
 read -r port <&5
+for rule in _lock _immutable; do must $CURL -X POST "127.0.0.1:$port/$rule"; done
 export AWS_ENDPOINT_URL=http://127.0.0.1:$port AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:$port/container AWS_CONTAINER_AUTHORIZATION_TOKEN=3600
 must not says Warning k apply -f "$ROOT/manifests/recorder/recorder.yaml"
 eventually says '^2$' k get deployment recorder -n keelson-recorder -o 'jsonpath={.status.replicas}'

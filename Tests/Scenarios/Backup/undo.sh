@@ -109,11 +109,12 @@ must says '^StatefulSet$' as_tenant team field secret/owned '.metadata.ownerRefe
 must team get configmap later
 must team restore -n team --to "$good" --yes --prune --overwrite-volumes
 cat "$T/said"
-undo=$(sed -n 's/^To undo this, run: keelson \(.*\) --overwrite-volumes/\1/p' "$T/said")
+undo=$(sed -n 's/^To undo this, run: keelson //p' "$T/said")
 must says '^first$' rows team
 must fails_with NotFound team get configmap later
 # shellcheck disable=SC2086
 must says '"action": "create"' team $undo --yes -o json
+must says '^second$' rows team
 must team get configmap later
 must fails_with Forbidden team restore -n shop --to "$good" --dry-run
 must fails_with Forbidden team restore --all --to "$good" --dry-run
@@ -137,7 +138,7 @@ cat "$T/said"
 must k get clusterrole/operator-shop configmap/settings -n shop
 must fails_with NotFound k get configmap later
 eventually fails_with NotFound k get namespace later
-must says '^first$' rows team
+must says '^second$' rows team
 must says '^to create 0, to change 0, same' k restore --all --to "$good" --dry-run --prune
 
 step "without a continuous backup, the last snapshot before the moment is used"

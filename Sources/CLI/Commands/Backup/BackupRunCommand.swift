@@ -110,6 +110,7 @@ struct BackupRunCommand: ClusterCommand {
         for line in status.unreadableLines + status.failures {
             Standard.complain(PlainText.line("Warning: " + line))
         }
+        for line in status.omissionLines { Standard.complain(PlainText.line(line)) }
         Standard.say("Backup of \(status.source) saved in \(to)")
         if status.hasFailedLists { throw CommandFailure("the backup is incomplete") }
     }
@@ -180,6 +181,11 @@ struct BackupRunCommand: ClusterCommand {
         guard etcd.isEmpty else {
             throw CommandFailure("--cacert, --cert and --key need --endpoints")
         }
+        if scope.namespaces.isEmpty, try Self.isConfined(session) {
+            Standard.complain(
+                "Recording only namespace \(session.namespace): this user may not list others")
+            scope.namespaces = [session.namespace]
+        }
         return .api(
             RecordedAPI(transport, scope: scope) { [endpoint = session.client.endpoint] in
                 let directory: ResourceDirectory = ResourceDirectory(
@@ -194,9 +200,28 @@ struct BackupRunCommand: ClusterCommand {
                         RecordedResource(
                             name: $0.printedResource, apiVersion: $0.apiVersion, kind: $0.kind,
                             isNamespaced: $0.isNamespaced)
-                    }, directory.staleGroups
+                    },
+                    kinds.filter {
+                        $0.verbs.contains("list") && $0.verbs.contains("create")
+                            && !$0.verbs.contains("watch")
+                    }.map(\.printedResource),
+                    directory.staleGroups
                 )
             })
+    }
+
+    /// Whether the user may list in the kubeconfig's namespace, but not across namespaces.
+    private static func isConfined(_ session: Session) throws -> Bool {
+        func mayList(_ place: String) throws -> Bool {
+            do {
+                try session.client.json(
+                    ClusterClient.Request("GET", "/api/v1/\(place)configmaps?limit=1"))
+                return true
+            } catch let failure as APIFailure where failure.code == 403 {
+                return false
+            }
+        }
+        return try !mayList("") && mayList("namespaces/\(session.namespace)/")
     }
 
     /// The server's flags have the same names, and are checked there.

@@ -10,7 +10,7 @@ enum RecordingReport {
         let now: Int64 = HostClock.now() / 1_000_000
         let timelines: [Timeline] = try Timeline.all(in: try openBackupStore(location))
         let statuses: [RecordingStatus] = try OpenedBackup.statuses(in: location, keys: keys)
-            .filter { $0.cluster == cluster ?? $0.cluster }
+            .filter { $0.covers(cluster ?? $0.cluster) }
         guard !statuses.isEmpty else {
             throw CommandFailure("\(location) has no recording: see keelson backup run")
         }
@@ -33,8 +33,12 @@ enum RecordingReport {
                 "  From \(item["oldestTime"].stringValue ?? "<none>") to \(item["completeTime"].stringValue ?? "<none>")",
                 "  Last snapshot \(item["snapshotTime"].stringValue ?? "<none>")",
             ]
-            Standard.say(
-                (lines + status.gaps.map { "  Gap: " + $0.text }).map { PlainText.line($0) })
+            let earlier: [String] = timelines.filter {
+                status.covers($0.cluster) && $0.cluster != status.cluster
+            }.map { "Earlier timeline " + $0.summary }
+            let details: [String] =
+                earlier + status.omissionLines + status.gaps.map { "Gap: " + $0.text }
+            Standard.say((lines + details.map { "  " + $0 }).map { PlainText.line($0) })
         }
         if asJSON {
             let document: JSON = [

@@ -2,6 +2,7 @@ internal import Backups
 internal import ClusterAccess
 internal import HostSystem
 internal import ObjectHistory
+internal import Objects
 internal import Primitives
 internal import Recording
 internal import ResourceModel
@@ -114,7 +115,9 @@ struct BackupRestore: RestoreMethod {
                 guard scope?.includes(name) ?? true, !portability.isMachinery(item, name) else {
                     continue
                 }
-                present.append(KeyValue(name, item.encoded))
+                if Resource(item).creation >= WallTime(seconds: backup.newSinceSeconds ?? 0) {
+                    present.append(KeyValue(name, item.encoded))
+                }
             }
         }
         let objects: ObjectList = ObjectList(present)

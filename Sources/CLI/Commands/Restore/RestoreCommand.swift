@@ -68,6 +68,15 @@ struct RestoreCommand: ClusterCommand {
         var done: [RestoreRecord] = plan
         if plan.contains(where: { ![.same, .skip].contains($0.action) }) || !volumes.isEmpty {
             try confirm()
+            for claim in volumes where claim["overwrites"] == true {
+                // Backups are chosen by the second, and this one must not count as the moment's.
+                if Standard.nowSeconds <= state.milliseconds / 1_000 { Standard.pause(.seconds(1)) }
+                let volume: ClaimVolume = try ClaimVolume(
+                    session, name: claim["name"].stringValue ?? "",
+                    namespace: claim["namespace"].stringValue)
+                try volume.follow(
+                    try volume.post("/backup", ["isRestorePoint": true]), isQuiet: output != nil)
+            }
             if let undo = try undoCommand(plan, restore) {
                 document["undo"] = .string(undo)
                 say("To undo this, run: " + undo)

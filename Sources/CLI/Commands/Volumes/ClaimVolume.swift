@@ -11,16 +11,17 @@ struct ClaimVolume {
     private let path: String
 
     /// - Parameter given: `NAME` or `pvc/NAME`.
-    init(_ session: Session, name given: String) throws {
+    init(_ session: Session, name given: String, namespace: String? = nil) throws {
         let name: String = String(
             given.trimmingPrefix("pvc/").trimmingPrefix("persistentvolumeclaim/")
                 .trimmingPrefix("persistentvolumeclaims/"))
-        for text in [name, session.namespace] where !NameRule.dns1123Subdomain.allows(text) {
+        for text in [name, namespace ?? session.namespace]
+        where !NameRule.dns1123Subdomain.allows(text) {
             throw CommandFailure("\(GoText.quoted(text)) is not the name of a claim or a namespace")
         }
         label = "persistentvolumeclaim/" + name
         client = session.client
-        path = "\(VolumeKeys.route)/claims/\(session.namespace)/\(name)"
+        path = "\(VolumeKeys.route)/claims/\(namespace ?? session.namespace)/\(name)"
     }
 
     static func rows(_ client: ClusterClient, in namespace: String?) throws -> [JSON] {
@@ -85,8 +86,10 @@ struct ClaimVolume {
 
     /// Shows the progress of an accepted request until it ends.
     /// - Parameter takeOver: makes a new request if the node is lost before it has handed over.
-    func follow(_ accepted: JSON, takeOver: (() throws -> JSON)? = nil) throws {
-        let line: LiveLine = LiveLine(isSaidOnPipes: true)
+    func follow(_ accepted: JSON, isQuiet: Bool = false, takeOver: (() throws -> JSON)? = nil)
+        throws
+    {
+        let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
         var id: JSON? = accepted["request"]
         var seen: ContinuousClock.Instant = .now
         while true {
@@ -103,11 +106,11 @@ struct ClaimVolume {
             }
             if row["outcome"]["id"] == id {
                 if let error = row["outcome"]["error"].stringValue {
-                    line.end()
+                    line?.end()
                     throw CommandFailure(PlainText.line(error))
                 }
-                return line.end(
-                    "\(label) " + PlainText.line(row["outcome"]["message"].stringValue ?? ""))
+                line?.end("\(label) " + PlainText.line(row["outcome"]["message"].stringValue ?? ""))
+                return
             }
             // The outcome is written just after the request is removed.
             if row["request"] == id { seen = .now }
@@ -123,7 +126,7 @@ struct ClaimVolume {
                 }
                 id = try takeOver()["request"]
             }
-            if let activity = row["activity"].stringValue { line.show(PlainText.line(activity)) }
+            if let activity = row["activity"].stringValue { line?.show(PlainText.line(activity)) }
         }
     }
 

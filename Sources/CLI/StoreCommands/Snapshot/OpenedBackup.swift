@@ -20,6 +20,9 @@ internal import Storage
 package struct OpenedBackup: Sendable {
     package let objects: ReadOnlyStore
     package let state: DatedRevision
+    /// An object that the backup lacks is known to be newer than the moment only if it was created in
+    /// this second or later. Nil where the backup is the whole store as of the moment.
+    package private(set) var newSinceSeconds: Int64?
     /// Nil unless a recorder writes it.
     package let status: RecordingStatus?
     /// Nil for a single snapshot. `isOfEtcd` if its segments have kube-apiserver's keys.
@@ -97,7 +100,7 @@ package struct OpenedBackup: Sendable {
         let layout: StockLayout? = (image as? StockObjects)?.layout
         (objects, state) = (ReadOnlyStore(image, at: found.revision), found)
         timeline = (layout.map { StockHistory(history, layout: $0) } ?? history, layout != nil)
-        status = try Self.statuses(in: text, keys: keys).first { $0.cluster == chosen.cluster }
+        status = try Self.statuses(in: text, keys: keys).first { $0.covers(chosen.cluster) }
         let asked: Int64 = if case .time(let time) = target { time } else { found.milliseconds }
         var doubts: [String] = status?.doubts(at: asked, now: nowMilliseconds) ?? []
         if doubts.isEmpty, asked > found.milliseconds,
@@ -106,6 +109,9 @@ package struct OpenedBackup: Sendable {
             })
         {
             doubts = ["the backup has a gap there, so the last state before it is used"]
+        }
+        if status != nil || !doubts.isEmpty || asked > chosen.newestMilliseconds {
+            newSinceSeconds = asked / 1_000 + (doubts.isEmpty || moment == nil ? 0 : 1)
         }
         for line in doubts + (status?.unreadableLines.map { "the recorder " + $0 } ?? []) {
             complain("Warning: " + line)
@@ -116,9 +122,9 @@ package struct OpenedBackup: Sendable {
     package static func statuses(in location: String, keys: BackupKeys) throws -> [RecordingStatus]
     {
         let store: any BackupStore = try openBackupStore(location)
-        return try RecordingStatus.files(in: store).compactMap { file in
+        return try StatusFiles.all(in: store).compactMap { files in
             do {
-                return try RecordingStatus(file, in: store, keys: keys)
+                return try files.newest(in: store, keys: keys)
             } catch let error as SnapshotError {
                 complain("Warning: the recording's gaps are not known: \(error)")
                 return nil

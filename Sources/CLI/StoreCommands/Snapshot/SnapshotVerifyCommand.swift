@@ -85,9 +85,9 @@ private struct Check {
                 print(window.line(of: timeline))
             }
         }
-        for file in try RecordingStatus.files(in: store) {
+        for file in try StatusFiles.all(in: store) {
             do {
-                _ = try RecordingStatus(file, in: store, keys: opener.keys)
+                _ = try file.newest(in: store, keys: opener.keys)
             } catch let error as SnapshotError {
                 fail("\(error)")
             }

@@ -1,0 +1,77 @@
+internal import APIClient
+internal import Backups
+internal import Primitives
+internal import ResourceModel
+
+/// Reads one resource from the API, in the form that the mirror keeps.
+struct ResourceReader: Sendable {
+    /// Without a value, a deletion.
+    typealias Change = (key: Bytes, value: Bytes?)
+
+    let resource: RecordedResource
+    let scope: RecordingScope
+    let transport: any APITransport
+
+    func open(_ query: String) async throws(APIFailure) -> any APIAnswer {
+        let single: String? = scope.namespaces.count == 1 ? scope.namespaces[0] : nil
+        let answer: any APIAnswer = try await transport.send(
+            APIRequest("GET", resource.path(in: single) + "?" + query))
+        guard answer.status != 200 else { return answer }
+        // A proxy may respond with something other than a Status.
+        throw (try? JSON(parsing: try await answer.body())).flatMap { APIFailure(status: $0) }
+            ?? APIFailure(answer.status, .unknown, "the server returned HTTP \(answer.status)")
+    }
+
+    private func page(after token: String?) async throws(APIFailure) -> Bytes? {
+        guard let token else { return nil }
+        return try await open(
+            "limit=500" + (token.isEmpty ? "" : "&continue=" + ObjectClient.escaped(token))
+        ).body()
+    }
+
+    /// The server's present resourceVersion; nil if it is not a number.
+    func version() async throws(APIFailure) -> Int64? {
+        StoredObject(try await open("limit=1&timeoutSeconds=10").body())?
+            .value(at: "metadata.resourceVersion").stringValue.flatMap { Int64($0) }
+    }
+
+    /// Visits each page.
+    /// - Returns: the resourceVersion of the list.
+    func list(_ visit: ([Change]) throws -> Void) async throws -> String {
+        var (next, version): (Bytes?, String) = (try await page(after: ""), "")
+        while let bytes = next {
+            // The server prepares the next page while this one is parsed.
+            let token: String =
+                StoredObject(bytes)?.value(at: "metadata.continue").stringValue ?? ""
+            async let following: Bytes? = page(after: token.isEmpty ? nil : token)
+            guard let list = try? JSON(parsing: bytes), list["metadata"] != nil else {
+                throw APIFailure.serviceUnavailable("the response is not a list")
+            }
+            version = list["metadata"]["resourceVersion"].stringValue ?? ""
+            try visit(
+                (list["items"].arrayValue ?? []).compactMap { change(of: $0, isDeleted: false) })
+            next = try await following
+        }
+        guard !version.isEmpty else {
+            throw APIFailure.serviceUnavailable("its list has no resourceVersion")
+        }
+        return version
+    }
+
+    /// Nil for an object outside the scope.
+    func change(of item: JSON, isDeleted: Bool) -> Change? {
+        guard let own = item["metadata"]["name"].stringValue else { return nil }
+        let place: ObjectName = ObjectName(
+            kind: resource.name,
+            namespace: resource.isNamespaced
+                ? item["metadata"]["namespace"].stringValue : nil,
+            name: own)
+        guard scope.includes(place) else { return nil }
+        guard !isDeleted else { return (Bytes(place.key.utf8), nil) }
+        // The items of a built-in list do not say what they are.
+        var object: JSON = item
+        object["apiVersion"] = .string(resource.apiVersion)
+        object["kind"] = .string(resource.kind)
+        return (Bytes(place.key.utf8), StoredObject.encode(object).bytes)
+    }
+}
