@@ -86,20 +86,10 @@ extension ModelRevision {
         return true
     }
 
-    /// Not part of the name: replicas spread over nodes, and prefer those that have the model.
+    /// Not part of the name: replicas prefer the nodes that have the model.
     static func completePlacement(
-        _ template: inout JSON, named name: String, of deployment: ModelDeployment,
-        _ resolution: ModelResolution
+        _ template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
     ) {
-        if template["spec"]["topologySpreadConstraints"] == nil {
-            template["spec"]["topologySpreadConstraints"] = [
-                [
-                    "maxSkew": 1, "topologyKey": "kubernetes.io/hostname",
-                    "whenUnsatisfiable": "ScheduleAnyway",
-                    "labelSelector": ["matchLabels": [revisionLabel: .string(name)]],
-                ]
-            ]
-        }
         guard resolution.isFetched else { return }
         if resolution.mountPath != nil {
             template["spec"]["volumes"]?.withItems {

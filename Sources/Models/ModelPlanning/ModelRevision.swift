@@ -39,7 +39,7 @@ struct ModelRevision {
         }
         Self.complete(&template, resolution)
         Self.completeLifecycle(&template, of: deployment, resolution)
-        Self.completePlacement(&template, named: name, of: deployment, resolution)
+        Self.completePlacement(&template, of: deployment, resolution)
         self.template = template
         var spec: JSON = .emptyObject
         for field in ModelDeploymentPlanner.revisionFields {

@@ -2,6 +2,7 @@
 /// an order of magnitude faster than one over `NodeState`.
 struct NodeRoom {
     let podCount: Int
+    let zone: Int
     /// Whether it has no taint and is not cordoned.
     let isOpen: Bool
     private let hasSlot: Bool
@@ -12,6 +13,7 @@ struct NodeRoom {
     init(_ state: NodeState) {
         let (traits, load): (SchedulingNode, NodeLoad) = (state.traits, state.load)
         podCount = load.residents.count
+        zone = traits.zone
         isOpen = traits.taints.isEmpty && !traits.isCordoned
         hasSlot = Int64(podCount) < traits.allocatable.pods
         allocatable = (traits.allocatable.cpu, traits.allocatable.memory)

@@ -10,6 +10,8 @@ final class SchedulingPod: Sendable {
     let ports: Set<HostPortClaim>
     let terms: [AffinityTerm]
     let priority: Int
+    /// Nil while it terminates.
+    let group: ReplicaGroup?
     /// Whether it has a node selector or a node affinity.
     let choosesNodes: Bool
     private let tolerations: [Toleration]
@@ -28,6 +30,7 @@ final class SchedulingPod: Sendable {
         ports = pod.hostPorts
         terms = AffinityTerm.all(of: pod)
         priority = pod.priority
+        group = pod.isTerminating ? nil : ReplicaGroup(of: pod)
         choosesNodes = spec["nodeSelector"] != nil || spec["affinity"]["nodeAffinity"] != nil
         tolerations = isPlaced ? [] : pod.spec.tolerations
     }
@@ -42,8 +45,11 @@ final class SchedulingNode: Sendable {
     let taints: [Taint]
     let allocatable: Amounts
     let isCordoned: Bool
+    /// Its number in a `ZoneIndex`.
+    let zone: Int
 
-    init(_ node: Resource) {
+    init(_ node: Resource, zone: Int = 0) {
+        self.zone = zone
         self.node = node
         name = node.name
         allocatable = Amounts(Node(node.json).allocatable)

@@ -16,20 +16,67 @@ struct Placement {
     let namespaces: ObjectCache
     /// No pod on a node has a lower priority.
     private(set) var priorityMin = Int.max
+    private let replicas: ReplicaIndex
+    private let services: ServiceSelectorIndex
+    private let zoneCount: Int
+    /// Of the groups that have had a pod added.
+    private var spreads: [ReplicaGroup: DefaultSpread] = [:]
 
-    init(_ observed: Observed) {
-        let loads: [String: NodeLoad] = observed[.pod].scheduling.loads
-        nodes = observed[.node].scheduling.nodes.map { NodeState($0, loads[$0.name] ?? .empty) }
-        rooms = nodes.map(NodeRoom.init)
-        hasTerms = nodes.contains { !$0.terms.isEmpty }
-        namespaces = observed[.coreNamespace]
-        priorityMin = nodes.reduce(.max) { min($0, $1.load.priorityMin) }
+    /// A node where a pod fits.
+    private struct Candidate {
+        var place: Int = -1
+        var reluctance: Int = .max
+        var score: Int64 = 0
+        var podCount: Int = 0
+
+        /// The fewest PreferNoSchedule taints, then the highest score, then the fewest pods.
+        @inline(__always)
+        func beats(_ other: Candidate) -> Bool {
+            if reluctance != other.reluctance { return reluctance < other.reluctance }
+            if score != other.score { return score > other.score }
+            return podCount != other.podCount ? podCount < other.podCount : place < other.place
+        }
     }
 
-    mutating func add(_ pod: SchedulingPod, at place: Int) {
+    /// Of a score from 0 to 100. As in Kubernetes, each kind of preference counts twice as much as
+    /// free resources, which give up to 200.
+    private static let preferenceWeight: Int64 = 4
+
+    init(_ observed: Observed) {
+        let (pods, known): (SchedulingIndex, SchedulingIndex) = (
+            observed[.pod].scheduling, observed[.node].scheduling
+        )
+        var (hasTerms, priorityMin): (Bool, Int) = (false, .max)
+        nodes = known.nodes.map { node in
+            let load: NodeLoad = pods.loads[node.name] ?? .empty
+            if !load.terms.isEmpty { hasTerms = true }
+            if load.priorityMin < priorityMin { priorityMin = load.priorityMin }
+            return NodeState(node, load)
+        }
+        rooms = nodes.map(NodeRoom.init)
+        (self.hasTerms, self.priorityMin) = (hasTerms, priorityMin)
+        namespaces = observed[.coreNamespace]
+        (replicas, zoneCount) = (pods.replicas, known.zones.count)
+        services = observed[.service].selectors
+    }
+
+    /// - Parameter known: the pod's default spread, if it is at hand.
+    mutating func add(_ pod: SchedulingPod, at place: Int, _ known: DefaultSpread? = nil) {
         nodes[place].add(pod)
         rooms[place] = NodeRoom(nodes[place])
         hasTerms = hasTerms || !pod.terms.isEmpty
+        guard let group = pod.group, var spread = known ?? defaultSpread(of: pod) else { return }
+        spread.add(1, at: place, zone: rooms[place].zone)
+        spreads[group] = spread
+    }
+
+    /// Nil for a pod that has constraints of its own, or is no replica.
+    private func defaultSpread(of pod: SchedulingPod) -> DefaultSpread? {
+        guard let group = pod.group, pod.pod.json["spec"]["topologySpreadConstraints"][0] == nil,
+            group.isAlwaysSpread || !services.services(selecting: Resource(pod.pod.json)).isEmpty
+        else { return nil }
+        return spreads[group]
+            ?? DefaultSpread(of: pod, replicas[group], among: nodes, zoneCount: zoneCount)
     }
 
     /// The node that suits a pod and its volumes best, which from then on runs it.
@@ -44,10 +91,11 @@ struct Placement {
             hasTerms || !pod.terms.isEmpty || pod.pod.json["spec"]["topologySpreadConstraints"] != nil
         let topology = PodTopology(for: pod, among: isRelated ? nodes : [], namespaces: namespaces)
         let isConstrained: Bool = !claims.isEmpty || !topology.isEmpty
+        let spread: DefaultSpread? = defaultSpread(of: pod)
         if !isConstrained, !pod.choosesNodes, pod.ports.isEmpty, pod.requests.others.isEmpty,
-            let best = bestByRoom(for: pod)
+            let best = bestByRoom(for: pod, spread)
         {
-            add(pod, at: best)
+            add(pod, at: best, spread)
             return .node(nodes[best].node.name)
         }
         var reasons: [String: Int] = [:]
@@ -64,58 +112,85 @@ struct Placement {
             for problem in problems { reasons[problem, default: 0] += 1 }
             if problems.isEmpty { feasible.append(place) }
         }
-        guard let best = best(of: feasible, for: pod, topology) else {
+        guard let best = best(of: feasible, for: pod, topology, spread) else {
             let list = reasons.map { "\($0.value) \($0.key)" }.sorted().joined(separator: ", ")
             return .nowhere(why: "0/\(nodes.count) nodes are available: \(list).")
         }
-        add(pod, at: best)
+        add(pod, at: best, spread)
         return .node(nodes[best].node.name)
     }
 
     /// The choice of `best`, for a pod that asks for nothing but CPU and memory.
-    private func bestByRoom(for pod: SchedulingPod) -> Int? {
+    private func bestByRoom(for pod: SchedulingPod, _ spread: DefaultSpread?) -> Int? {
         let (cpu, memory): (Int64, Int64) = (pod.requests.cpu, pod.requests.memory)
         let scored: (cpu: Int64, memory: Int64) = pod.scored
-        var best: (place: Int, reluctance: Int, score: Int64, pods: Int) = (-1, .max, 0, 0)
+        let (bases, isSpread): ([Int], Bool) = (spread?.tierBases ?? [], spread != nil)
+        var bestOfTier = [Candidate](repeating: Candidate(), count: spread?.tierCount ?? 1)
+        var feasibleCount: Int = 0
         for place in rooms.indices {
             let room: NodeRoom = rooms[place]
             guard room.fits(cpu: cpu, memory: memory),
                 room.isOpen || nodes[place].problems(for: pod).isEmpty
             else { continue }
-            let reluctance: Int = room.isOpen ? 0 : nodes[place].reluctance(for: pod)
-            let score: Int64 = room.freeShare(with: scored)
-            let isBetter: Bool =
-                reluctance != best.reluctance
-                ? reluctance < best.reluctance
-                : score != best.score ? score > best.score : room.podCount < best.pods
-            if isBetter { best = (place, reluctance, score, room.podCount) }
+            feasibleCount += 1
+            let candidate = Candidate(
+                place: place, reluctance: room.isOpen ? 0 : nodes[place].reluctance(for: pod),
+                score: room.freeShare(with: scored), podCount: room.podCount)
+            let tier: Int = isSpread ? bases[place] + room.zone : 0
+            if candidate.beats(bestOfTier[tier]) { bestOfTier[tier] = candidate }
         }
-        return best.place < 0 ? nil : best.place
+        let tiers: [Int] = bestOfTier.indices.filter { bestOfTier[$0].place >= 0 }
+        if tiers.count > 1, let scores = spread?.scores(of: tiers, nodeCount: feasibleCount) {
+            for tier in tiers { bestOfTier[tier].score += Self.preferenceWeight * scores[tier] }
+        }
+        return tiers.isEmpty ? nil : bestOfTier.min { $0.beats($1) }?.place
     }
 
-    /// The fewest PreferNoSchedule taints, then the highest score, then the fewest pods. As in
-    /// Kubernetes, each kind of preference counts twice as much as free resources.
-    private func best(of feasible: [Int], for pod: SchedulingPod, _ topology: PodTopology) -> Int? {
-        var scores = feasible.map { rooms[$0].freeShare(with: pod.scored) }
-        let preferences: [(Resource) -> Int64] = [
-            { NodeChoice.preference(for: $0, of: pod.pod) }, topology.affinityScore,
-            topology.spreadScore,
-        ]
-        for preference in preferences where pod.choosesNodes || !topology.isEmpty {
-            let raw = feasible.map { preference(nodes[$0].node) }
-            guard let low = raw.min(), let high = raw.max(), low < high else { continue }
-            for index in raw.indices { scores[index] += 400 * (raw[index] - low) / (high - low) }
+    private func best(
+        of feasible: [Int], for pod: SchedulingPod, _ topology: PodTopology, _ spread: DefaultSpread?
+    ) -> Int? {
+        let full: Int64 = 100 * Self.preferenceWeight
+        /// Nil if it tells no nodes apart.
+        func scaled(if applies: Bool, _ preference: (Resource) -> Int64) -> [Int64]? {
+            let raw: [Int64] = applies ? feasible.map { preference(nodes[$0].node) } : []
+            guard let low = raw.min(), let high = raw.max(), low < high else { return nil }
+            return raw.map { full * ($0 - low) / (high - low) }
         }
-        var best: (Int, Int64, Int, Int)?
-        for (place, score) in zip(feasible, scores) {
-            let state: NodeState = nodes[place]
-            let rank: (Int, Int64, Int, Int) = (
-                state.reluctance(for: pod), -score, state.residents.count, place
-            )
-            if let known = best, known < rank { continue }
-            best = rank
+        let (caches, others): ([JSON], [JSON]) = NodeChoice.preferredTerms(of: pod.pod)
+        let spreading: [Int64]? =
+            spread.map { scores(of: feasible, by: $0) }
+            ?? scaled(if: !topology.isEmpty, topology.spreadScore)
+        var locality: [Int64]? = scaled(if: !caches.isEmpty) { NodeChoice.weight(of: caches, on: $0) }
+        // A download is cheaper than the loss of all replicas at once.
+        if locality != nil, let spreading, let high = spreading.max() {
+            for index in feasible.indices where spreading[index] < high { locality?[index] = 0 }
         }
-        return best?.3
+        let preferred: [Int64]? = scaled(if: !others.isEmpty) { NodeChoice.weight(of: others, on: $0) }
+        let affinity: [Int64]? = scaled(if: !topology.isEmpty, topology.affinityScore)
+        var best = Candidate()
+        for index in feasible.indices {
+            let place: Int = feasible[index]
+            let room: NodeRoom = rooms[place]
+            var score: Int64 = room.freeShare(with: pod.scored)
+            if let spreading { score += spreading[index] }
+            if let locality { score += locality[index] }
+            if let preferred { score += preferred[index] }
+            if let affinity { score += affinity[index] }
+            let candidate = Candidate(
+                place: place, reluctance: room.isOpen ? 0 : nodes[place].reluctance(for: pod),
+                score: score, podCount: room.podCount)
+            if candidate.beats(best) { best = candidate }
+        }
+        return feasible.isEmpty ? nil : best.place
+    }
+
+    private func scores(of feasible: [Int], by spread: DefaultSpread) -> [Int64] {
+        var isUsed = [Bool](repeating: false, count: spread.tierCount)
+        let tiers: [Int] = feasible.map { spread.tierBases[$0] + rooms[$0].zone }
+        for tier in tiers { isUsed[tier] = true }
+        let scores: [Int64] = spread.scores(
+            of: isUsed.indices.filter { isUsed[$0] }, nodeCount: feasible.count)
+        return tiers.map { Self.preferenceWeight * scores[$0] }
     }
 }
 
@@ -132,11 +207,20 @@ enum NodeChoice {
         return selects(required, node)
     }
 
-    /// The sum of the weights of the preferred terms that hold.
-    static func preference(for node: Resource, of pod: Pod) -> Int64 {
+    /// A term about a label `cache.*.keelson.dev/*` only says where the pod would start sooner.
+    static func preferredTerms(of pod: Pod) -> (caches: [JSON], others: [JSON]) {
+        func isCache(_ term: JSON) -> Bool {
+            let key: String = term["preference"]["matchExpressions"][0]["key"].stringValue ?? ""
+            return key.hasPrefix("cache.") && key.contains(".keelson.dev/")
+        }
         let affinity: JSON? = pod.json["spec"]["affinity"]["nodeAffinity"]
-        return (affinity["preferredDuringSchedulingIgnoredDuringExecution"].arrayValue ?? [])
-            .filter { matches($0["preference"] ?? .emptyObject, node) }
+        let terms: [JSON] = affinity["preferredDuringSchedulingIgnoredDuringExecution"].arrayValue ?? []
+        return (terms.filter(isCache), terms.filter { !isCache($0) })
+    }
+
+    /// The sum of the weights of the preferred terms that hold.
+    static func weight(of terms: [JSON], on node: Resource) -> Int64 {
+        terms.filter { matches($0["preference"] ?? .emptyObject, node) }
             .reduce(0) { $0 + ($1["weight"].integerValue ?? 0) }
     }
 

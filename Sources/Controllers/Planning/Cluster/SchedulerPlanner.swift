@@ -9,7 +9,7 @@ package struct SchedulerPlanner: Planner {
     /// What it looks at.
     package static let reads: [GroupVersionKind] = [
         .pod, .node, .persistentVolumeClaim, .persistentVolume, .storageClass, .coreNamespace,
-        .disruptionBudget, .csiDriver, .csiNode, .csiStorageCapacity,
+        .disruptionBudget, .csiDriver, .csiNode, .csiStorageCapacity, .service,
     ]
     /// So many pods get their nodes, or are told why they have none, by one plan at most.
     package static let answersMax = 500
@@ -22,7 +22,7 @@ package struct SchedulerPlanner: Planner {
 
     /// The one key: any node or pod may bring or free what somebody waits for.
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
-        [Self.key]
+        object.json["kind"] == "Service" ? [] : [Self.key]
     }
 
     /// Nodes for pods.

@@ -9,6 +9,9 @@ struct SchedulingIndex: Sendable {
     private(set) var loads: [String: NodeLoad] = [:]
     /// The pods that are this scheduler's to place, in the order in which they are tried.
     private(set) var waiting: [WaitingPod] = []
+    /// The pods of `loads` that are not terminating.
+    private(set) var replicas = ReplicaIndex()
+    private(set) var zones = ZoneIndex()
 
     /// - Parameters:
     ///   - old: nil for an object that was added.
@@ -37,15 +40,25 @@ struct SchedulingIndex: Sendable {
 
     private mutating func setNode(_ node: Resource?, named name: String) {
         let place: Int = nodes.firstPlace { $0.name >= name }
-        if place < nodes.count, nodes[place].name == name { nodes.remove(at: place) }
-        if let node, !node.isTerminating { nodes.insert(SchedulingNode(node), at: place) }
+        if place < nodes.count, nodes[place].name == name {
+            zones.release(nodes.remove(at: place).zone)
+        }
+        guard let node, !node.isTerminating else { return }
+        let zone: Int = zones.retain(node.labels[ZoneIndex.label].stringValue)
+        nodes.insert(SchedulingNode(node, zone: zone), at: place)
     }
 
     private mutating func setPod(_ pod: Resource?, at key: ObjectKey, on node: String) {
         var pods: [SchedulingPod] = loads[node]?.residents ?? []
         let place: Int = pods.firstPlace { $0.key >= key }
-        if place < pods.count, pods[place].key == key { pods.remove(at: place) }
-        if let pod { pods.insert(SchedulingPod(Pod(pod), isPlaced: true), at: place) }
+        let old: SchedulingPod? =
+            place < pods.count && pods[place].key == key ? pods.remove(at: place) : nil
+        let new: SchedulingPod? = pod.map { SchedulingPod(Pod($0), isPlaced: true) }
+        if let new { pods.insert(new, at: place) }
+        if old?.group != new?.group {
+            if let group = old?.group { replicas.count(-1, of: group, on: node) }
+            if let group = new?.group { replicas.count(1, of: group, on: node) }
+        }
         loads[node] = pods.isEmpty ? nil : NodeLoad(pods)
     }
 }
@@ -71,7 +84,7 @@ final class WaitingPod: Sendable {
 
 extension Array {
     /// Binary search: the first index from which on a condition holds.
-    fileprivate func firstPlace(where holds: (Element) -> Bool) -> Int {
+    func firstPlace(where holds: (Element) -> Bool) -> Int {
         var (low, high): (Int, Int) = (0, count)
         while low < high {
             let middle: Int = (low + high) / 2
