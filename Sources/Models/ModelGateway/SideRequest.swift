@@ -8,12 +8,12 @@ final class SideRequest {
     struct Result {
         var outcome: FinishedRequest.Outcome = .serverError
         var status: Int = 0
-        var body: [UInt8] = []
-        /// Otherwise `body` is its end.
-        var isWhole: Bool = true
+        var response = ResponseCopy()
         var isConnected: Bool = false
         var isComplete: Bool = false
         var microseconds: Int = 0
+
+        var body: [UInt8] { response.bytes ?? [] }
     }
 
     private static let defaultTimeoutSeconds: Int = 60
@@ -82,9 +82,9 @@ final class SideRequest {
         switch event {
         case .head(let head):
             (result.status, result.outcome) = (head.status, FinishedRequest.Outcome(of: head))
+            result.response.begin(with: head)
             if endsWithHead { end(keepsOutcome: true) }
-        case .body(let piece):
-            if Exchange.keep(piece, in: &result.body) { result.isWhole = false }
+        case .body(let piece): result.response.append(piece)
         case .end(let trailers):
             result.outcome.take(trailers: trailers)
             result.isComplete = true

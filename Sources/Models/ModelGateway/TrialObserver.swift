@@ -171,8 +171,9 @@ final class TrialObserver: RouteObserver {
 
     private static func failure(of request: MessageHead, _ result: SideRequest.Result) -> String? {
         failure(
-            of: request, result.outcome, result.status, result.isComplete ? result.body : nil,
-            isWhole: result.isWhole)
+            of: request, result.outcome, result.status,
+            result.isComplete ? result.response.bytes : nil,
+            isWhole: result.response.isWhole)
     }
 
     private func shadow(

@@ -43,7 +43,7 @@ package struct ModelAnswer: Sendable {
         method == "POST" && calls.contains { path.utf8.reversed().starts(with: $0.utf8.reversed()) }
     }
 
-    /// Why it is a failure; nil if it is none, or is not understood, as when it is compressed.
+    /// Why it is a failure; nil if it is none, or is not understood.
     package func defect(at path: Substring) -> String? {
         guard !isStream else { return streamDefect(needsEnd: !path.hasSuffix("/generate_stream")) }
         guard isWhole else { return nil }

@@ -40,8 +40,7 @@ package final class Exchange {
     private var queueDeadline: NIODeadline?
     private var timer: Scheduled<Void>?
     /// The response's body, while it is wanted for a comparison.
-    private var response: [UInt8]?
-    private var isResponseWhole: Bool = true
+    private var response: ResponseCopy?
 
     /// Scraping a replica's metrics is not load on it.
     private let counts: Bool
@@ -64,7 +63,10 @@ package final class Exchange {
 
     package func begin() {
         if counts { route.changeActive(by: 1, at: start) }
-        if route.observer?.wantsResponses == true, counts { response = [] }
+        if route.observer?.wantsResponses == true, counts {
+            response = ResponseCopy()
+            ResponseCopy.narrowEncodings(of: &request)
+        }
         client?.onEvent = { self.fromClient($0) }
         if route.hasLine, counts { wait() } else { dispatch() }
     }
@@ -257,6 +259,7 @@ package final class Exchange {
                 return fail(502, "the backend switched protocols unasked")
             }
             status = head.status
+            response?.begin(with: head)
             if kept == nil { request.origin?.body.release() }
             outcome = FinishedRequest.Outcome(of: head)
             if let choice, let field = route.revisionFields[choice.revision] {
@@ -266,10 +269,7 @@ package final class Exchange {
             client.send(head: head)
         case .body(let piece):
             if request.isOpaque { (status, outcome) = (200, .success) }
-            if var body = response.take() {
-                if Self.keep(piece, in: &body) { isResponseWhole = false }
-                response = body
-            }
+            response?.append(piece)
             client.send(body: filter?.pass(piece) ?? piece)
             if !client.isWritable { upstream?.setReading(false) }
         case .end(let trailers):
@@ -291,15 +291,6 @@ package final class Exchange {
                 fail(502, message)
             }
         }
-    }
-
-    /// Of a large response only the end is kept, where a stream says how it ended.
-    /// - Returns: whether the start was dropped.
-    package static func keep(_ piece: ByteBuffer, in body: inout [UInt8]) -> Bool {
-        body.append(contentsOf: piece.readableBytesView)
-        guard body.count > keptBytesMax else { return false }
-        body = Array(body.suffix(waitingBytesMax))
-        return true
     }
 
     private func fail(_ code: Int, _ message: String) {
@@ -350,8 +341,9 @@ package final class Exchange {
         var finished: FinishedRequest = FinishedRequest(
             head: request, port: port, revision: choice.revision,
             body: requestTrailers == nil ? nil : kept, status: status,
-            response: outcome == .overdue ? nil : response, outcome: outcome, microseconds: elapsed)
-        finished.isResponseWhole = isResponseWhole
+            response: outcome == .overdue ? nil : response?.bytes, outcome: outcome,
+            microseconds: elapsed)
+        finished.isResponseWhole = response?.isWhole != false
         if outcome == .serverError || outcome == .abandoned {
             finished.isOutlier = route.balancer.outliers.isEjected(choice.address)
             finished.hasEjected = finished.isOutlier && !wasOutlier

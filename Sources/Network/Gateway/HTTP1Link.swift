@@ -174,6 +174,8 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             if !head.hasLength, head["content-type"]?.hasPrefix("text/event-stream") == true {
                 closesAfterMessage = true
             }
+            // So does uvicorn after an exception, and other servers refuse a body without reading it.
+            if head.status >= 500 || head.status >= 400 && framing != .none { resetAfterMessage() }
             onEvent?(event)
         case (.end, .client(let release)):
             let observer: ((StreamEvent) -> Void)? = onEvent
@@ -191,6 +193,13 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             if hasFinishedSending { markDirty() }
         default: onEvent?(event)
         }
+    }
+
+    /// Closes without TIME_WAIT, in which a flood of bad requests would use up the local ports.
+    private func resetAfterMessage() {
+        closesAfterMessage = true
+        _ = (context?.channel as? any SocketOptionProvider)?.setSoLinger(
+            linger(l_onoff: 1, l_linger: 0))
     }
 
     private func tellLast(_ event: StreamEvent) {

@@ -1,6 +1,7 @@
 """Runs `$KEELSON model-gateway` as a node agent does, and sends it requests."""
 
 import concurrent.futures
+import gzip
 import hashlib
 import http.client
 import http.server
@@ -51,6 +52,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.command != "HEAD":
             self.wfile.write(text.encode())
 
+    def infer(self):
+        """Compresses in two members, with the client's first encoding as the label."""
+        data = [None if self.server.name == "nan" else 0.5] * 9000
+        body = json.dumps({"id": os.urandom(8).hex(), "outputs": [{"data": data}]}).encode()
+        encoding = self.headers["Accept-Encoding"].split(",")[0]
+        if encoding != "identity":
+            body = gzip.compress(body[:99]) + gzip.compress(body[99:])
+        if self.path == "/huge/infer":
+            body += gzip.compress(b" " * (1 << 20)) * 2000
+        self.wfile.write(f"HTTP/1.1 200 OK\r\nContent-Encoding: {encoding}\r\nTransfer-Encoding: chunked\r\n\r\n".encode())
+        for piece in body[:5], body[5:-3], body[-3:], b"":
+            self.wfile.write(b"%x\r\n%s\r\n" % (len(piece), piece))
+
     def do_POST(self):
         server = self.server
         server.seen.append(self.path)
@@ -65,6 +79,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.say(200, digest.hexdigest())
         elif self.path == "/headers":
             self.say(200, str(self.headers))
+        elif self.path.startswith("/hang-up/"):
+            # As uvicorn after an exception, but late enough for the next request to be lost each time.
+            self.say(int(self.path[9:]), "")
+            self.close_connection = True
+            self.rfile.read(1)
+        elif self.path.endswith("/infer"):
+            self.infer()
         elif self.path == "/crash":
             self.close_connection = True
         elif self.path in ("/events", "/flood"):
@@ -233,6 +254,25 @@ class Splitting(Case):
         self.assertEqual([self.ask() for _ in range(5)], [(200, "a")] * 5)
         self.report(lambda status: status["routes"]["n/m"]["trial"]["disagreements"] == 5)
 
+    def infer(self, accepted, path="/v2/models/m/infer"):
+        client = self.client()
+        client.request("POST", path, b"{}", {"Accept-Encoding": accepted})
+        response = client.getresponse()
+        return response.headers["Content-Encoding"], response.read()
+
+    def test_a_shadow_is_compared_whatever_encodings_the_client_accepts(self):
+        self.route({"a": 100, "b": 0}, trial=trial("b", shadows=True))
+        self.assertGreater(len(self.infer("gzip", "/huge/infer")[1]), 2_000_000)
+        encodings = [self.infer(accepted)[0] for accepted in ("gzip, deflate", "br, GZIP", "zstd", "identity")]
+        self.assertEqual(encodings, ["gzip", "gzip", "identity", "identity"])
+        status = self.report(lambda status: status["routes"]["n/m"]["trial"]["compared"] == 4)
+        self.assertEqual(status["routes"]["n/m"]["trial"]["disagreements"], 0)
+
+    def test_compressed_answers_without_numbers_condemn_a_candidate(self):
+        self.route({"a": 0, "nan": 100}, trial=trial("nan"))
+        self.assertIn(b"0.5", [gzip.decompress(self.infer("gzip")[1]) for _ in range(20)][-1][:99])
+        self.report(lambda status: "not a number" in status["routes"]["n/m"]["trial"].get("verdict", ""))
+
 
 class Streaming(Case):
     def test_an_event_arrives_before_the_response_ends(self):
@@ -285,6 +325,11 @@ class Failures(Case):
         self.route({"a": 50, "b": 50})
         self.assertEqual(self.ask("/crash")[0], 502)
         self.assertEqual((self.servers["a"].seen + self.servers["b"].seen).count("/crash"), 1)
+
+    def test_a_bad_request_fails_no_other_client(self):
+        self.route({"a": 100})
+        for status in 500, 400:
+            self.assertEqual([self.ask(f"/hang-up/{status}"), self.ask()], [(status, ""), (200, "a")])
 
     def test_a_slow_request_times_out(self):
         self.route({"a": 100}, timeoutSeconds=1)

@@ -43,6 +43,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Transport/GRPCCall.swift",
     "Sources/Base/Transport/GRPCClientCall.swift",
     "Sources/Base/Transport/GRPCClientConnection.swift",
+    "Sources/Base/Transport/GZIP+Decoder.swift",
     "Sources/Base/Transport/GZIP.swift",
     "Sources/Base/Transport/HTTP1Connection.swift",
     "Sources/Base/Transport/HTTP2Connection.swift",
