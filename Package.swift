@@ -475,7 +475,7 @@ let network: [Module] = [
     module(
         .network, "NetworkAgent", .library,
         """
-        APIClient Environment Gateway GatewayModel HostNetwork HostSystem Logging NIOCore NIOPosix
+        APIClient Environment Gateway GatewayModel HostNetwork HostSystem Kinds Logging NIOCore NIOPosix
         NameServer NameService Objects Planning Reconciliation ResourceModel ServiceModel ServiceProxy
         ServiceRules Supervision
         """,

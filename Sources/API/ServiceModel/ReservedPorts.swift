@@ -10,6 +10,7 @@ package struct ReservedPorts: Equatable, Sendable {
 
     /// From here on the kernel gives ports to clients, whose UDP sockets look like listeners.
     private static let ephemeralMin: UInt16 = 32_768
+    private static let tunnel: String = "8472/VXLAN"
 
     private var listening: Set<String>
 
@@ -17,7 +18,11 @@ package struct ReservedPorts: Equatable, Sendable {
         listening = Set((annotation ?? "").split(separator: ",").map(String.init))
     }
 
-    package init() { listening = [] }
+    package init(tunnelsOnLink: Bool = false) { listening = tunnelsOnLink ? [Self.tunnel] : [] }
+
+    /// Whether the node can use the tunnel with nodes of its own link, which earlier releases cannot.
+    /// They rewrite this annotation, so the mark does not outlive a downgrade.
+    package var tunnelsOnLink: Bool { listening.contains(Self.tunnel) }
 
     package static func name(_ port: some BinaryInteger, _ transport: String) -> String {
         "\(port)/\(transport)"

@@ -1,38 +1,47 @@
+internal import HostSystem
 package import ServiceModel
 package import ServiceRules
 
-/// Routes to the pods of other nodes: direct where the nodes share a link, else through VXLAN.
+/// Routes to the pods of other nodes: direct, or through VXLAN.
 ///
 /// A node's tunnel endpoint has the first address of its subnet, and a MAC address made from that,
 /// so nodes need to tell each other nothing but subnet and InternalIP.
 extension PodNetworkHost {
     private static let tunnelOverheadBytes: Int = 50
 
-    /// Routes the other nodes' subnets to their addresses, and removes routes to nodes that left.
-    /// - Parameter kept: subnets whose routes stay as they are.
-    /// - Returns: a warning for each node that cannot be reached.
-    package func route(
-        _ peers: [IPv4Range: IPv4Address], keeping kept: Set<IPv4Range>, from node: NodeNetwork
-    ) throws(HostNetworkError) -> [String] {
-        let proto: String = NodeNetwork.routeProtocol
-        let present: [IPv4Range: IPv4Address] = HostListings.gateways(
-            in: try HostCommand.run(["ip", "-4", "route", "show", "proto", proto]))
-        for subnet in present.keys where peers[subnet] == nil && !kept.contains(subnet) {
-            try HostCommand.run(["ip", "route", "delete", "\(subnet)", "proto", proto])
-        }
+    /// The gateways of Keelson's routes, by destination.
+    package func gateways(inTable table: String = "main") throws(HostNetworkError) -> [IPv4Range:
+        IPv4Address]
+    {
+        HostListings.gateways(
+            in: try HostCommand.run([
+                "ip", "-4", "route", "show", "table", table, "proto", NodeNetwork.routeProtocol,
+            ]))
+    }
+
+    /// The peers that share a link with this machine.
+    package func neighbours(among peers: [IPv4Range: IPv4Address]) throws(HostNetworkError)
+        -> [IPv4Range: IPv4Address]
+    {
         let links: [IPv4Range] = HostListings.foreignRoutes(
             in: try HostCommand.run(["ip", "-4", "-N", "route", "show", "scope", "link"])
         ).map(\.destination).filter { $0.prefixBits > 0 }
-        let distant: [IPv4Range: IPv4Address] = peers.filter { peer in
-            !links.contains { $0.contains(peer.value) }
+        return peers.filter { peer in links.contains { $0.contains(peer.value) } }
+    }
+
+    /// Routes subnets directly to their nodes' addresses, and removes all other routes to nodes.
+    /// - Parameter kept: subnets whose routes stay as they are.
+    /// - Returns: a warning for each node that cannot be reached.
+    package func route(
+        _ peers: [IPv4Range: IPv4Address], keeping kept: Set<IPv4Range>,
+        present: [IPv4Range: IPv4Address]
+    ) throws(HostNetworkError) -> [String] {
+        let proto: String = NodeNetwork.routeProtocol
+        for subnet in present.keys where peers[subnet] == nil && !kept.contains(subnet) {
+            try HostCommand.run(["ip", "route", "flush", "exact", "\(subnet)", "proto", proto])
         }
         var warnings: [String] = []
-        if !node.address.isLoopback, peers.values.contains(node.address) {
-            warnings.append(
-                "another node has this node's address \(node.address): give each its own with --node-ip"
-            )
-        }
-        for (subnet, address) in peers where distant[subnet] == nil && present[subnet] != address {
+        for (subnet, address) in peers where present[subnet] != address {
             do {
                 try HostCommand.run([
                     "ip", "route", "replace", "\(subnet)", "via", "\(address)", "proto", proto,
@@ -41,36 +50,45 @@ extension PodNetworkHost {
                 warnings.append("no route to the pods of the node at \(address): \(error)")
             }
         }
-        do {
-            try tunnel(to: distant, isKept: kept.contains { present[$0] == $0.first }, from: node)
-        } catch {
-            warnings.append("no VXLAN tunnel to the pods of nodes on other links: \(error)")
-        }
         return warnings
     }
 
-    private func tunnel(
-        to peers: [IPv4Range: IPv4Address], isKept: Bool, from node: NodeNetwork
+    /// Closes the tunnel's port. The device keeps its address, which open connections may have.
+    package func closeTunnel() {
+        // It fails where there is no tunnel.
+        _ = try? HostCommand.run(["ip", "link", "set", NodeNetwork.tunnel, "down"])
+    }
+
+    /// Routes subnets through the tunnel.
+    /// - Parameter samples: addresses of peers whose links the tunnel's packets must fit.
+    package func tunnel(
+        to peers: [IPv4Range: IPv4Address], fitting samples: [IPv4Address], from node: NodeNetwork
     ) throws(HostNetworkError) {
+        guard let mtu = samples.map(Self.mtu).min() else { return }
         let device: String = NodeNetwork.tunnel
         let link: String? = try? HostCommand.run(["ip", "-d", "-o", "link", "show", device])
         let fits: Bool = [("local", "\(node.address)"), ("link/ether", Self.mac(of: node.subnet))]
             .allSatisfy { HostListings.value(of: $0.0, in: link ?? "") == $0.1 }
-        if link != nil, (peers.isEmpty && !isKept) || !fits {
-            try HostCommand.run(["ip", "link", "delete", device])
-        }
-        guard let first = peers.values.min() else { return }
+        if link != nil, !fits { try HostCommand.run(["ip", "link", "delete", device]) }
         if !fits {
             // Before Linux 5.7, masqueraded packets leave the tunnel with a wrong UDP checksum.
             try HostCommand.run([
-                "ip", "link", "add", device, "address", Self.mac(of: node.subnet), "mtu",
-                "\(Self.mtu(toward: first) - Self.tunnelOverheadBytes)", "type", "vxlan", "id",
+                "ip", "link", "add", device, "address", Self.mac(of: node.subnet), "type", "vxlan",
+                "id",
                 NodeNetwork.routeProtocol, "local", "\(node.address)", "dstport",
                 "\(NodeNetwork.tunnelPort)", "nolearning", "noudpcsum",
             ])
         }
+        // Two nodes do not leave the tunnel at the same instant, and a strict reverse-path filter would
+        // drop the later one's packets. Without this sysctl, only those seconds are lost.
+        try? HostFiles.append("2", to: "/proc/sys/net/ipv4/conf/\(device)/rp_filter")
+        // Only older kernels have this route, which makes the endpoint's address a broadcast.
+        _ = try? HostCommand.run([
+            "ip", "route", "delete", "broadcast", "\(node.subnet.first)", "table", "local",
+        ])
         var routes: String =
-            "address replace \(node.subnet.first)/32 dev \(device)\nlink set \(device) up\n"
+            "address replace \(node.subnet.first)/32 dev \(device)\n"
+            + "link set \(device) up mtu \(mtu - Self.tunnelOverheadBytes)\n"
         var forwarding: String = ""
         for (subnet, address) in peers {
             let mac: String = Self.mac(of: subnet)

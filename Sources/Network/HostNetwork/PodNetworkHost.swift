@@ -206,6 +206,7 @@ package struct PodNetworkHost: Sendable {
         if (try? HostCommand.run(["ip", "route", "show", "proto", proto]))?.isEmpty == false {
             try HostCommand.run(["ip", "route", "flush", "proto", proto])
         }
+        try removeProbeRoutes()
         for link in [bridge, NodeNetwork.tunnel]
         where (try? HostCommand.run(["ip", "link", "show", link])) != nil {
             try HostCommand.run(["ip", "link", "delete", link])

@@ -1,3 +1,4 @@
+internal import Kinds
 internal import ServiceModel
 internal import ServiceRules
 
@@ -25,7 +26,8 @@ struct PathChecks {
         .prefix(peersMax).map { .peer(name: $0.value, subnet: $0.key) }
     }
 
-    mutating func send(_ paths: [Path], from node: NodeNetwork) {
+    /// - Parameter tunnelled: subnets to which a probe from the bridge would bypass the tunnel.
+    mutating func send(_ paths: [Path], from node: NodeNetwork, tunnelled: Set<IPv4Range>) {
         collect()
         unanswered = unanswered.filter { paths.contains($0.key) }
         for path in paths {
@@ -33,13 +35,10 @@ struct PathChecks {
                 switch path {
                 case .dnsQuery: [Probe(.dnsQuery, to: node.cluster.dnsAddress, port: 53)]
                 case .serviceConnection: [Probe(.connection, to: node.cluster.dnsAddress, port: 53)]
-                // A firewall may drop either without harm to pods.
                 case .peer(_, let subnet):
-                    [Probe.Kind.ping, .dnsQuery].map {
-                        Probe(
-                            $0, to: subnet.address(at: 1), port: NodeNetwork.dnsPort,
-                            from: node.gateway)
-                    }
+                    Probe.all(
+                        toNodeOf: subnet,
+                        from: tunnelled.contains(subnet) ? node.subnet.first : node.gateway)
                 }
             unanswered[path] = (unanswered[path] ?? []).suffix(Self.roundsReported - 1) + [probes]
         }
@@ -52,7 +51,7 @@ struct PathChecks {
         return unanswered.isEmpty
     }
 
-    func problems(on node: NodeNetwork) -> [String] {
+    func problems(on node: NodeNetwork, _ routes: PeerRouter.Inputs) -> [String] {
         let firewall: String = "Look for a rule that drops them in: nft list ruleset"
         return unanswered.filter { $0.value.count >= Self.roundsReported }.keys.map { path in
             switch path {
@@ -63,8 +62,18 @@ struct PathChecks {
             case .peer(let name, let subnet):
                 "the pods of node \(name) (\(subnet)) are unreachable from here. Between the two "
                     + "machines, allow UDP port \(NodeNetwork.tunnelPort) and packets of "
-                    + "\(node.cluster.pods)"
+                    + "\(node.cluster.pods)" + Self.otherRemedy(for: subnet, routes)
             }
         }.sorted()
+    }
+
+    private static func otherRemedy(for subnet: IPv4Range, _ routes: PeerRouter.Inputs) -> String {
+        if routes.directOnly.contains(subnet) {
+            return
+                ". If their link drops pods' addresses, upgrade that node, so that it uses the tunnel"
+        }
+        guard let routing = routes.routing, routing != .auto else { return "" }
+        return ". The cluster forces \(routing) routing; to let the nodes choose, run: "
+            + PodRouting.auto.command
     }
 }

@@ -1,6 +1,7 @@
 internal import Environment
 internal import HostNetwork
 internal import HostSystem
+internal import Kinds
 internal import Logging
 internal import NIOCore
 internal import Objects
@@ -41,14 +42,13 @@ actor PodNetworkAgent {
     private var isolation: PodIsolation?
     /// Rules written before that would lift the isolation that the last server left.
     private var knowsPolicies: Bool = false
-    private(set) var peers: [IPv4Range: IPv4Address] = [:]
-    /// The subnets of nodes without an address, as after a restore. Routes that exist are kept.
-    private var unaddressed: Set<IPv4Range> = []
+    private let router: PeerRouter
+    private var routes = PeerRouter.Inputs()
     private var reserved: [IPv4Address: ReservedPorts] = [:]
 
     /// What the machine has been given; nil where that is unknown.
     private var prepared: NodeNetwork?
-    private var routed: [IPv4Range: IPv4Address]?
+    private var routed: PeerRouter.Inputs?
     private var relays: [ServiceKey: ServiceRecord] = [:]
     private var isCheckDue: Bool = false
     /// Of the machine after the last sync that changed it; nil if it is to be set up again.
@@ -65,6 +65,7 @@ actor PodNetworkAgent {
         self.settings = settings
         host = PodNetworkHost(nodeDirectory: settings.nodeDirectory)
         rules = RuleInstaller(host: host, clockwork: clockwork)
+        router = PeerRouter(host: host, clockwork: clockwork, log: log)
         self.proxy = proxy
         names = DNSSupervisor(settings, clockwork: clockwork, log: log)
         self.clockwork = clockwork
@@ -73,6 +74,8 @@ actor PodNetworkAgent {
     }
 
     var network: NodeNetwork? { prepared }
+
+    var peers: [IPv4Range: IPv4Address] { routes.peers }
 
     var bridgeAddress: IPv4Address? { prepared?.gateway }
 
@@ -133,16 +136,25 @@ actor PodNetworkAgent {
                 unknown.insert(range)
             }
         }
-        if unknown != unaddressed {
-            (unaddressed, routed) = (unknown, nil)
-            wake.yield()
-        }
+        let next = PeerRouter.Inputs(
+            peers: others, unaddressed: unknown,
+            directOnly: Set(others.filter { ports[$0.value]?.tunnelsOnLink == false }.keys)
+                .union(routes.directOnly.intersection(unknown)), routing: routes.routing)
         // While its Node is deleted and registered again, the node keeps serving its pods.
         let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
-        guard own ?? subnet != subnet || others != peers || ports != reserved || hasMoved else {
+        guard own ?? subnet != subnet || next != routes || ports != reserved || hasMoved else {
             return
         }
-        (subnet, peers, reserved) = (own ?? subnet, others, ports)
+        (subnet, routes, reserved) = (own ?? subnet, next, ports)
+        wake.yield()
+    }
+
+    func follow(routing: PodRouting?) {
+        if exchange(&routes.routing, with: routing) != routing { wake.yield() }
+    }
+
+    private func reroute() {
+        routed = nil
         wake.yield()
     }
 
@@ -151,11 +163,13 @@ actor PodNetworkAgent {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.watchMachine() }
             group.addTask { await self.names.run() }
+            group.addTask { await self.router.run { await self.reroute() } }
             for await _ in wakes {
                 do {
                     try await sync()
                     failure = nil
                 } catch {
+                    routed = nil
                     failure = failure ?? (clockwork.monotonic(), "\(error)")
                     report("cannot set up the pod network: \(error)")
                     await clockwork.pause(milliseconds: Self.retryMilliseconds)
@@ -207,16 +221,18 @@ actor PodNetworkAgent {
         let hasOwnDNS: Bool = !services.values.contains {
             $0.form == .virtual(node.cluster.dnsAddress)
         }
+        let tunnelled: Set<IPv4Range> = await router.tunnelledNeighbours
         paths.send(
             (hasOwnDNS ? [.dnsQuery, .serviceConnection] : [])
-                + PathChecks.neighbours(of: node.subnet, among: readyPeers), from: node)
+                + PathChecks.neighbours(of: node.subnet, among: readyPeers), from: node,
+            tunnelled: tunnelled)
         for pause: Int64 in [20, 200, 1_000] {
             await clockwork.pause(milliseconds: pause)
-            if paths.collect() { return [] }
+            if paths.collect() { return await router.problems(routes.routing, besides: []) }
         }
         (fingerprint, isCheckDue) = (nil, true)
         wake.yield()
-        return paths.problems(on: node)
+        return await router.problems(routes.routing, besides: paths.problems(on: node, routes))
     }
 
     /// Other software changes rules and routes too: a firewall reload flushes all tables.
@@ -242,7 +258,7 @@ actor PodNetworkAgent {
     private func sync() async throws {
         guard let subnet, knowsServices, knowsPolicies else { return }
         let host: PodNetworkHost = host
-        if exchange(&isCheckDue, with: false) || routed != peers {
+        if exchange(&isCheckDue, with: false) || routed != routes {
             if try await rules.findsRulesRemoved() {
                 log.warning("the nftables rules were removed by another program; restoring them")
                 fingerprint = nil
@@ -289,13 +305,10 @@ actor PodNetworkAgent {
         prepared = node
         await relay(services, node)
         await serveHealthChecks(services, node)
-        if routed != peers {
-            let (peers, kept): ([IPv4Range: IPv4Address], Set<IPv4Range>) = (peers, unaddressed)
-            let warnings: [String] = try await HostCommand.offload {
-                try host.route(peers, keeping: kept, from: node)
-            }
-            for warning in warnings { report(warning) }
-            routed = kept == unaddressed ? peers : nil
+        if routed != routes {
+            // First, so that a call of `reroute` meanwhile is not lost.
+            routed = routes
+            for warning in try await router.install(routes, from: node) { report(warning) }
             fingerprint = try await HostCommand.offload { host.fingerprint(of: node) }
         }
     }

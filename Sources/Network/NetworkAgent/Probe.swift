@@ -1,6 +1,7 @@
 internal import Glibc
 internal import HostSystem
 internal import ServiceModel
+internal import ServiceRules
 
 /// Sends one request without waiting. Its answer is looked for later, so a slow one counts too.
 ///
@@ -32,8 +33,22 @@ struct Probe {
         if let source { unsafe Self.call(bind, number, source, port: 0) }
         unsafe Self.call(connect, number, host, port: port)
         guard kind != .connection else { return }
+        if kind == .ping {
+            // SOL_RAW and ICMP_FILTER: only an echo reply counts, not the other node's own request.
+            var blocked: UInt32 = ~1
+            _ = unsafe setsockopt(number, 255, 1, &blocked, 4)
+            // Until now the socket has taken every ICMP packet of the machine.
+            for _ in 0..<1_000 { if unsafe recv(number, &blocked, 4, 0) < 0 { break } }
+        }
         let request: [UInt8] = kind == .ping ? Self.echoRequest : Self.query
         _ = unsafe send(number, request, request.count, 0)
+    }
+
+    /// A firewall may drop either of them without harm to pods.
+    static func all(toNodeOf subnet: IPv4Range, from source: IPv4Address?) -> [Probe] {
+        [Kind.ping, .dnsQuery].map {
+            Probe($0, to: subnet.address(at: 1), port: NodeNetwork.dnsPort, from: source)
+        }
     }
 
     var isAnswered: Bool {

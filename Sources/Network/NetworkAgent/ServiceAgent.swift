@@ -1,4 +1,5 @@
 package import APIClient
+internal import Kinds
 package import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -36,6 +37,7 @@ package actor ServiceAgent {
     private var podNetwork: PodNetworkAgent?
     private(set) var policies: NetworkPolicyWatcher?
     private var nodes: ObjectCache = ObjectCache()
+    private var systemNamespace = ObjectCache()
     /// Nothing is served before both parts are listed: it would be served without its endpoints.
     private var listed: Set<Part> = []
 
@@ -121,6 +123,10 @@ package actor ServiceAgent {
                 tasks.addTask { await agent.run() }
                 tasks.addTask { await policies.run() }
                 tasks.addTask { await informer.run { await self.learnOfNodes($0) } }
+                let routing = Informer(
+                    client, .coreNamespace, fieldSelector: "metadata.name=" + PodRouting.namespace,
+                    clockwork: clockwork, log: log)
+                tasks.addTask { await routing.run { await self.learnOfRouting($0) } }
             }
             if names != nil { tasks.addTask { await self.followResolvConf() } }
             for (kind, part) in [
@@ -224,6 +230,11 @@ package actor ServiceAgent {
 
     private func learnOfNodes(_ news: Informer.News) async {
         if !nodes.take(news).isEmpty { await podNetwork?.follow(nodes: nodes.all) }
+    }
+
+    private func learnOfRouting(_ news: Informer.News) async {
+        guard !systemNamespace.take(news).isEmpty else { return }
+        await podNetwork?.follow(routing: PodRouting(namespace: systemNamespace.all.first?.json))
     }
 
     private func learn(_ news: Informer.News, _ part: Part) async {

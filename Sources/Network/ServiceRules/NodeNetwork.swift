@@ -3,7 +3,7 @@ package import ServiceModel
 /// One node's part of the pod network.
 package struct NodeNetwork: Equatable, Sendable {
     package static let bridge: String = "kbr0"
-    /// The VXLAN device, which exists only while a node is on another link.
+    /// The VXLAN device, which is up only while it is needed.
     package static let tunnel: String = "kvx0"
     package static let tunnelPort: UInt16 = 8_472
     /// Where the DNS server listens, on the bridge's address.

@@ -123,7 +123,7 @@ struct NodeHeart {
         guard settings.servesLoadBalancers, let own = IPv4Address(settings.address) else {
             return nil
         }
-        var ports: ReservedPorts = ReservedPorts()
+        var ports: ReservedPorts = ReservedPorts(tunnelsOnLink: true)
         for table in ["tcp", "tcp6", "udp", "udp6"] {
             for line in (HostFiles.text("/proc/net/" + table) ?? "").utf8.split(separator: 0x0A) {
                 ports.add(socket: Substring(line), table.hasPrefix("tcp") ? .tcp : .udp, at: own)

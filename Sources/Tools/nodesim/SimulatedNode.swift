@@ -101,6 +101,12 @@ struct SimulatedNode: Sendable {
                 }
             }
             group.addTask {
+                await Informer(
+                    client, .coreNamespace, fieldSelector: "metadata.name=kube-system",
+                    clockwork: clockwork, log: log
+                ).run { _ in }
+            }
+            group.addTask {
                 await NetworkPolicyWatcher(client, node: name, clockwork: clockwork, log: log).run()
             }
             group.addTask {

@@ -110,7 +110,7 @@ step "removal"
 must says 'node/a1 removed' k node remove a1
 eventually is_down a1
 must says 'removed from the cluster' cat "$T/a1.log"
-eventually not says 'kvx0' on s1 ip link
+eventually not says 'kvx0' on s1 ip route
 eventually says 'node/s3 removed' k node remove s3
 eventually is_down s3
 sed -i 's/10.9.0.3:6443/10.9.0.2:6443/' "$KUBECONFIG"

@@ -23,6 +23,10 @@ struct ClusterScenarioTests {
     @Test(arguments: ["Node/csi", "Node/nfs"])
     func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `nodes use the tunnel where direct routes do not work`() throws {
+        try Scenario.run("Network/routing")
+    }
+
     @Test func `a node repairs its network after a firewall's reload`() throws {
         try Scenario.run("Network/breakage", "1", "flush_ruleset")
     }

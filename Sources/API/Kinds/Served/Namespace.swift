@@ -18,6 +18,7 @@ extension KindDefinition {
             },
             // Only `/finalize` changes what holds a namespace.
             prepareForUpdate: { $0["spec"]["finalizers"] = $1["spec"]["finalizers"] },
+            validate: { PodRouting.errors(inNamespace: $0, old: $1) },
             selectableFields: { object in
                 [("status.phase", object.value(at: "status.phase").stringValue ?? "")]
             },
