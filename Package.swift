@@ -568,14 +568,14 @@ let models: [Module] = [
         release: "-Osize"),
     module(
         .models, "ModelSources", .pure,
-        "ModelKinds PodModel Primitives ResourceModel",
+        "ModelKinds ModelRouting PodModel Primitives ResourceModel",
         release: "-Osize"),
     module(
         .models, "ModelStorage", .library,
         """
         APIClient Certificates HTTPClient HostSystem Logging ModelKinds ModelSources NIOCore
         NetworkAgent NodeAgent ObjectStorage PodModel Primitives Reconciliation ResourceModel Runtimes
-        ServiceModel VolumeProtocol
+        ServiceModel Transport VolumeProtocol
         """,
         release: "-Osize"),
     module(

@@ -13,7 +13,7 @@ extension ObjectSchema {
             Field(5, "selector", .text, "The label selector of the pods."),
             Field(
                 6, "conditions", .list(.object(.condition), keys: ["type"], mergeKey: "type"),
-                "Ready, ModelLoaded, RuntimeReady and RoutesReady."),
+                "Ready, ModelLoaded, RuntimeReady, RoutesReady and LibraryMismatch."),
             Field(7, "modelStatus", .object(.modelCopiesStatus), "The model's loading state."),
             Field(
                 8, "traffic", .list(.object(.trafficTarget)),

@@ -175,7 +175,7 @@ package enum ModelReport: Sendable, Equatable {
         case "Fetching": self = .fetching(message)
         case "FetchFailed": self = .failed(message)
         default:
-            let words = message.split(separator: " ")
+            let words = message.prefix { $0 != "\n" }.split(separator: " ")
             guard words.count == 4, let sizeBytes = Int64(words[0]) else { return nil }
             self = .fetched(sha256: String(words[3]), sizeBytes: sizeBytes)
         }

@@ -23,6 +23,13 @@ package enum PythonEnvironment {
             && container["command"][2].stringValue?.hasPrefix(marker) == true
     }
 
+    /// What such a container installs.
+    static func packages(of container: JSON) -> [String] {
+        // What is no JSON installs nothing.
+        let list: JSON? = try? JSON(parsing: container["command"][3].stringValue ?? "")
+        return (list.arrayValue ?? []).compactMap(\.stringValue)
+    }
+
     /// A process that uses an environment holds a shared lock on `NAME.use`, across its exec.
     private static let script: String = """
         import fcntl, glob, hashlib, json, os, shutil, subprocess, sys, time

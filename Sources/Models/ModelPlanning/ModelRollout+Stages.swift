@@ -201,6 +201,7 @@ extension ModelRollout {
                 reason: "RolloutAborted",
                 message: "the rollout was aborted" + (cause.map { ": " + $0 } ?? ""))
         }
+        if let trouble = refusal(of: name) { return trouble }
         guard let start = progress?.startTime else { return nil }
         return crashes(of: name, since: start).compactMap { $0 }.first ?? verdict(on: trialReport)
             ?? tokenVerdict(on: name, against: stable)

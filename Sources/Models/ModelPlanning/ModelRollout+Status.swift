@@ -124,6 +124,7 @@ extension ModelRollout {
             set("ModelLoaded", "Unknown", "Loading", "The model is being loaded")
         }
         conditions.remove(ModelDeploymentPlanner.refusalCondition)
+        reportLibraries(in: &conditions)
         let (isServing, reason, message) = routes
         for type in ["RoutesReady", "Ready"] {
             set(type, isServing ? "True" : "False", reason, message)

@@ -113,6 +113,7 @@ struct ModelRollout {
     }
 
     mutating func step() {
+        if recordLibraries() { return }
         publishKeys()
         settleSupersededTrial()
         watchPromoted()
@@ -137,6 +138,8 @@ struct ModelRollout {
             }
             if let stable, stable != revision.name {
                 roll(from: stable, to: revision)
+            } else if stable == nil, let trouble = refusal(of: revision.name) {
+                refuse(revision.name, because: trouble)
             } else if stable == nil, hasChecks || hasWebhook, !scaling.isStopped {
                 serveOnceChecked(revision)
             } else {

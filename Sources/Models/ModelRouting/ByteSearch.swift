@@ -1,6 +1,6 @@
 extension ArraySlice<UInt8> {
     /// `firstRange(of:)` is not specialised, and a hundred times slower.
-    func search(_ pattern: [UInt8]) -> Range<Int>? {
+    package func search(_ pattern: [UInt8]) -> Range<Int>? {
         guard let first = pattern.first else { return nil }
         let (bytes, wanted): (Span<UInt8>, SIMD16<UInt8>) = (span, SIMD16(repeating: first))
         let last: Int = bytes.count - pattern.count

@@ -6,6 +6,7 @@ package import NetworkAgent
 package import NodeAgent
 package import PodModel
 package import ResourceModel
+internal import Runtimes
 
 /// Gives pods their models, from the node's cache.
 package actor ModelVolumeDriver: VolumeDriver {
@@ -17,6 +18,8 @@ package actor ModelVolumeDriver: VolumeDriver {
         var directories: [String: String] = [:]
         /// The last Event of each model.
         var told: [ModelVolume: String] = [:]
+        /// Nil until the first model has been inspected.
+        var libraries: ModelLibraries?
     }
 
     private let cache: ModelCache
@@ -121,7 +124,21 @@ package actor ModelVolumeDriver: VolumeDriver {
             }
         }
         own.directories = result.directories
+        if own.libraries == nil, let directory = result.directories[wanted[0].name] {
+            own.libraries = await Self.inspect(directory + "/" + ModelVolume.fileName, for: pod)
+        }
+        if let libraries = own.libraries, !libraries.versions.isEmpty {
+            result.finding = (ModelLibraries.conditionType, "SavedWith", libraries.description)
+        }
         return result
+    }
+
+    /// Reads the file once for a pod, and only if there are versions to compare it with.
+    private static func inspect(_ path: String, for pod: JSON) async -> ModelLibraries? {
+        if let known = ModelLibraries(fileOf: pod) { return known }
+        guard !ModelLibraries(runtimeOf: pod).versions.isEmpty else { return ModelLibraries() }
+        // It throws only when the task is cancelled.
+        return try? await offPoolUntilCancelled { ModelInspection.libraries(at: path) }
     }
 
     /// Where a container finds the pod's first model.

@@ -8,6 +8,7 @@ internal import ModelSources
 internal import Primitives
 package import Reconciliation
 internal import ResourceModel
+internal import Runtimes
 
 /// Downloads one model into a directory of a pod, through a cache that lasts as long as that takes.
 package struct PodDownload: Sendable {
@@ -27,8 +28,16 @@ package struct PodDownload: Sendable {
         (self.volume, self.directory) = (volume, directory)
     }
 
-    /// - Returns: the message of `ModelReport.fetched`.
+    /// - Returns: the message of `ModelReport.fetched`, and in a second line the file's `ModelLibraries`.
     package func run(clockwork: Clockwork, log: Logger) async throws -> String {
+        let report: String = try await download(clockwork: clockwork, log: log)
+        let libraries: ModelLibraries = try await offPoolUntilCancelled {
+            ModelInspection.libraries(at: directory + "/" + ModelVolume.fileName)
+        }
+        return libraries.versions.isEmpty ? report : "\(report)\n\(libraries)"
+    }
+
+    private func download(clockwork: Clockwork, log: Logger) async throws -> String {
         let (target, note, work): (String, String, String) = (
             directory + "/" + ModelVolume.fileName, directory + "/.report", directory + "/.work"
         )

@@ -109,6 +109,9 @@ package enum PodStatusReport {
         if let volumes = facts.volumes {
             let note = Note(reason: volumes.reason, message: volumes.message)
             set(volumes.conditionType, holds: volumes.isReady, note, at: facts.now, in: &status)
+            if let (type, reason, message) = volumes.finding {
+                set(type, holds: true, Note(reason: reason, message: message), at: facts.now, in: &status)
+            }
         }
         return status
     }

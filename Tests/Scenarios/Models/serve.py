@@ -1,9 +1,14 @@
 """`keelson model serve` and `model call`, with a runtime that is quick to start."""
 
+import bz2
+import gzip
 import hashlib
 import json
+import lzma
 import os
+import pickle
 import subprocess
+import zlib
 
 from serving import ROOT, SCRATCH, apply, at, attempt, get, k, patch, run, runtime, same, thing, until
 
@@ -114,9 +119,31 @@ def a_first_version_that_fails_shows_its_last_lines():
     k("delete", "modeldeployment", "bad", "odd")
 
 
+def files_of_other_library_versions_draw_a_warning_or_are_refused():
+    def booster(*version):
+        return write("booster.json", json.dumps({"learner": {"gradient_booster": {}}, "version": version}))
+
+    # The process runtime runs the stand-in, whatever the image.
+    apply(runtime("pinned", image="docker.io/seldonio/mlserver:1.7.1-xgboost"))
+    serve = ["model", "serve", "--name", "prices", "--format", "pinned"]
+    forest = ["DecisionTreeClassifier", os.urandom(600_000), {"_sklearn_version": "1.3.2"}]
+    for protocol, compress in enumerate([bytes, zlib.compress, gzip.compress, bz2.compress, lzma.compress]):
+        file = write("forest/model.pkl", compress(pickle.dumps(forest, protocol)))
+        fails("scikit-learn 1.3.2, but its runtime has scikit-learn 1.5.2, and predicts wrongly",
+              *serve, file if protocol else os.path.dirname(file))
+    patch("modeldeployment/prices", {"spec": {"rollout": {"verifySeconds": 0}}})
+    text = k(*serve, booster(3, 0, 5))
+    assert "Warning: " in text and "xgboost 3.0.5, but its runtime has xgboost 2.1.2" in text, text
+    assert "keeps serving" in fails("was rolled back: the model was saved with xgboost 3.2.0", *serve, booster(3, 2, 0))
+    assert "predicts wrongly" not in attempt("status")[1]
+    assert "Warning" not in k(*serve, booster(2, 1, 2))
+    k("delete", "modeldeployment", "prices")
+
+
 apply(runtime("stub"))
 for line in k("model", "runtimes").splitlines()[1:]:
     k("apply", "--dry-run=server", "-f", "-", given=k("model", "runtimes", line.split()[0], "--process"))
 k("apply", "-f", "-", given=open(ROOT + "/manifests/quickstart/2-model.yaml").read().split("\n---\n")[1])
 run([bad_input_changes_nothing, versions_are_checked_and_rolled_back, a_directory_arrives_whole_and_is_backed_up,
-    uploads_count_against_the_quota, a_first_version_that_fails_shows_its_last_lines])
+    uploads_count_against_the_quota, a_first_version_that_fails_shows_its_last_lines,
+    files_of_other_library_versions_draw_a_warning_or_are_refused])

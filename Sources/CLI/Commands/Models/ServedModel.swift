@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import HTTPClient
+internal import ModelKinds
 internal import ModelPlanning
 internal import ModelSources
 internal import Objects
@@ -86,7 +87,16 @@ struct ServedModel {
             let lasted: Duration = failingSince?.duration(to: .now) ?? .zero
             let isInvalid: Bool = seen["status"]["modelStatus"]["transitionStatus"] == "InvalidSpec"
             switch ModelRollouts.progress(seen) {
-            case .done(let text): return line?.end(text) ?? ()
+            case .done(let text):
+                let mismatch: LibraryMismatch? = LibraryMismatch(of: seen)
+                if let mismatch, mismatch.predictsWrongly, seen["status"]["rollout"] == nil {
+                    throw CommandFailure(mismatch.message)
+                }
+                line?.end(text)
+                if let mismatch {
+                    Standard.complain("Warning: " + PlainText.line(mismatch.message))
+                }
+                return
             // The controller may hear of the deployment before it hears of the Model.
             case .failed where isInvalid && lasted < .seconds(2): Standard.pause(.milliseconds(200))
             case .failed(let text): throw verdict(text, seen)
@@ -130,6 +140,9 @@ struct ServedModel {
         let (stable, failure): (JSON?, JSON?) = (
             object["status"]["latestReadyRevision"], Self.failure(of: object)
         )
+        if let mismatch = LibraryMismatch(of: object) {
+            lines.append("Warning: " + mismatch.message)
+        }
         if failure["exitCode"] == 137 {
             lines.append("If it ran out of memory, give it more with --memory.")
         }
@@ -142,6 +155,8 @@ struct ServedModel {
         }
         if let name = stable.stringValue, stable != object["status"]["latestCreatedRevision"] {
             lines.append("Revision \(name) keeps serving.")
+        } else if stable == nil, object["status"]["rollout"]["phase"] == "RolledBack" {
+            lines.append("To remove it, run: keelson delete modeldeployment \(place.name)")
         } else if stable == nil {
             lines.append(
                 "It is retried until you run: keelson delete modeldeployment \(place.name)")

@@ -119,7 +119,11 @@ struct ClusterOverview {
             return "\(Self.place(service)): no ready endpoints"
         }
         let missed = workloads.filter { $0["kind"] == "CronJob" }.compactMap(failure(ofCronJob:))
-        return lost + machines + short + missed + failing + empty
+        let wrong: [String] = models.compactMap { model in
+            guard let mismatch = LibraryMismatch(of: model), mismatch.predictsWrongly else { return nil }
+            return "\(Self.place(model)): \(mismatch.message)"
+        }
+        return lost + machines + wrong + short + missed + failing + empty
     }
 
     private static func shortages(of node: JSON) -> [String] {

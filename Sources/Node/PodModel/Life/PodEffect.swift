@@ -143,6 +143,8 @@ package struct DrivenVolumes: Sendable {
     package var directories: [String: String] = [:]
     package var notes: [PodNote] = []
     package var recheck: Duration?
+    /// A second condition, which is true: what the driver has found in the volumes.
+    package var finding: (type: String, reason: String, message: String)?
 
     package init(conditionType: String, reason: String, message: String) {
         (self.conditionType, self.reason, self.message) = (conditionType, reason, message)

@@ -38,14 +38,19 @@ package final class ArchiveEntries {
 
     package static var isAvailable: Bool { unsafe dlopen("libarchive.so.13", RTLD_NOW) != nil }
 
-    package init(_ path: String) throws(Failure) {
+    /// - Parameter isOneFile: it is a compressed file, which becomes the only entry.
+    package init(_ path: String, isOneFile: Bool = false) throws(Failure) {
         guard let loaded = unsafe dlopen("libarchive.so.13", RTLD_NOW) else {
             throw .missingLibrary
         }
         unsafe library = loaded
         unsafe archive = function("archive_read_new", Make.self)()
         // Named one by one: `filter_all` would also run external programs.
-        for name in ["filter_gzip", "filter_xz", "filter_zstd", "format_tar", "format_zip"] {
+        let names: [String] =
+            isOneFile
+            ? ["filter_xz", "filter_lzma", "filter_bzip2", "format_raw"]
+            : ["filter_gzip", "filter_xz", "filter_zstd", "format_tar", "format_zip"]
+        for name in names {
             _ = unsafe function("archive_read_support_" + name, Call.self)(archive)
         }
         guard unsafe function("archive_read_open_filename", Open.self)(archive, path, 1 << 20) == 0
