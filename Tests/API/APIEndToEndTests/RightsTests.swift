@@ -11,7 +11,7 @@ import Testing
         let text = try String(
             contentsOfFile: Programs.root + "/docs/guides/USERS.md", encoding: .utf8)
         let block = try #require(text.firstMatch(of: #/\n```sh person\n((?s).*?\n)```\n/#)?.1)
-        return String(block).replacing("/srv/keelson", with: folder)
+        return "cd \(folder)\n\(block)"
     }
 
     @Test func `a person with a certificate may do what a binding says`() throws {
