@@ -87,6 +87,11 @@ import Testing
         #expect(loop.cluster.all(.pod).last.flatMap { Pod($0).nodeName } == "c")
     }
 
+    @Test func `a replica on a deleted node hides no other`() throws {
+        let pods = [replica(0, on: "a"), replica(1, on: "a-gone"), replica(2, on: "c"), replica(3)]
+        #expect(try places([unequal + pods]).last == "b")
+    }
+
     @Test func `a node's cache attracts replicas only where they stay spread`() throws {
         let nodes = [
             node("a", cores: 64, zone: "x"), node("b", cores: 16, zone: "x", isCached: true),

@@ -15,24 +15,25 @@ struct DefaultSpread {
     /// - Parameter nodes: ordered by name, as `replicas` are.
     init(
         of pod: SchedulingPod, _ replicas: [ReplicaIndex.Entry], among nodes: [NodeState],
-        zoneCount: Int
+        _ rooms: [NodeRoom], zoneCount: Int
     ) {
         tierBases = [Int](repeating: 0, count: nodes.count)
         inZone = [Int](repeating: 0, count: zoneCount)
         tierCount = zoneCount
-        let isSparse: Bool = replicas.count * 10 < nodes.count
-        var place: Int = 0
-        for (name, count) in replicas {
-            if isSparse { place = nodes.firstPlace { $0.traits.name >= name } }
-            while place < nodes.count, nodes[place].traits.name < name { place += 1 }
-            guard place < nodes.count else { break }
-            let node: SchedulingNode = nodes[place].traits
-            guard node.name == name else { continue }
+        let end: Int = rooms.count
+        var next: Int = 0
+        for (_, nameHash, count) in replicas {
+            var place: Int = next
+            while place < end, rooms[place].nameHash != nameHash { place += 1 }
+            // Pods can outlive their node.
+            guard place < end else { continue }
+            next = place + 1
+            let zone: Int = rooms[place].zone
             // Replicas on nodes that the pod does not accept do not count for their zone.
-            if node.zone == 0 || !pod.choosesNodes || NodeChoice.allows(node.node, for: pod.pod) {
-                add(count, at: place, zone: node.zone)
+            if zone == 0 || !pod.choosesNodes || NodeChoice.allows(nodes[place].node, for: pod.pod)
+            {
+                add(count, at: place, zone: zone)
             }
-            place += 1
         }
     }
 
@@ -45,9 +46,11 @@ struct DefaultSpread {
     /// By tier, from 0 to 100, by the formula of the plugin PodTopologySpread.
     /// - Parameter tiers: those of the nodes where the pod fits, which are `nodeCount`.
     func scores(of tiers: [Int], nodeCount: Int) -> [Int64] {
-        let zones: Set<Int> = Set(tiers.lazy.map { $0 % inZone.count })
+        var isUsed = [Bool](repeating: false, count: inZone.count)
+        for tier in tiers { isUsed[tier % inZone.count] = true }
+        let zoneCount: Int = isUsed.count { $0 }
         let weight: (node: Double, zone: Double) = (
-            Self.logarithm(nodeCount + 2), Self.logarithm(zones.count + 2)
+            Self.logarithm(nodeCount + 2), Self.logarithm(zoneCount + 2)
         )
         let crowding: [Int64] = tiers.map { tier in
             let (count, zone): (Int, Int) = tier.quotientAndRemainder(dividingBy: inZone.count)

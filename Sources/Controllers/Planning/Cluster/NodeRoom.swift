@@ -3,6 +3,7 @@
 struct NodeRoom {
     let podCount: Int
     let zone: Int
+    let nameHash: Int
     /// Whether it has no taint and is not cordoned.
     let isOpen: Bool
     private let hasSlot: Bool
@@ -13,7 +14,7 @@ struct NodeRoom {
     init(_ state: NodeState) {
         let (traits, load): (SchedulingNode, NodeLoad) = (state.traits, state.load)
         podCount = load.residents.count
-        zone = traits.zone
+        (zone, nameHash) = (traits.zone, traits.nameHash)
         isOpen = traits.taints.isEmpty && !traits.isCordoned
         hasSlot = Int64(podCount) < traits.allocatable.pods
         allocatable = (traits.allocatable.cpu, traits.allocatable.memory)

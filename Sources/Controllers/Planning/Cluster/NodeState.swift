@@ -42,6 +42,7 @@ final class SchedulingPod: Sendable {
 final class SchedulingNode: Sendable {
     let node: Resource
     let name: String
+    let nameHash: Int
     let taints: [Taint]
     let allocatable: Amounts
     let isCordoned: Bool
@@ -52,6 +53,7 @@ final class SchedulingNode: Sendable {
         self.zone = zone
         self.node = node
         name = node.name
+        nameHash = name.hashValue
         allocatable = Amounts(Node(node.json).allocatable)
         taints = Node(node.json).spec.taints
         isCordoned = Node(node.json).spec.unschedulable

@@ -76,7 +76,7 @@ struct Placement {
             group.isAlwaysSpread || !services.services(selecting: Resource(pod.pod.json)).isEmpty
         else { return nil }
         return spreads[group]
-            ?? DefaultSpread(of: pod, replicas[group], among: nodes, zoneCount: zoneCount)
+            ?? DefaultSpread(of: pod, replicas[group], among: nodes, rooms, zoneCount: zoneCount)
     }
 
     /// The node that suits a pod and its volumes best, which from then on runs it.

@@ -23,7 +23,7 @@ struct ReplicaGroup: Hashable, Sendable {
 
 /// How many pods of each group each node has, so that spreading a pod reads no other pod.
 struct ReplicaIndex: Sendable {
-    typealias Entry = (node: String, count: Int)
+    typealias Entry = (node: String, nameHash: Int, count: Int)
 
     private var groups: [ReplicaGroup: [Entry]] = [:]
 
@@ -34,7 +34,7 @@ struct ReplicaIndex: Sendable {
         var entries: [Entry] = groups.removeValue(forKey: group) ?? []
         let place: Int = entries.firstPlace { $0.node >= node }
         if place == entries.count || entries[place].node != node {
-            entries.insert((node, 0), at: place)
+            entries.insert((node, node.hashValue, 0), at: place)
         }
         entries[place].count += change
         if entries[place].count == 0 { entries.remove(at: place) }
