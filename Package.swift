@@ -536,7 +536,8 @@ let backup: [Module] = [
     module(
         .backup, "Restoring", .library,
         """
-        APIClient BackupPolicies Backups ObjectHistory Primitives ResourceModel StoreModel VolumeBackups
+        APIClient BackupArchive BackupPolicies Backups Environment EtcdSnapshots ObjectHistory Objects
+        Primitives ResourceModel StoreModel VolumeBackups
         """),
     module(
         .backup, "VolumeBackupsTests", .tests,
@@ -689,7 +690,7 @@ let cli: [Module] = [
         EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork HostSystem KServe Kinds
         Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
         ModelSources NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives Printing
-        Reconciliation Recording ResourceModel Runtimes ServiceModel ServiceRules StockServing StoreCommands
+        Reconciliation Recording ResourceModel Restoring Runtimes ServiceModel ServiceRules StockServing StoreCommands
         StoreModel Transport VolumeProtocol Wire
         """,
         release: "-Onone"),

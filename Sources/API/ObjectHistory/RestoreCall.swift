@@ -14,6 +14,8 @@ package struct RestoreOptions: Sendable {
     package var toNamespace: String?
     package var overwritesVolumes: Bool = false
     package var isDryRun: Bool = false
+    /// A label selector, resources and storage classes.
+    package var filter: JSON?
     /// The `next` of the previous response.
     package var after: String?
 
@@ -34,7 +36,7 @@ package struct RestoreOptions: Sendable {
             ($0["resource"].stringValue ?? "", $0["name"].stringValue ?? "")
         }
         (overwritesVolumes, isDryRun) = (json["overwriteVolumes"] == true, json["dryRun"] == true)
-        after = json["after"].stringValue
+        (after, filter) = (json["after"].stringValue, json["filter"])
         for case let name? in [namespace, toNamespace] where !NameRule.dns1123Label.allows(name) {
             throw .badRequest("invalid namespace \(GoText.quoted(name)): expected a DNS label")
         }
@@ -54,6 +56,7 @@ package struct RestoreOptions: Sendable {
         json["namespace"] = namespace.map(JSON.string)
         json["toNamespace"] = toNamespace.map(JSON.string)
         json["after"] = after.map(JSON.string)
+        json["filter"] = filter
         return json
     }
 }

@@ -49,10 +49,21 @@ package enum APIRestore {
         if owners.count < references.count { note = "without its owner, which is gone" }
         func keep(_ path: String...) { take(path[...], from: present, into: &object) }
         switch name.kind {
-        case "deployments.apps":
-            keep("metadata", "annotations", "deployment.kubernetes.io/revision")
+        case "statefulsets.apps":
+            // The API adds these two, which kube-apiserver does not store.
+            object["spec"]["volumeClaimTemplates"]?.withItems { claims in
+                for index in claims.indices {
+                    for field in ["apiVersion", "kind"] {
+                        claims[index][field] =
+                            present["spec"]["volumeClaimTemplates"][index][field]
+                            ?? claims[index][field]
+                    }
+                }
+            }
         case "pods": keep("spec", "nodeName")
-        case "services" where present != nil:
+        case "services"
+        where present != nil && saved["spec"]["type"] != "ExternalName"
+            && (saved["spec"]["clusterIP"] == "None") == (present["spec"]["clusterIP"] == "None"):
             keep("spec", "clusterIP")
             keep("spec", "clusterIPs")
         case "jobs.batch" where saved["spec"]["manualSelector"] != true:
@@ -63,14 +74,17 @@ package enum APIRestore {
             }
         case "persistentvolumes" where present != nil:
             keep("spec", "claimRef")
-            if present["spec"]["persistentVolumeReclaimPolicy"] == "Retain" {
-                keep("spec", "persistentVolumeReclaimPolicy")
-            }
+
         case "persistentvolumes":
             // Reserved for a claim of that name, which will have a new UID.
             for field in ["uid", "resourceVersion"] { object["spec"]["claimRef"]?[field] = nil }
         case "persistentvolumeclaims":
             keep("spec", "volumeName")
+            if present != nil {
+                for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
+                    keep("metadata", "annotations", group + "/storage-provisioner")
+                }
+            }
             for annotation in bindingAnnotations { keep("metadata", "annotations", annotation) }
             if saved["spec"]["volumeName"] != nil,
                 present["metadata"]["uid"] != saved["metadata"]["uid"],
@@ -80,18 +94,33 @@ package enum APIRestore {
             }
         default: break
         }
-        var action: RestoreStep.Action =
+        let action: RestoreStep.Action =
             present.map { RestorePlan.action(from: $0.encoded, to: object.encoded, name) }
             ?? .create
-        // The API takes no status with a new object.
-        if action == .create, hasFinished(saved, name) {
-            (action, note) = (.skip, "it had finished, and would run again")
-        }
+
         return RestoreStep(
             name: name, action: action, modRevision: .zero, value: object.encoded, note: note)
     }
 
-    private static func hasFinished(_ saved: JSON, _ name: ObjectName) -> Bool {
+    /// The saved status that no controller would write again, and that the object lacks.
+    package static func lostStatus(_ saved: JSON, _ name: ObjectName, over present: JSON?) -> JSON?
+    {
+        guard var status = saved["status"], status.objectValue != nil else { return nil }
+        switch name.kind {
+        case "jobs.batch":
+            // A suspended one is what an interrupted restore leaves.
+            let isStaged: Bool =
+                present.map { Job($0).spec.suspend == true && !hasFinished($0, name) } ?? true
+            return hasFinished(saved, name) && isStaged ? status : nil
+        case _ where name.isCustom && present["status"] ?? .emptyObject == .emptyObject:
+            // The generation starts over, and the operator has yet to see it.
+            if status["observedGeneration"].integerValue != nil { status["observedGeneration"] = 0 }
+            return status == .emptyObject ? nil : status
+        default: return nil
+        }
+    }
+
+    package static func hasFinished(_ saved: JSON, _ name: ObjectName) -> Bool {
         guard name.kind == "jobs.batch" else { return name.kind == "pods" && Pod(saved).isFinished }
         return ["Complete", "Failed"].contains { Conditions(of: saved)[$0]["status"] == "True" }
     }
@@ -106,12 +135,13 @@ package enum APIRestore {
         return ["metadata": ["managedFields": .array(entries)]]
     }
 
-    /// A Service without the address and node ports that another may have taken since.
-    package static func withoutAllocations(_ service: JSON) -> JSON {
+    /// A Service without the address, or else the node ports, that another has taken since.
+    package static func withoutAllocations(_ service: JSON, address: Bool) -> JSON {
         var result: JSON = service
-        if service["spec"]["clusterIP"] != "None" {
+        if address {
             result["spec"]["clusterIP"] = nil
             result["spec"]["clusterIPs"] = nil
+            return result
         }
         result["spec"]["healthCheckNodePort"] = nil
         result["spec"]["ports"] = service["spec"]["ports"].arrayValue.map { ports in
@@ -125,7 +155,7 @@ package enum APIRestore {
         return result
     }
 
-    private static func take(
+    static func take(
         _ path: ArraySlice<String>, from source: JSON?, into object: inout JSON
     ) {
         guard let first = path.first else { return }

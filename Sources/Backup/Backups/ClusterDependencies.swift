@@ -1,10 +1,11 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
 /// The cluster-scoped objects of a backup that go with a selection (docs/reference/RESTORE.md).
 package struct ClusterDependencies {
-    private static let definitions: String = "customresourcedefinitions.apiextensions.k8s.io"
+
     private static let rbac: String = ".rbac.authorization.k8s.io"
     private static let kindsByField: [String: String] = [
         "storageClassName": "storageclasses.storage.k8s.io",
@@ -25,19 +26,33 @@ package struct ClusterDependencies {
 
     package init(_ source: any SavedObjects, _ selection: RestoreSelection) {
         isCopy = selection.isCopy
-        guard selection.namespace != nil || !selection.objects.isEmpty else { return }
+        guard selection.namespace != nil || !selection.objects.isEmpty || selection.filter.narrows
+        else { return }
         var parts: [ObjectName] = []
-        let whole: String? = selection.objects.isEmpty && !isCopy ? selection.namespace : nil
+        var installations: [ObjectName: [String]] = [:]
+        let filter: RestoreFilter = selection.filter
+        let whole: String? =
+            selection.objects.isEmpty && !isCopy && filter.names == nil ? selection.namespace : nil
         source.forEachObject(in: "", includesClusterScoped: true) { name, entry in
             // What is encrypted at rest or no object refers to nothing.
-            guard !["nodes", "namespaces"].contains(name.kind), !selection.wants(name),
+            guard name.kind != "nodes", name.kind != "namespaces" || filter.narrows,
+                !selection.wants(name),
                 let object = try? JSON(parsing: entry.value),
                 object["metadata"]["deletionTimestamp"] == nil
             else { return }
             saved[name] = entry.value
             if let uid = object["metadata"]["uid"].stringValue { namesByUID[uid] = name }
-            if name.kind == Self.definitions { definitionNames.append(name) }
-            if let whole, Self.isPart(object, name, of: whole) { parts.append(name) }
+            if name.kind == ObjectName.definitions { definitionNames.append(name) }
+            guard let whole, name.kind != "namespaces", filter.includes(name),
+                filter.matches(entry.value)
+            else { return }
+            if Self.isPart(object, name, of: whole) { parts.append(name) }
+            if name.kind != "persistentvolumes", object["subjects"] == nil,
+                object["webhooks"] == nil,
+                Resource(object).annotation("meta.helm.sh/release-namespace") == nil
+            {
+                installations[name] = Self.installation(of: object)
+            }
         }
         guard !saved.isEmpty else { return }
         var (needed, managed): ([ObjectName], [ObjectName]) = ([], [])
@@ -46,7 +61,9 @@ package struct ClusterDependencies {
             // A custom resource that is encrypted at rest still needs its CRD.
             let object: JSON = (try? JSON(parsing: entry.value)) ?? .null
             needed += references(of: object, name)
-            managed += definitions(managedBy: object, name)
+            if filter.resources.isEmpty { managed += definitions(managedBy: object, name) }
+            guard name.group == "apps", let own = Self.installation(of: object) else { return }
+            parts += installations.filter { $0.value == own }.keys
         }
         required = closure(needed, followsRules: false)
         if whole != nil { related = closure(parts + managed, followsRules: true) }
@@ -65,22 +82,40 @@ package struct ClusterDependencies {
         return found.sorted { $0.key < $1.key }
     }
 
-    /// Whether Helm installed it with a release of the namespace, or it grants a role to one of the
-    /// namespace's service accounts.
+    /// The recommended labels that name one installation of an application.
+    private static func installation(of object: JSON) -> [String]? {
+        let values: [String] = ["name", "instance"].compactMap {
+            Resource(object).labels["app.kubernetes.io/" + $0].stringValue
+        }
+        return values.count == 2 ? values : nil
+    }
+
+    /// Whether Helm installed it with a release of the namespace, or it names one of the namespace's
+    /// service accounts or Services.
     private static func isPart(_ object: JSON, _ name: ObjectName, of namespace: String) -> Bool {
         let release: JSON? = object["metadata"]["annotations"]["meta.helm.sh/release-namespace"]
         let subjects: [JSON] =
             name.kind == "clusterrolebindings" + rbac ? object["subjects"].arrayValue ?? [] : []
+        let services: [JSON?] =
+            (object["webhooks"].arrayValue ?? []).map { $0["clientConfig"]["service"] }
+            + [
+                object["spec"]["service"],
+                object.value(at: "spec.conversion.webhook.clientConfig.service"),
+            ]
         return release == .string(namespace)
+            || services.contains { $0["namespace"] == .string(namespace) }
             || subjects.contains { $0["namespace"] == .string(namespace) }
     }
 
     private func references(of object: JSON, _ name: ObjectName) -> [ObjectName] {
-        var found: [ObjectName] = [ObjectName(kind: Self.definitions, name: name.kind)]
+        var found: [ObjectName] = [ObjectName(kind: ObjectName.definitions, name: name.kind)]
+        if let namespace = name.namespace {
+            found.append(ObjectName(kind: "namespaces", name: namespace))
+        }
         found += (object["metadata"]["ownerReferences"].arrayValue ?? []).compactMap {
             $0["uid"].stringValue.flatMap { namesByUID[$0] }
         }
-        if name.kind != Self.definitions { found += Self.classes(in: object["spec"]) }
+        if name.kind != ObjectName.definitions { found += Self.classes(in: object["spec"]) }
         if object["roleRef"]["kind"] == "ClusterRole",
             let role = object["roleRef"]["name"].stringValue
         {

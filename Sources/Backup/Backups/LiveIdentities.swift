@@ -20,7 +20,7 @@ struct LiveIdentities {
 
     /// A saved object as it is to be written.
     /// - Parameter present: what is in its place now.
-    mutating func fit(_ saved: Bytes, over present: Bytes?) async throws -> Bytes {
+    mutating func fit(_ saved: Bytes, _ name: ObjectName, over present: Bytes?) async throws -> Bytes {
         // What is no object is written as it was.
         guard let before = try? JSON(parsing: saved) else { return saved }
         var object = before
@@ -29,6 +29,7 @@ struct LiveIdentities {
         if let present, let there = try? JSON(parsing: present) {
             Self.keepIdentity(of: there, in: &object)
             Self.keepState(of: there, in: &object)
+            if name.isCustom, there["status"] == nil { object["status"] = before["status"] }
         } else if let generation = object["metadata"]["generation"].integerValue {
             // Its status is that of what is gone: controllers have to look at it first.
             object["metadata"]["generation"] = .integer(generation + 1)
@@ -101,9 +102,6 @@ struct LiveIdentities {
         case "Service": keepAllocations(of: there["spec"], in: &object)
         case "PersistentVolume":
             object["spec"]["claimRef"] = there["spec"]["claimRef"]
-            // Data that somebody has decided to keep since does not go with the claim again.
-            let policy = "persistentVolumeReclaimPolicy"
-            if there["spec"][policy] == "Retain" { object["spec"][policy] = "Retain" }
         default: break
         }
         guard let generation = there["metadata"]["generation"].integerValue else { return }

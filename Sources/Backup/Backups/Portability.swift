@@ -46,7 +46,8 @@ package struct Portability {
     /// Whether an object belongs to the cluster and not to an application. What was asked for by name
     /// never does.
     package func isMachinery(_ object: JSON, _ name: ObjectName) -> Bool {
-        guard !selection.objects.contains(where: { name.isOfKind($0.kind) && name.name == $0.name })
+        guard selection.filter.names == nil,
+            !selection.objects.contains(where: { name.isOfKind($0.kind) && name.name == $0.name })
         else { return false }
         let (labels, annotations): (JSON?, JSON?) = (
             object["metadata"]["labels"], object["metadata"]["annotations"]
@@ -61,6 +62,9 @@ package struct Portability {
         switch name.kind {
         case "configmaps" where name.isNamespaceDefault: return true
         case "priorityclasses.scheduling.k8s.io" where name.name.hasPrefix("system-"): return true
+        // Each implementation hashes its templates in its own way.
+        case "controllerrevisions.apps"
+        where isMove && object["metadata"]["ownerReferences"] != nil: return true
         case "endpoints":
             let service: JSON? = saved(
                 ObjectName(kind: "services", namespace: name.namespace, name: name.name))

@@ -28,30 +28,39 @@ extension KindTraits.RestoreRank {
 struct RestoreOrder {
     /// Owners above owners that are looked for, also where some own each other in a circle.
     private static let ownerDepthMax = 8
+    /// They hold for pods only if they are there first. Webhooks come last: they need their own pods.
+    private static let policies: Set<String> = [
+        "resourcequotas", "poddisruptionbudgets", "validatingadmissionpolicies", "validatingadmissionpolicybindings",
+    ]
 
     /// The objects asked for.
     let names: [ObjectName]
 
     /// - Parameter objects: visits each object with its value.
-    init(addedKinds: [KindDefinition], _ objects: ((ObjectName, Bytes) -> Void) -> Void) {
-        var found: [(name: ObjectName, rank: RestoreRank, uid: String?)] = []
+    init(addedKinds: [KindDefinition], history: Set<ObjectName> = [], _ objects: ((ObjectName, Bytes) -> Void) -> Void) {
+        var found: [(name: ObjectName, rank: RestoreRank, stage: Int, uid: String?)] = []
         let added = RestoreSelection.ranks(of: addedKinds)
         var owners: [String: [String]] = [:]
         objects { name, value in
             // What is no object has no owner.
             let object = try? JSON(parsing: value)
             let references = object["metadata"]["ownerReferences"].arrayValue ?? []
-            let rank = added[name.kind] ?? RestoreRank(name)
-            let waits = !references.isEmpty && !rank.precedesOwners
+            let isPolicy: Bool = Self.policies.contains(name.resource) && !name.isCustom
+            // What is encrypted cannot be written without its owners, so it follows all that may be one.
+            let isOpaque: Bool = ["secrets", "configmaps"].contains(name.kind) && DecryptedObjects.obstacle(to: value) != nil
+            let rank = isOpaque ? .admission : isPolicy ? .parts : added[name.kind] ?? RestoreRank(name)
+            // These refer to others of their rank: to a role, and to a service account.
+            let refers: Bool = object["roleRef"] != nil || object["type"] == "kubernetes.io/service-account-token"
+            let waits = !references.isEmpty && !rank.precedesOwners && !history.contains(name)
             let uid = waits ? object["metadata"]["uid"].stringValue : nil
-            found.append((name, rank, uid))
+            found.append((name, rank, isPolicy ? -1 : refers ? 1 : 0, uid))
             if let uid { owners[uid] = references.compactMap { $0["uid"].stringValue } }
         }
         let depths = Self.depths(owners)
         let places = found.enumerated().map { index, one in
-            (one.uid.flatMap { depths[$0] } ?? 0, one.rank, index)
+            (one.uid.flatMap { depths[$0] } ?? 0, one.rank, one.stage, index)
         }
-        names = places.sorted { $0 < $1 }.map { found[$0.2].name }
+        names = places.sorted { $0 < $1 }.map { found[$0.3].name }
     }
 
     /// How many owners objects have above them, by uid. What comes before its owner is garbage to

@@ -12,12 +12,14 @@ package struct RestoreOutline {
     private var rewritten: [ObjectName: (value: Bytes, note: String)] = [:]
 
     package init(_ source: any SavedObjects, _ selection: RestoreSelection) {
-        (self.source, self.selection) = (source, selection)
+        (self.source, self.selection) = (source, selection.resolved(in: source))
     }
 
     /// Adds one of `ClusterDependencies` if it is missing. One that exists is shared, and stays.
     package mutating func include(_ dependency: ObjectName, over present: JSON?) throws {
-        if present == nil { selection.dependencies.insert(dependency) }
+        if present == nil, !selection.filter.excludes(dependency) {
+            selection.dependencies.insert(dependency)
+        }
         guard present["metadata"]["deletionTimestamp"] != nil,
             dependency.kind != "persistentvolumes"
         else { return }
@@ -39,7 +41,8 @@ package struct RestoreOutline {
 
     private var savedReleases: [ObjectName: JSON] {
         var records: [ObjectName: JSON] = [:]
-        for kind in ["configmaps", "secrets"] {
+        // An undo returns the records to exactly what they were.
+        for kind in ["configmaps", "secrets"] where selection.filter.names == nil {
             let start: ObjectName = ObjectName(kind: kind, namespace: selection.namespace, name: "")
             var reader: BackupReader = BackupReader(
                 source, range: .prefix(start.key), keysOnly: true)
@@ -57,7 +60,7 @@ package struct RestoreOutline {
 
     /// In the order in which they are written.
     package var names: [ObjectName] {
-        RestoreOrder(addedKinds: selection.addedKinds) { visit in
+        RestoreOrder(addedKinds: selection.addedKinds, history: selection.history) { visit in
             source.forEachObject(of: selection) { visit($0, $1.value) }
             for name in rewritten.keys.sorted(by: { $0.key < $1.key })
             where source.entry(name) == nil || !selection.wants(name) {
@@ -72,15 +75,20 @@ package struct RestoreOutline {
 
     /// Why an object is written that was not asked for, or not as it was saved.
     package func note(on name: ObjectName) -> String? {
-        rewritten[name]?.note ?? (selection.dependencies.contains(name) ? "a dependency" : nil)
+        if selection.history.contains(name) { return "rollout history" }
+        return rewritten[name]?.note
+            ?? (selection.dependencies.contains(name) ? "a dependency" : nil)
     }
 
     /// What `--prune` deletes of the objects that exist now: dependents before what they need.
     package func surplus(among present: any SavedObjects) -> [ObjectName] {
         let releases: Set<ObjectName> = Set(savedReleases.keys.map(HelmRelease.release))
+        var selection: RestoreSelection = selection
+        selection.labelled = nil
         return RestoreOrder(addedKinds: selection.addedKinds) { visit in
             present.forEachObject(of: selection) { name, entry in
-                guard source.entry(name) == nil, !selection.skips(entry.value, name),
+                guard source.entry(name) == nil, selection.filter.matches(entry.value),
+                    !selection.skips(entry.value, name),
                     !releases.contains(HelmRelease.release(name)), !Self.isInfrastructure(name)
                 else { return }
                 visit(name, entry.value)

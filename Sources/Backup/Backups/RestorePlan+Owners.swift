@@ -17,7 +17,8 @@ extension RestorePlan {
         case .create, .change: break
         }
         // What is no object has no owner.
-        guard RestoreRank(step.name).precedesOwners, var object = try? JSON(parsing: step.value)
+        guard RestoreRank(step.name).precedesOwners || selection.history.contains(step.name) || selection.filter.narrows,
+            var object = try? JSON(parsing: step.value)
         else { return nil }
         let owners = object["metadata"]["ownerReferences"].arrayValue ?? []
         let present = try await identities.withoutMissing(owners)

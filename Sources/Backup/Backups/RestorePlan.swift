@@ -24,13 +24,24 @@ package struct RestoreSelection: Sendable {
     package var policySecret: String?
     /// Cluster-scoped objects that are missing, and go back with those asked for.
     var dependencies: Set<ObjectName> = []
+    package var filter: RestoreFilter = RestoreFilter()
+    /// Whether `resolved(in:)` has set the next three.
+    var isResolved: Bool = false
+    /// The objects that match the filter's selector; nil without one.
+    var labelled: Set<ObjectName>?
+    /// Revisions of workloads. They are created if missing, and otherwise left to their controllers.
+    package internal(set) var history: Set<ObjectName> = []
+    /// The replicas that autoscalers allow their workloads.
+    var autoscaled: [ObjectName: ClosedRange<Int>] = [:]
 
     /// Everything but what others make again.
     package init() {}
 
     /// Whether an object is asked for.
     package func wants(_ object: ObjectName) -> Bool {
-        if dependencies.contains(object) { return true }
+        if dependencies.contains(object) || history.contains(object) { return true }
+        if let names = filter.names { return names.contains(object) }
+        guard filter.includes(object), labelled?.contains(object) != false else { return false }
         if let namespace, object.namespace != namespace {
             guard object.namespace == nil else { return false }
             if objects.isEmpty { return object.kind == "namespaces" && object.name == namespace }
@@ -41,7 +52,7 @@ package struct RestoreSelection: Sendable {
 
     /// Whether an object is not put back; what was asked for by name always is.
     package func skips(_ value: Bytes, _ name: ObjectName) -> Bool {
-        guard objects.isEmpty, !includesOwned else { return false }
+        guard objects.isEmpty, !includesOwned, filter.names == nil, !history.contains(name) else { return false }
         return name == policySecret.map { ObjectName(kind: "secrets", namespace: "kube-system", name: $0) }
             || RestorePlan.isSkipped(value: value, name)
     }
@@ -100,6 +111,10 @@ package struct RestoreStep: Sendable, Equatable {
     var newPorts: [Int64] = []
     /// What will be other than in the backup, for whoever reads the plan; nil for nothing.
     package var note: String?
+    package var caveats: [String] = []
+    /// Whether the present object is deleted first.
+    var replaces: Bool = false
+    package var expectation: RestoreRecord.Expectation?
 }
 
 /// Puts chosen objects of a backup back into a running store, each in one transaction that
@@ -117,7 +132,7 @@ package struct RestorePlan {
         _ image: any SavedObjects, _ selection: RestoreSelection, client: any KeyValueClient
     ) {
         self.image = image
-        self.selection = selection
+        self.selection = selection.resolved(in: image)
         self.client = client
         leases = RestoredLeases(client: client)
         addresses = LiveAddresses(client: client)
@@ -143,7 +158,7 @@ package struct RestorePlan {
                 RestoreRank(name).precedesOwners && saved.value.contains("ownerReferences".utf8)
             guard index >= start || awaitsOwners else { continue }
             var step = try await plan.step(saved, name, &identities)
-            step.note = step.note ?? outline.note(on: name)
+            if step.action != .skip { step.note = step.note ?? outline.note(on: name) }
             guard index >= start else {
                 if step.action != .skip { early.append(step) }
                 continue
@@ -194,6 +209,7 @@ package struct RestorePlan {
         case .tie: return try await performTie(step)
         case .create, .change: break
         }
+        if step.replaces { return try await performReplacement(step) }
         let key = Bytes(step.name.key.utf8)
         var put = PutRequest(key: key, value: step.value)
         if step.modRevision != .zero {
@@ -223,7 +239,18 @@ package struct RestorePlan {
         let present = try await client.range(
             RangeRequest(KeyRange(key: saved.key)), isSerializable: false
         ).answer.keyValues.first
-        step.value = try await identities.fit(saved.value, over: present?.value)
+        if present != nil, selection.history.contains(name) {
+            step.action = .skip
+            return step
+        }
+        // What is encrypted at rest is written as it is.
+        if let object = try? JSON(parsing: saved.value) {
+            let adjusted = selection.adjusted(object, name, over: present.flatMap { try? JSON(parsing: $0.value) })
+            if adjusted.object != object { step.value = adjusted.object.encoded }
+            (step.caveats, step.expectation) = (adjusted.caveats, selection.expectation(of: object, name))
+        }
+        step.replaces = try await needsReplacing(name, step.value, over: present?.value)
+        step.value = try await identities.fit(step.value, name, over: step.replaces ? nil : present?.value)
         step = try await addresses.fit(step, over: present?.value)
         step = try await withStorage(step, saved: saved.value, isNew: present == nil)
         step = try await withUniqueValues(step, over: present?.value)

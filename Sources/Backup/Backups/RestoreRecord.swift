@@ -3,7 +3,14 @@ package import ResourceModel
 /// What a restore does with one object, as every command prints it.
 package struct RestoreRecord: Sendable, Equatable {
     package enum Action: String, Sendable {
-        case create, change, same, skip, delete
+        case create, change, replace, same, skip, delete
+    }
+
+    package enum Expectation: String, Sendable {
+        /// A workload that was paused or not ready at the moment, and is not waited for.
+        case unready
+        /// Its controller may delete it at once.
+        case transient
     }
 
     package var name: ObjectName
@@ -16,16 +23,22 @@ package struct RestoreRecord: Sendable, Equatable {
     package var caveats: [String] = []
     /// Why it was not done.
     package var error: String?
+    package var expectation: Expectation?
+
+    /// False for an object that the backup lacks, and `--prune` deletes or spares.
+    package var isSaved: Bool = true
+
+    package var writes: Bool { action != .same && action != .skip }
 
     package init(_ name: ObjectName, _ action: Action) { (self.name, self.action) = (name, action) }
 
     package init(_ step: RestoreStep) {
         self.init(step.name, .same)
-        note = step.note
+        (note, caveats, expectation) = (step.note, step.caveats, step.expectation)
         switch step.action {
         case .create: action = .create
         case .change(let changes):
-            action = .change
+            action = step.replaces ? .replace : .change
             fields = changes.isEmpty ? ["(the value is not JSON)"] : changes.map(\.description)
         case .none, .tie: break
         case .skip: action = .skip
@@ -41,6 +54,8 @@ package struct RestoreRecord: Sendable, Equatable {
         (note, volume) = (json["note"].stringValue, json["volume"].stringValue)
         fields = (json["fields"].arrayValue ?? []).compactMap(\.stringValue)
         error = json["error"].stringValue
+        caveats = (json["warnings"].arrayValue ?? []).compactMap(\.stringValue)
+        expectation = json["expectation"].stringValue.flatMap(Expectation.init)
     }
 
     package var json: JSON {
@@ -48,6 +63,7 @@ package struct RestoreRecord: Sendable, Equatable {
         let texts: KeyValuePairs<String, String?> = [
             "action": action.rawValue, "resource": name.kind, "namespace": name.namespace,
             "name": name.name, "note": note, "volume": volume, "error": error,
+            "expectation": expectation?.rawValue,
         ]
         for (key, text) in texts { json[key] = text.map(JSON.string) }
         if !fields.isEmpty { json["fields"] = .array(fields.map(JSON.string)) }
@@ -67,7 +83,7 @@ package struct RestoreRecord: Sendable, Equatable {
 
     /// For a claim that does not get the data of then, which must not be overlooked.
     package var warning: String? {
-        name.kind == "persistentvolumeclaims" ? note.map { "\(name): \($0)" } : nil
+        name.kind == ObjectName.claims && action != .skip ? note.map { "\(name): \($0)" } : nil
     }
 }
 
@@ -78,8 +94,12 @@ extension [RestoreRecord] {
         }
         let kinds: [String] = Dictionary(grouping: filter { $0.action == .skip }, by: \.name.kind)
             .sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.count)" }
+        let replaced: String =
+            total(.replace) == 0
+            ? "" : "\(isDryRun ? "to replace" : "replaced") \(total(.replace)), "
         return "\(isDryRun ? "to create" : "created") \(total(.create)), "
             + "\(isDryRun ? "to change" : "changed") \(total(.change)), "
+            + replaced
             + (total(.delete) == 0
                 ? "" : "\(isDryRun ? "to delete" : "deleted") \(total(.delete)), ")
             + "same \(total(.same)), skipped \(total(.skip))"

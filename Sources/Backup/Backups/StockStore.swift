@@ -82,7 +82,13 @@ package struct StockStore: KeyValueClient {
             }
             request.key = key
             return .put(request)
-        case .deleteRange, .transaction: break
+        case .deleteRange(var request):
+            guard request.range.end.isEmpty, ObjectName(key: request.range.key) != nil else {
+                break
+            }
+            request.range = stock(request.range)
+            return .deleteRange(request)
+        case .transaction: break
         }
         throw .refused("only objects are written to the store of a stock Kubernetes: " + remedy)
     }

@@ -37,8 +37,9 @@ package struct RestoreService: Sendable {
 
     private func restore(_ call: RestoreCall) async throws -> JSON {
         let options: RestoreOptions = call.options
-        var source: ObjectList = ObjectList(call.objects)
         var selection: RestoreSelection = RestoreSelection()
+        selection.filter = try RestoreFilter(options.filter)
+        var source: ObjectList = selection.filter.mapped(ObjectList(call.objects))
         (selection.namespace, selection.addedKinds) = (options.namespace, addedKinds)
         selection.moment = Moment.time(milliseconds: options.milliseconds).description
         selection.objects = try options.objects.map { (try source.customKind($0.kind), $0.name) }
@@ -47,6 +48,7 @@ package struct RestoreService: Sendable {
             source = try source.moving(namespace, to: target)
             (selection.namespace, selection.isCopy) = (target, true)
         }
+        selection = selection.resolved(in: source)
         if !call.isAdministrator {
             try await requireDependencies(source, selection)
             source = Self.claims(in: source, selection)
@@ -62,7 +64,7 @@ package struct RestoreService: Sendable {
         }
         var result: JSON = [
             "isComplete": .bool(call.isAdministrator), "items": .array(records),
-            "volumes": .array(run.volumes.awaited),
+            "volumes": .array(run.volumes.awaited), "hasFilters": true,
         ]
         result["next"] = next.map(JSON.string)
         return result

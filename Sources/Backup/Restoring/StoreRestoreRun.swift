@@ -1,12 +1,12 @@
 internal import BackupPolicies
-package import Backups
+internal import Backups
 internal import Primitives
 internal import ResourceModel
-package import StoreModel
-package import VolumeBackups
+internal import StoreModel
+internal import VolumeBackups
 
 /// Restores objects into a running store, and has the data of their claims follow.
-package struct StoreRestoreRun {
+struct StoreRestoreRun {
     private struct Pause: Error {
         let last: String
     }
@@ -17,17 +17,17 @@ package struct StoreRestoreRun {
     private var selection: RestoreSelection
     private let store: any KeyValueClient
     private let isDryRun: Bool
-    package var volumes: VolumeRestores
+    var volumes: VolumeRestores
     /// Whether an object that changes between its plan and its write is planned again.
-    package var retries: (ObjectName) -> Bool = \.isNamespaceDefault
+    var retries: (ObjectName) -> Bool = \.isNamespaceDefault
     /// Called before each step, also in a dry run. It may change the step, or refuse it by throwing.
     var review: (inout RestoreStep) async throws -> Void = { _ in }
 
-    package init(
+    init(
         _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,
         overwritesVolumes: Bool, isDryRun: Bool
     ) {
-        (self.source, self.selection, self.store) = (source, selection, store)
+        (self.source, self.selection, self.store) = (source, selection.resolved(in: source), store)
         self.isDryRun = isDryRun
         volumes = VolumeRestores(
             store: store, moment: selection.moment, overwrites: overwritesVolumes,
@@ -37,7 +37,7 @@ package struct StoreRestoreRun {
     /// - Parameter last: what an earlier run has returned.
     /// - Returns: nil if all is done; otherwise it has paused at the deadline.
     @discardableResult
-    package mutating func run(
+    mutating func run(
         after last: String? = nil, until deadline: ContinuousClock.Instant? = nil,
         report: (RestoreRecord) -> Void
     ) async throws -> String? {
@@ -49,7 +49,8 @@ package struct StoreRestoreRun {
                 var step: RestoreStep = planned
                 try await review(&step)
                 let volume: String? = try await volumes.prepare(
-                    &step, origin: plan.origin(of: step))
+                    &step, origin: plan.origin(of: step),
+                    mayOverwrite: selection.filter.volumes?.contains(planned.name) != false)
                 var isDone: Bool = isDryRun ? true : try await plan.perform(step)
                 for _ in 1..<Self.attemptsMax where !isDone && retries(step.name) {
                     guard step.action != .tie, let again = try await plan.replanned(step) else {

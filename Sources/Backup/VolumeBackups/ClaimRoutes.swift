@@ -94,6 +94,7 @@ struct ClaimRoutes {
         let problems: [String] = policy.problems(nowMilliseconds: VolumeService.nowMilliseconds)
         var summary: JSON = [
             "isContinuous": .bool(policy.settings.isContinuous), "isRemote": .bool(policy.isRemote),
+            "keepsDeleted": .bool(policy.keepDeletedMilliseconds > 0),
             "problems": .array(
                 isDetailed || problems.isEmpty
                     ? problems.map(JSON.string) : ["backups have a problem: tell an administrator"]),

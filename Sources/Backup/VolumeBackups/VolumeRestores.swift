@@ -44,9 +44,10 @@ package struct VolumeRestores {
     /// To be called before a step is performed. A claim whose data follows loses its warning.
     /// - Parameter origin: `NAMESPACE/NAME/UID` of the claim in the backup; nil for other objects.
     /// - Returns: a line about its volume.
-    package mutating func prepare(_ step: inout RestoreStep, origin: String?) async throws
-        -> String?
+    package mutating func prepare(_ step: inout RestoreStep, origin: String?, mayOverwrite: Bool)
+        async throws -> String?
     {
+        let overwrites: Bool = overwrites && mayOverwrite
         if step.name.kind == "persistentvolumes", step.action == .create {
             returned.insert(step.name.name)
         }
@@ -113,7 +114,9 @@ package struct VolumeRestores {
         var request: VolumeRequest = VolumeRequest(.restore)
         (request.source, request.seconds, request.overwrites) = (source, seconds, overwrites)
         try await request.save(for: identity, in: store)
-        pending.append(Pending(claim: identity, request: request.id, mark: nil))
+        pending.append(
+            Pending(
+                claim: identity, request: request.id, mark: nil, overwrites: overwrites && exists))
         if exists, var json = volume.value {
             // This only wakes the node, which otherwise asks within half a minute.
             Self.annotate(&json, VolumeKeys.request, request.id)

@@ -25,7 +25,7 @@ must k create rolebinding reader --role reader --user reader
 stock_user reader > reader
 eventually k backup run --once --to own --kubeconfig reader
 must k backup status --from own
-must grep -E 'Not recorded: .*secrets' <<< "$(cat "$T/said")"
+must says 'Not recorded: .*secrets' k backup status --from own
 
 step "etcd is restored under two recorders, and overtakes two that are stopped"
 cat > plugin <<END

@@ -30,13 +30,16 @@ stock_api() {
     start_etcd "$T/etcd"
     start_api
 }
-# stock_cluster: also the controllers, and a stand-in for the kubelets that calls every pod ready.
-stock_cluster() {
-    stock_api
+start_controllers() {
     kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 --kube-api-qps 500 --kube-api-burst 500 \
         --service-account-private-key-file "$T/accounts.key" > "$T/controllers.out" 2>&1 &
     disown
     eventually k get serviceaccount default
+}
+# stock_cluster: also the controllers, and a stand-in for the kubelets that calls every pod ready.
+stock_cluster() {
+    stock_api
+    start_controllers
     while sleep 0.5; do
         $CURL -k -H 'Authorization: Bearer admin' -H 'Accept: application/json' 'https://127.0.0.1:7443/api/v1/pods?fieldSelector=status.phase=Pending' |
             grep -q '"uid"' || continue

@@ -100,7 +100,8 @@ for source in "${recording[*]} --to $good" "${snapshot[*]}"; do
     must says '^red$' in_store get configmap settings -o 'jsonpath={.data.colour}'
     must says "^c2VzYW1l $(uid database/db)$" in_store get secret db -o 'jsonpath={.data.password} {.metadata.ownerReferences[0].uid}'
     must says "^$address$" in_store get service db -o 'jsonpath={.spec.clusterIP} {.spec.ports[0].nodePort}'
-    must fails_with NotFound in_store get job migration
+    must says Complete in_store get job migration
+    must says '^No resources' in_store get pods
     eventually says '^data +Bound +disk' in_store get pvc data
     must says '^to create 0, to change 0,' in_store restore "${from[@]}" --dry-run
 done
@@ -120,7 +121,7 @@ must says 'to create 0, to change 1,' k "${apply[@]}" services/db --dry-run
 step "an upgrade is undone, and what was created since is pruned"
 must helm upgrade store chart -n store --set colour=green
 must in_store create configmap later
-must says 'To undo this, run: keelson restore -n store --from backups' in_store restore "${recording[@]}" --to "$good" --prune --yes
+must says 'To undo this, run: keelson restore --undo backups/restore-points/' in_store restore "${recording[@]}" --to "$good" --prune --yes
 must fails_with NotFound in_store get configmap later
 must says 'colour: red' helm get values store -n store
 must helm upgrade store chart -n store --set colour=white

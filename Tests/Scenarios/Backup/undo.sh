@@ -152,6 +152,17 @@ must etcdctl --endpoints "unix://$T/s1/store.sock" --command-timeout 120s compac
 must k restore configmap/old --to "$good" --yes
 must k get configmap old
 
+step "an undo outlasts the history, and touches nothing else"
+good=$(newest)
+must k label configmap old edited=yes
+must k restore configmap/old --to "$good" --yes
+read -ra words < <(sed -n 's/^To undo this, run: keelson //p' "$T/said")
+must k create configmap unrelated
+must etcdctl --endpoints "unix://$T/s1/store.sock" --command-timeout 120s compact "$(newest | tr -d r)"
+must k "${words[@]}" --yes
+must says '^yes$' field configmap/old .metadata.labels.edited
+must k get configmap unrelated
+
 step "wrong input"
 must fails_with 'give either --namespace or --all' k restore --to 1s --yes
 must fails_with 'did not exist' k restore configmap/none --to "$(newest)" --yes

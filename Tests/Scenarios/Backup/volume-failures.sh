@@ -63,7 +63,8 @@ must mount -o remount,size=100m "$T/a1/node/volumes"
 one_error "no space left on the node's disk" k volume restore data-app-0 --overwrite
 must mount -o remount,size=400m "$T/a1/node/volumes"
 is_untouched
-must mount -o remount,size=70m "$T/backups"
+# The interrupted backup may have left data there.
+must mount -o "remount,size=$(($(du -sm "$T/backups" | cut -f1) + 10))m" "$T/backups"
 head -c 30M /dev/urandom > "$data/more"
 one_error '[Nn]o space left' k volume backup data-app-0
 must mount -o remount,size=800m "$T/backups"

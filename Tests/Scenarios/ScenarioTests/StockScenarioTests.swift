@@ -24,7 +24,12 @@ struct StockScenarioTests {
 struct FullStockScenarioTests {
     @Test(arguments: [
         "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
-        "Backup/stock-faults",
+        "Backup/stock-faults", "Backup/stock-restore",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `seeded mistakes are restored from a recording and from a snapshot of etcd`() throws
+    {
+        try Scenario.run("Backup/oracle", "recording,snapshot", "50")
+    }
 }

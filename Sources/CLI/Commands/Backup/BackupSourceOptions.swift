@@ -37,8 +37,9 @@ struct BackupSourceOptions: ParsableArguments {
     }
 
     /// Nil without `--from`.
-    func open(at moment: Moment?) throws -> OpenedBackup? {
-        guard let from else {
+    /// - Parameter file: read in its place.
+    func open(at moment: Moment?, file: String? = nil) throws -> OpenedBackup? {
+        guard let from = file ?? from else {
             guard let flag = flags.first else { return nil }
             throw CommandFailure("\(flag) needs --from")
         }

@@ -1,10 +1,12 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import Backups
 internal import ClusterAccess
 internal import ModelKinds
 internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
+internal import Restoring
 
 /// `keelson history`.
 struct HistoryCommand: ClusterCommand {
@@ -71,14 +73,25 @@ struct HistoryCommand: ClusterCommand {
         selection.namespace =
             items.lazy.compactMap { $0["object"]["metadata"]["namespace"].stringValue }.first
         selection.includesOwned = query.contains { $0.name == "name" && !$0.value.isEmpty }
-        var records: [RestoreRecord] = []
-        try APIRestoreRun(session: session, isDryRun: dryRun != .none).run(
-            APIRestore.objects(items), selection
-        ) {
-            records.append($0)
-            session.show($0, isDryRun: dryRun != .none)
+        try session.perform { [selection] in
+            var engine: RestoreEngine = RestoreEngine(
+                APIDestination(APIRestore.objects(items), selection, api: session))
+            let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none)
+            guard dryRun == .none, plan.contains(where: \.writes) else {
+                for record in plan { session.show(record, isDryRun: dryRun != .none) }
+                return Standard.say(plan.summary(isDryRun: dryRun != .none))
+            }
+            let findings: [RestoreEngine.Finding] = try await engine.execute { point in
+                let undo: String = try await session.save(
+                    point, beside: nil, keys: try BackupKeys(file: nil), keyFile: nil, cluster)
+                Standard.say("To undo this, run: " + undo)
+            } report: {
+                session.show($0, isDryRun: false)
+            } settle: {
+                Standard.say($0.summary(isDryRun: false))
+            }.findings
+            session.show(findings)
         }
-        Standard.say(records.summary(isDryRun: dryRun != .none))
     }
 
     /// The parameters that name the objects.

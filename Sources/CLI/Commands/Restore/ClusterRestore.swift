@@ -3,37 +3,61 @@ internal import ClusterAccess
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
+internal import Restoring
 internal import StoreModel
-
-/// Where `keelson restore` takes its objects from, and how they are written.
-protocol RestoreMethod {
-    var session: Session { get }
-    /// One pass, as a dry run or not.
-    /// - Returns: the claims whose data is on its way.
-    func run(isDryRun: Bool, report: (RestoreRecord) -> Void) throws -> [JSON]
-    /// What was created since the moment, each with its UID.
-    func surplus() throws -> [(name: ObjectName, uid: JSON?)]
-    /// The flags that name the present state as a moment to restore; nil if nothing has it.
-    func flagsOfPresent() throws -> [String]?
-}
+internal import VolumeProtocol
 
 /// A restore from the cluster's own history. The server writes an administrator's objects
 /// to the store, and a tenant's claims; the tenant's other objects go through the API from here.
-struct ClusterRestore: RestoreMethod {
-    let session: Session
-    let options: RestoreOptions
-    let selection: RestoreSelection
+final class ClusterRestore: RestoreDestination {
+    let state: DatedRevision
+    /// False if the history lacks the moment, so that an earlier state stands in for it.
+    let isExact: Bool
+    var options: RestoreOptions
+    var allowsDataLoss: Bool = false
+    /// The claims whose data is on its way after the last pass, or would be.
+    private(set) var volumes: [JSON] = []
+    private let session: Session
+    private let selection: RestoreSelection
+    private var rest: APIDestination?
+    private var hasFilters: Bool = false
 
-    func run(isDryRun: Bool, report: (RestoreRecord) -> Void) throws -> [JSON] {
+    init(to moment: Moment, _ selection: RestoreSelection, _ session: Session) throws {
+        var request: ClusterClient.Request = ClusterClient.Request(
+            "GET", HistoryRequests.root + "/moment")
+        request.query = [("at", moment.description)]
+        let found: JSON
+        do {
+            found = try session.client.json(request)
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            throw CommandFailure(
+                "this server keeps no history: give --from with a recording or an etcd snapshot")
+        }
+        guard let revision = found["revision"].integerValue,
+            case .time(let time)? = Moment(found["time"].stringValue ?? "")
+        else { throw CommandFailure("the server has named no revision for \(moment)") }
+        (self.session, self.selection, isExact) = (session, selection, found["isExact"] == true)
+        state = DatedRevision(Revision(revision), milliseconds: time)
+        options = RestoreOptions(state)
+        if case .time(let asked) = moment { options.milliseconds = asked }
+        (options.namespace, options.objects) = (selection.namespace, selection.objects)
+        if selection.filter != RestoreFilter() { options.filter = selection.filter.json }
+    }
+
+    func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
         var options: RestoreOptions = options
-        options.isDryRun = isDryRun
-        var (volumes, claims): ([JSON], [ObjectName: RestoreRecord]) = ([], [:])
+        (options.isDryRun, volumes) = (pass != .write, [])
+        var claims: [ObjectName: RestoreRecord] = [:]
         var isComplete: Bool = false
         repeat {
             var request: ClusterClient.Request = ClusterClient.Request(
                 "POST", HistoryRequests.root + "/restore")
             request.body = options.json.encoded
             let page: JSON = try ClaimVolume.plainly { try session.client.json(request) }
+            guard options.filter == nil || page["hasFilters"] == true else {
+                throw CommandFailure("the server is too old for a restore with filters: upgrade it")
+            }
+            hasFilters = page["hasFilters"] == true
             isComplete = page["isComplete"] == true
             for record in (page["items"].arrayValue ?? []).map(RestoreRecord.init) {
                 if isComplete || record.action == .create { report(record) }
@@ -42,30 +66,90 @@ struct ClusterRestore: RestoreMethod {
             volumes += page["volumes"].arrayValue ?? []
             options.after = page["next"].stringValue
         } while options.after != nil
-        guard !isComplete else { return volumes }
-        let rest: APIRestoreRun = APIRestoreRun(session: session, isDryRun: isDryRun)
+        guard !isComplete else { return }
+        let rest: APIDestination =
+            try self.rest
+            ?? APIDestination(
+                selection.filter.mapped(objects(at: .revision(options.revision))), selection,
+                api: session)
+        (self.rest, rest.allowsDataLoss) = (rest, allowsDataLoss)
         rest.restored = Set(claims.values.filter { $0.action == .create }.map(\.name))
-        try rest.run(try objects(at: .revision(options.revision)), selection) { planned in
+        try await rest.run(pass) { planned in
             var record: RestoreRecord = planned
             if let claim = claims[record.name] {
                 (record.volume, record.note) = (claim.volume, claim.note)
             }
             report(record)
         }
-        return volumes
     }
 
-    func flagsOfPresent() throws -> [String]? {
-        let now: JSON = try session.client.json(ClusterClient.Request("GET", HistoryRequests.root))
-        return ["--to r\(now["revision"].integerValue ?? 0)"]
+    func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
+        try await APIObjects(session).read(names).mapValues { $0?.encoded }
     }
 
-    func surplus() throws -> [(name: ObjectName, uid: JSON?)] {
-        let present: ObjectList = try objects(at: nil)
-        return try RestoreOutline(try objects(at: .revision(options.revision)), selection)
-            .surplus(among: present).map {
-                ($0, try JSON(parsing: present.entry($0)?.value ?? [])["metadata"]["uid"])
+    /// Backs up the volumes that the plan overwrites, and then notes the present revision.
+    func complete(_ point: inout RestorePoint, isQuiet: Bool) throws {
+        for claim in volumes where claim["overwrites"] == true {
+            let name: ObjectName = Self.name(of: claim)
+            // Backups are chosen by the second, and this one must not count as the moment's.
+            if Standard.nowSeconds <= options.milliseconds / 1_000 { Standard.pause(.seconds(1)) }
+            do {
+                let volume: ClaimVolume = try ClaimVolume(
+                    session, name: name.name, namespace: name.namespace)
+                try volume.follow(
+                    try volume.post("/backup", ["isRestorePoint": true]), isQuiet: isQuiet)
+                point.volumes.append(name)
+            } catch {
+                let reason: String =
+                    "cannot back up \(name) before overwriting it: \(session.describe(error))"
+                guard allowsDataLoss else {
+                    throw CommandFailure(
+                        "nothing was changed: \(reason). Give --allow-data-loss to go on without an undo for it"
+                    )
+                }
+                session.warn(reason)
             }
+        }
+        guard hasFilters else { return }
+        point.revision = try session.client.json(
+            ClusterClient.Request("GET", HistoryRequests.root))["revision"].integerValue.map {
+                Revision($0)
+            }
+    }
+
+    private static func name(of claim: JSON) -> ObjectName {
+        ObjectName(
+            kind: ObjectName.claims, namespace: claim["namespace"].stringValue,
+            name: claim["name"].stringValue ?? "")
+    }
+
+    func pruning() throws -> RestorePruner {
+        guard isExact || options.milliseconds != state.milliseconds else {
+            throw CommandFailure(
+                "--prune cannot tell what was created since a revision that no backup has: give a time, or r\(state.revision)"
+            )
+        }
+        let saved: ObjectList = try objects(at: .revision(options.revision))
+        var pruning: RestorePruner = RestorePruner(
+            RestoreOutline(saved, selection).surplus(among: try objects(at: nil)), through: session)
+        pruning.wasSaved = { saved.entry($0) != nil }
+        if !isExact { pruning.newSinceSeconds = options.milliseconds / 1_000 + 1 }
+        pruning.recoverableClaims = try keptClaims(needsArchive: true)
+        return pruning
+    }
+
+    /// The claims whose directories a node keeps after their deletion.
+    /// - Parameter needsArchive: no backup has these claims yet, so only a continuous one will.
+    func keptClaims(needsArchive: Bool) throws -> Set<ObjectName> {
+        let path: String =
+            VolumeKeys.route + "/claims" + (selection.namespace.map { "/" + $0 } ?? "")
+        let found: JSON = try ClaimVolume.plainly {
+            try session.client.json(ClusterClient.Request("GET", path))
+        }
+        guard found["policy"]["keepsDeleted"] != false,
+            !needsArchive || found["policy"]["isContinuous"] == true
+        else { return [] }
+        return Set((found["items"].arrayValue ?? []).filter { $0["node"] != nil }.map(Self.name))
     }
 
     private func objects(at moment: Moment?) throws -> ObjectList {
@@ -81,28 +165,5 @@ struct ClusterRestore: RestoreMethod {
                     (served.isNamespaced ? [place] : []) + [("resource", kind), ("name", name)],
                     at: moment, session)
             })
-    }
-}
-
-extension RestoreMethod {
-    /// Through the API, so that finalizers and the garbage collector do their work.
-    func delete(_ name: ObjectName, uid: JSON?) -> RestoreRecord {
-        var record: RestoreRecord = RestoreRecord(name, .delete)
-        do {
-            let place: ObjectPlace = ObjectPlace(
-                try session.directory.kind(named: name.kind), namespace: name.namespace ?? "",
-                name: name.name)
-            var request: ClusterClient.Request = ClusterClient.Request("DELETE", try place.path())
-            let body: JSON = [
-                "propagationPolicy": "Background", "preconditions": ["uid": uid ?? ""],
-            ]
-            request.body = body.encoded
-            try session.client.json(request)
-        } catch {
-            // It may have gone with its owner.
-            guard (error as? APIFailure)?.code != 404 else { return record }
-            record.error = String(session.text(error).trimmingPrefix("error: "))
-        }
-        return record
     }
 }

@@ -1,5 +1,6 @@
 internal import Backups
 internal import ClusterAccess
+internal import Objects
 internal import ResourceModel
 
 /// Waits for the volumes and workloads of a restore. What fails is told to the session.
@@ -18,6 +19,7 @@ struct RestoreWait {
         var claims: [JSON] = volumes
         var workloads: [ObjectName] = records.filter {
             $0.action != .skip && $0.action != .delete && $0.error == nil
+                && $0.expectation != .unready
                 && Self.workloads.contains($0.name.kind)
         }.map(\.name)
         let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
@@ -26,6 +28,9 @@ struct RestoreWait {
             // Until its volume is replaced, a workload is ready on the old data.
             var state: String? = try check(&claims, line)
             if state == nil { state = try check(&workloads, line) }
+            if state == nil {
+                state = try startingPod(on: volumes.filter { $0["overwrites"] == true })
+            }
             guard let state else { break }
             guard !waiting.isOver else {
                 throw CommandFailure(
@@ -37,6 +42,23 @@ struct RestoreWait {
         for claim in claims where !isQuiet {
             Standard.say(Self.label(claim) + "gets its data before its first pod starts")
         }
+    }
+
+    /// The pods of an overwritten volume start again, also if their workload is not restored.
+    private func startingPod(on claims: [JSON]) throws -> String? {
+        for claim in claims {
+            let pods: [JSON] = try session.list(
+                try session.directory.kind(named: "pods"),
+                namespace: claim["namespace"].stringValue ?? "", fields: "status.phase=Pending"
+            ).items
+            for pod in pods
+            where (pod["spec"]["volumes"].arrayValue ?? []).contains(where: {
+                $0["persistentVolumeClaim"]["claimName"] == claim["name"]
+            }) {
+                return Self.label(claim) + "waiting for pod " + Resource(pod).name
+            }
+        }
+        return nil
     }
 
     private static func label(_ claim: JSON) -> String {

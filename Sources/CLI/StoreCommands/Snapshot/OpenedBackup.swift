@@ -20,6 +20,7 @@ internal import Storage
 package struct OpenedBackup: Sendable {
     package let objects: ReadOnlyStore
     package let state: DatedRevision
+    package let keys: BackupKeys
     /// An object that the backup lacks is known to be newer than the moment only if it was created in
     /// this second or later. Nil where the backup is the whole store as of the moment.
     package private(set) var newSinceSeconds: Int64?
@@ -47,6 +48,7 @@ package struct OpenedBackup: Sendable {
         opening text: String, _ moment: Moment?, _ cluster: String?, _ keys: BackupKeys,
         _ providers: ProviderKeys
     ) throws {
+        self.keys = keys
         let opener: BackupOpener = BackupOpener(keys: keys)
         let isEtcd: Bool = !isBucketLocation(text) && EtcdSnapshot.isEtcd(text, disk: PosixDisk())
         guard !isEtcd, try BackupOpener.isLocation(text),

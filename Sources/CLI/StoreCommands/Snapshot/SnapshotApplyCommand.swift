@@ -73,6 +73,16 @@ struct SnapshotApplyCommand: ParsableCommand {
         return selection
     }
 
+    private func show(_ record: RestoreRecord) {
+        for line in record.lines(isDryRun: dryRun) { print(line) }
+        if let error = record.error { complain(error: "\(record.name) \(error)") }
+    }
+
+    private func summarize(_ records: [RestoreRecord]) {
+        print(records.summary(isDryRun: dryRun))
+        for warning in records.compactMap(\.warning) { complain("Warning: \(warning)") }
+    }
+
     private func apply() async throws {
         var named = try selection()
         let settings = try connection.settings(processEnvironment)
@@ -111,25 +121,39 @@ struct SnapshotApplyCommand: ParsableCommand {
                         : "the store is that of a stock Kubernetes, and \(file) is not a backup of its etcd")
                         + ": keelson restore --from writes the objects through the API")
             }
-            var run = StoreRestoreRun(
-                image, selection, store: stockStore ?? client, overwritesVolumes: overwriteVolumes, isDryRun: dryRun)
-            var records: [RestoreRecord] = []
-            try await run.run { record in
-                records.append(record)
-                for line in record.lines(isDryRun: dryRun) { print(line) }
-                if let error = record.error { complain(error: "\(record.name) \(error)") }
-            }
-            guard !records.isEmpty else {
+            let destination = StoreDestination(
+                image, selection, store: stockStore ?? client, overwritesVolumes: overwriteVolumes)
+            var engine = RestoreEngine(destination)
+            let plan = try await engine.plan(validatesAll: false)
+            guard !plan.isEmpty else {
                 throw CommandFailure(
                     message: "\(file) has no objects" + (namespace.map { " in namespace \($0)" } ?? ""))
             }
-            print(records.summary(isDryRun: dryRun))
-            let warnings = records.compactMap(\.warning)
-            for warning in warnings { complain("Warning: \(warning)") }
-            let failures = try await run.volumes.wait { print($0) }
+            guard !dryRun else {
+                plan.forEach(show)
+                return summarize(plan)
+            }
+            let system = ObjectName(kind: "namespaces", name: "kube-system")
+            let identity: Bytes = try await destination.read([system])[system].flatMap(\.self) ?? []
+            var failures: [String] = []
+            let (records, findings) = try await engine.execute { saved in
+                guard !saved.isEmpty else { return }
+                var point: RestorePoint = saved
+                // A store without an API server has no such namespace.
+                point.clusterUID = (try? JSON(parsing: identity))["metadata"]["uid"].stringValue
+                let undo: String = RestorePoint.undoCommand(
+                    try point.save(beside: nil, keys: opener.keys), flags: ["--encryption-key-file": key.encryptionKeyFile])
+                print((overwriteVolumes ? "To undo the changes of objects, but not of volumes, run: " : "To undo this, run: ") + undo)
+            } report: {
+                show($0)
+            } settle: { records in
+                summarize(records)
+                failures = try await destination.volumes?.wait { print($0) } ?? []
+            }
             for failure in failures { complain(error: "\(failure)") }
-            if records.contains(where: { $0.error != nil }) || !failures.isEmpty
-                || (!dryRun && !warnings.isEmpty)
+            for line in findings.flatMap(\.lines) { complain(line) }
+            if records.contains(where: { $0.error != nil || $0.warning != nil }) || !failures.isEmpty
+                || findings.contains(where: \.isFailure)
             {
                 throw CommandFailure(message: "")
             }

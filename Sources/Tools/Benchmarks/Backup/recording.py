@@ -106,6 +106,24 @@ def measure_backup(count, paths):
           f"ratio {seconds / curl:.2f} (median of {ROUNDS})", flush=True)
 
 
+def measure_check(count: int, resources: int) -> None:
+    """A recorder that continues a backup compares it with the cluster."""
+    command = [KEELSON, "backup", "run", "--to", f"{SCRATCH}/{count}-0", "--encryption-key-file", SCRATCH + "/key"]
+    milliseconds = 0
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as recorder:
+        for line in recorder.stderr or []:
+            if "compared the recording" in line:
+                figures = dict(re.findall(r"(milliseconds|resources)\W+(\d+)", line))
+                milliseconds += int(figures["milliseconds"])
+                resources -= int(figures["resources"])
+            if resources <= 0:
+                break
+        with open(f"/proc/{recorder.pid}/status") as status:
+            peak = int(re.findall(r"VmHWM:\s+(\d+)", status.read())[0]) // 1024
+        recorder.terminate()
+    print(f"{count} objects: check {milliseconds / 1000:.2f} s in {peak} MiB", flush=True)
+
+
 def measure_watches(paths):
     before = watches()
     recorder = subprocess.Popen([KEELSON, "backup", "run", "--to", SCRATCH + "/watched", "--encryption-key-file", SCRATCH + "/key"], stderr=subprocess.PIPE)
@@ -126,6 +144,7 @@ def main(restored, *counts):
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             list(pool.map(fill, (range(done + lane, count, 8) for lane in range(8))))
         measure_backup(count, paths)
+        measure_check(count, len(paths))
 
 
 main(*map(int, sys.argv[1:]))

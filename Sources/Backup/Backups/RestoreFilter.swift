@@ -1,0 +1,109 @@
+internal import Objects
+internal import Primitives
+package import ResourceModel
+internal import StoreModel
+
+/// Narrows a restore, and renames its storage classes.
+package struct RestoreFilter: Sendable, Equatable {
+    private var selectorText: String = ""
+    private var selector: LabelSelector = LabelSelector()
+    /// Each with or without its group; empty for all.
+    package var resources: [String] = []
+    package var excludedResources: [String] = []
+    /// The new names by the old ones.
+    package var storageClasses: [String: String] = [:]
+    /// For an undo: exactly these objects.
+    package var names: Set<ObjectName>?
+    /// For an undo: the only claims whose data may be overwritten.
+    package var volumes: Set<ObjectName>?
+
+    package init() {}
+
+    package init(selector text: String) throws(BackupError) {
+        do {
+            (selectorText, selector) = (text, try LabelSelector(parsing: text))
+        } catch {
+            throw BackupError(description: "invalid selector \(GoText.quoted(text)): \(error)")
+        }
+    }
+
+    package init(_ json: JSON?) throws(BackupError) {
+        try self.init(selector: json["selector"].stringValue ?? "")
+        resources = (json["resources"].arrayValue ?? []).compactMap(\.stringValue)
+        excludedResources = (json["excludedResources"].arrayValue ?? []).compactMap(\.stringValue)
+        for member in json["storageClasses"].objectValue?.members ?? [] {
+            storageClasses[member.name] = member.value.stringValue
+        }
+        names = json["keys"].map { Set([ObjectName](keys: $0)) }
+        volumes = json["volumes"].map { Set([ObjectName](keys: $0)) }
+    }
+
+    package var json: JSON {
+        var json: JSON = [
+            "selector": .string(selectorText), "resources": .array(resources.map(JSON.string)),
+            "excludedResources": .array(excludedResources.map(JSON.string)),
+            "storageClasses": .emptyObject,
+        ]
+        for (old, new) in storageClasses { json["storageClasses"][old] = .string(new) }
+        json["keys"] = names.map { Array($0).keys }
+        json["volumes"] = volumes.map { Array($0).keys }
+        return json
+    }
+
+    var hasSelector: Bool { !selectorText.isEmpty }
+
+    package var narrows: Bool {
+        hasSelector || names != nil || !resources.isEmpty || !excludedResources.isEmpty
+    }
+
+    func excludes(_ name: ObjectName) -> Bool { excludedResources.contains(where: name.isOfKind) }
+
+    func includes(_ name: ObjectName) -> Bool {
+        (resources.isEmpty || resources.contains(where: name.isOfKind)) && !excludes(name)
+    }
+
+    func matches(_ value: Bytes) -> Bool {
+        // What cannot be decoded has no known labels.
+        !hasSelector
+            || (try? JSON(parsing: value)).map { selector.matches(Resource($0).labels) } == true
+    }
+
+    /// The objects with their storage classes renamed. A PersistentVolume stays what it is.
+    package func mapped(_ source: ObjectList) -> ObjectList {
+        guard !storageClasses.isEmpty else { return source }
+        var entries: [KeyValue] = []
+        source.forEachObject(in: nil, includesClusterScoped: true) { name, entry in
+            guard name.namespace != nil, var object = try? JSON(parsing: entry.value),
+                let spec = object["spec"].map(renamed), spec != object["spec"]
+            else { return entries.append(entry) }
+            object["spec"] = spec
+            for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
+                object["metadata"]["annotations"]?[group + "/storage-provisioner"] = nil
+            }
+            entries.append(KeyValue(name, object.encoded))
+        }
+        return ObjectList(entries)
+    }
+
+    private func renamed(_ value: JSON) -> JSON {
+        if let items = value.arrayValue { return .array(items.map(renamed)) }
+        var result: JSON = value
+        for member in value.objectValue?.members ?? [] {
+            let new: String? =
+                member.name == "storageClassName"
+                ? member.value.stringValue.flatMap { storageClasses[$0] } : nil
+            result[member.name] = new.map(JSON.string) ?? renamed(member.value)
+        }
+        return result
+    }
+}
+
+extension [ObjectName] {
+    package init(keys: JSON?) {
+        self = (keys.arrayValue ?? []).compactMap {
+            ObjectName(key: Bytes(($0.stringValue ?? "").utf8))
+        }
+    }
+
+    package var keys: JSON { .array(map { .string($0.key) }) }
+}

@@ -1,0 +1,145 @@
+internal import Kinds
+internal import Objects
+internal import Primitives
+package import ResourceModel
+internal import StoreModel
+
+/// The rules that hold for a store and an API alike (docs/reference/RESTORE.md).
+extension RestoreSelection {
+    private static let revisionAnnotations: [String: String] = [
+        "deployments.apps": "deployment.kubernetes.io/revision",
+        "daemonsets.apps": "deprecated.daemonset.template.generation",
+    ]
+
+    /// With what only the saved objects can say: labels, rollout history and autoscalers.
+    package func resolved(in source: any SavedObjects) -> RestoreSelection {
+        guard !isResolved else { return self }
+        var result: RestoreSelection = self
+        result.isResolved = true
+        if filter.hasSelector {
+            result.labelled = []
+            source.forEachObject(of: self) {
+                if filter.matches($1.value) { result.labelled?.insert($0) }
+            }
+        }
+        func workload(_ reference: JSON?, beside name: ObjectName) -> ObjectName {
+            ObjectName(
+                kind: (reference["kind"].stringValue ?? "").lowercased() + "s.apps",
+                namespace: name.namespace, name: reference["name"].stringValue ?? "")
+        }
+        forEach("horizontalpodautoscalers.autoscaling", in: source) { name, scaler in
+            let least: Int = scaler.integer("spec.minReplicas") ?? 1
+            result.autoscaled[workload(scaler.json["spec"]["scaleTargetRef"], beside: name)] =
+                least...max(least, scaler.integer("spec.maxReplicas") ?? least)
+        }
+        var revisions: [ObjectName: [ObjectName]] = [:]
+        for kind in ["replicasets.apps", "controllerrevisions.apps"] where !includesOwned {
+            forEach(kind, in: source) { name, revision in
+                guard let owner = revision.controller, owner.kind?.group == "apps",
+                    !filter.excludes(name)
+                else { return }
+                revisions[workload(owner.json, beside: name), default: []].append(name)
+            }
+        }
+        for (owner, names) in revisions where result.wants(owner) {
+            guard let value = source.entry(owner)?.value, !skips(value, owner) else { continue }
+            // A controller recreates only the current revision, and none while it is paused.
+            guard names.count > 1 || (try? JSON(parsing: value))["spec"]["paused"] == true else {
+                continue
+            }
+            result.history.formUnion(names.filter { objects.isEmpty || !wants($0) })
+        }
+        return result
+    }
+
+    private func forEach(
+        _ kind: String, in source: any SavedObjects, _ body: (ObjectName, Resource) -> Void
+    ) {
+        var reader: BackupReader = BackupReader(
+            source, range: .prefix(ObjectName(kind: kind, namespace: namespace, name: "").key))
+        while let next = reader.next() {
+            // What cannot be decoded is reported where it is restored.
+            guard let name = ObjectName(key: next.key), let object = try? JSON(parsing: next.value)
+            else { continue }
+            body(name, Resource(object))
+        }
+    }
+
+    /// A saved object with the fields that stay as they are now, and a warning for each that matters.
+    package func adjusted(_ saved: JSON, _ name: ObjectName, over present: JSON?) -> (
+        object: JSON, caveats: [String]
+    ) {
+        var (object, caveats): (JSON, [String]) = (saved, [])
+        func keep(_ field: String, because reason: String) {
+            guard object["spec"][field] != present["spec"][field] else { return }
+            object["spec"][field] = present["spec"][field]
+            caveats.append("spec.\(field) is not restored: \(reason)")
+        }
+        if name.kind == "pods" {
+            keep("ephemeralContainers", because: "they belong to a debugging session")
+        }
+        guard let present else { return (object, caveats) }
+        switch name.kind {
+        case "persistentvolumes":
+            if PersistentVolume(present).spec.persistentVolumeReclaimPolicy == "Retain" {
+                keep("persistentVolumeReclaimPolicy", because: "a retained volume stays retained")
+            }
+            keep("capacity", because: "a volume keeps its size")
+        case "persistentvolumeclaims":
+            for field in [
+                "resources", "accessModes", "storageClassName", "volumeMode", "selector",
+                "dataSource", "dataSourceRef",
+            ] {
+                keep(field, because: "a claim is never replaced or resized")
+            }
+        case "statefulsets.apps"
+        where saved["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"] == "Delete":
+            if Resource(saved).integer("spec.replicas") ?? 1 < Resource(present).integer(
+                "spec.replicas") ?? 1
+            {
+                keep("replicas", because: "scaling down would delete claims. Scale it yourself")
+            }
+        default: break
+        }
+        if let key = Self.revisionAnnotations[name.kind] {
+            APIRestore.take(["metadata", "annotations", key], from: present, into: &object)
+        }
+        if let range = autoscaled[name],
+            [saved, present].allSatisfy({
+                range.contains(Resource($0).integer("spec.replicas") ?? 1)
+            })
+        {
+            keep("replicas", because: "an autoscaler sets it")
+        }
+        return (object, caveats)
+    }
+
+    /// What the checks after the restore may expect of a saved object.
+    package func expectation(of saved: JSON, _ name: ObjectName) -> RestoreRecord.Expectation? {
+        let object: Resource = Resource(saved)
+        if history.contains(name)
+            || (name.kind == "jobs.batch" && object.integer("spec.ttlSecondsAfterFinished") != nil)
+        {
+            return .transient
+        }
+        guard name.group == "apps" else { return nil }
+        let wanted: Int = object.integer("spec.replicas") ?? 0
+        let isUnready: Bool =
+            saved["spec"]["paused"] == true || object.integer("status.readyReplicas") ?? 0 < wanted
+            || ["status.unavailableReplicas", "status.numberUnavailable"].contains {
+                object.integer($0) ?? 0 > 0
+            }
+        return isUnready ? .unready : nil
+    }
+}
+
+extension ObjectName {
+    package static let claims: String = "persistentvolumeclaims"
+    package static let definitions: String = "customresourcedefinitions.apiextensions.k8s.io"
+    private static let builtInGroups: Set<String> = Set(BuiltInKinds.all.map(\.group))
+
+    /// Whether an operator manages it, which may keep in its status what it cannot find again.
+    package var isCustom: Bool {
+        !Self.builtInGroups.contains(group) && !group.hasSuffix(".keelson.dev")
+    }
+}

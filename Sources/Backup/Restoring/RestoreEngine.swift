@@ -1,0 +1,152 @@
+package import Backups
+package import Primitives
+package import ResourceModel
+
+package enum RestorePass: Sendable, Equatable {
+    /// Writes nothing. Changes are always validated, new objects only with `validatesAll`.
+    case plan(validatesAll: Bool)
+    case write
+    /// Writes and validates nothing: a record that would write is a difference.
+    case readBack
+}
+
+/// A store or an API, together with the objects that go back into it.
+package protocol RestoreDestination: AnyObject {
+    /// Compares each selected object with the present one, in the order of `RestoreOutline`.
+    func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws
+    /// The present values; nil for an object that does not exist. One that may not be read has no entry.
+    func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?]
+}
+
+/// The four steps of every restore into a running cluster: plan, restore point, write, read back
+/// (docs/reference/RESTORE.md).
+package struct RestoreEngine {
+    /// How the cluster differs from the backup after a restore.
+    package struct Finding {
+        package var name: ObjectName
+        package var text: String
+        package var fields: [String] = []
+        package var isFailure: Bool = false
+
+        package var json: JSON {
+            var json: JSON = [
+                "resource": .string(name.kind), "name": .string(name.name),
+                "message": .string(text), "fields": .array(fields.map(JSON.string)),
+                "isFailure": .bool(isFailure),
+            ]
+            json["namespace"] = name.namespace.map(JSON.string)
+            return json
+        }
+
+        package var lines: [String] {
+            ["\(isFailure ? "error" : "Warning"): \(name) \(text)"] + fields.map { "    " + $0 }
+        }
+    }
+
+    /// The garbage collector and the token controller delete within this time.
+    private static let settling: Duration = .milliseconds(500)
+
+    private let destination: any RestoreDestination
+    private var pruning: RestorePruner?
+    private var planned: [RestoreRecord] = []
+
+    package init(_ destination: any RestoreDestination, pruning: RestorePruner? = nil) {
+        (self.destination, self.pruning) = (destination, pruning)
+    }
+
+    package mutating func plan(validatesAll: Bool) async throws -> [RestoreRecord] {
+        let records: [RestoreRecord] = try await records(of: .plan(validatesAll: validatesAll))
+        planned = records
+        try await pruning?.plan(besides: records)
+        return planned + (pruning?.records ?? [])
+    }
+
+    /// Carries out the last plan.
+    /// - Parameters:
+    ///   - save: stores the restore point. Nothing is written unless it returns.
+    ///   - settle: waits for volumes and workloads.
+    package func execute(
+        save: (RestorePoint) async throws -> Void, report: (RestoreRecord) -> Void,
+        settle: ([RestoreRecord]) async throws -> Void
+    ) async throws -> (records: [RestoreRecord], findings: [Finding]) {
+        try await save(try await restorePoint())
+        var done: [RestoreRecord] = []
+        func note(_ record: RestoreRecord) {
+            done.append(record)
+            report(record)
+        }
+        await pruning?.delete(isBeforeWrites: true, report: note)
+        try await destination.run(.write, report: note)
+        await pruning?.delete(
+            isBeforeWrites: false, failed: done.filter { $0.error != nil }.map(\.name), report: note
+        )
+        let settled: ContinuousClock.Instant = .now + Self.settling
+        try await settle(done)
+        try await Task.sleep(until: settled)
+        return (done, try await readBack(done))
+    }
+
+    private func records(of pass: RestorePass) async throws -> [RestoreRecord] {
+        var records: [RestoreRecord] = []
+        try await destination.run(pass) { records.append($0) }
+        return records
+    }
+
+    private func restorePoint() async throws -> RestorePoint {
+        var point: RestorePoint = RestorePoint()
+        let touched: [RestoreRecord] = planned.filter(\.writes)
+        let present: [ObjectName: Bytes?] = try await destination.read(
+            touched.filter { $0.action != .create }.map(\.name))
+        for record in touched {
+            if case let value?? = present[record.name] {
+                point.objects[record.name] = value
+                point.changed.append(record.name)
+            } else if record.action == .create || present[record.name] != nil {
+                point.created.append(record.name)
+            }
+        }
+        for (name, object) in pruning?.deleted ?? [:] { point.objects[name] = object.encoded }
+        point.changed += pruning?.lost ?? []
+        return point
+    }
+
+    private func readBack(_ done: [RestoreRecord]) async throws -> [Finding] {
+        let plan: [ObjectName: RestoreRecord] = Dictionary(planned.map { ($0.name, $0) }) { $1 }
+        var findings: [Finding] = []
+        var reported: Set<ObjectName> = Set(done.filter { $0.error != nil }.map(\.name))
+        for record in done where record.writes && record.action != .delete && record.error == nil {
+            if plan[record.name]?.writes != true {
+                findings.append(
+                    Finding(
+                        name: record.name,
+                        text: "changed after the plan was made, so the undo does not cover it",
+                        fields: record.fields))
+            } else if record.name.kind == "services", let note = record.note,
+                note != plan[record.name]?.note
+            {
+                findings.append(Finding(name: record.name, text: "is restored " + note))
+                reported.insert(record.name)
+            }
+        }
+        for record in try await records(of: .readBack)
+        where record.writes && !reported.contains(record.name) {
+            var finding: Finding = Finding(name: record.name, text: "", isFailure: true)
+            if record.action == .create || record.error != nil {
+                guard plan[record.name]?.expectation != .transient else { continue }
+                finding.text =
+                    record.error.map { "cannot be read back: " + $0 }
+                    ?? "is missing after the restore"
+            } else {
+                finding.text =
+                    "differs from the backup" + (record.note.map { " (\($0))" } ?? "")
+                    + ", in which it has these changes:"
+                (finding.fields, finding.isFailure) = (record.fields, false)
+            }
+            findings.append(finding)
+        }
+        return findings
+            + (try await pruning?.survivors() ?? []).filter { !reported.contains($0) }.map {
+                Finding(name: $0, text: "was deleted, and has been created again")
+            }
+    }
+}

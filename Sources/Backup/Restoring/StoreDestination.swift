@@ -1,0 +1,40 @@
+package import Backups
+package import Primitives
+package import StoreModel
+package import VolumeBackups
+
+/// Restores straight into a store. Objects keep their UIDs, and no admission runs.
+package final class StoreDestination: RestoreDestination {
+    private let source: any SavedObjects
+    private let selection: RestoreSelection
+    private let store: any KeyValueClient
+    private let overwritesVolumes: Bool
+    /// Those of the last pass.
+    package var volumes: VolumeRestores?
+
+    package init(
+        _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,
+        overwritesVolumes: Bool
+    ) {
+        (self.source, self.selection, self.store) = (source, selection, store)
+        self.overwritesVolumes = overwritesVolumes
+    }
+
+    package func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
+        var run: StoreRestoreRun = StoreRestoreRun(
+            source, selection, store: store, overwritesVolumes: overwritesVolumes,
+            isDryRun: pass != .write)
+        try await run.run(report: report)
+        volumes = run.volumes
+    }
+
+    package func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
+        var found: [ObjectName: Bytes?] = [:]
+        for name in names {
+            let request: RangeRequest = RangeRequest(KeyRange(key: Bytes(name.key.utf8)))
+            found[name] = .some(
+                try await store.range(request, isSerializable: false).answer.keyValues.first?.value)
+        }
+        return found
+    }
+}

@@ -1,0 +1,195 @@
+"""The applications of oracle.py, and the mistakes that are made with them."""
+import http.client
+import json
+import os
+import ssl
+import sys
+import threading
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../Harness")
+from harness import until
+
+VERSIONS = {kind: version for version, kinds in {
+    "v1": "ConfigMap Secret Service ServiceAccount Pod ResourceQuota PersistentVolumeClaim PersistentVolume Namespace",
+    "apps/v1": "Deployment ReplicaSet StatefulSet", "batch/v1": "Job CronJob", "rbac.authorization.k8s.io/v1": "Role RoleBinding",
+    "example.org/v1": "Database"}.items() for kind in kinds.split()}
+CLUSTER_SCOPED = "PersistentVolume", "Namespace"
+TLS, local = ssl._create_unverified_context(), threading.local()
+
+
+def call(method, kind, namespace=None, name="", body=None, query=""):
+    """None if there is no such object."""
+    path = ("/api/" if VERSIONS[kind] == "v1" else "/apis/") + VERSIONS[kind]
+    path += (f"/namespaces/{namespace}" if namespace and kind not in CLUSTER_SCOPED else "") + f"/{kind.lower()}s/{name}".rstrip("/")
+    if not hasattr(local, "connection"):
+        local.connection = http.client.HTTPSConnection("127.0.0.1", 7443, context=TLS)
+    local.connection.request(method, path + query, body and json.dumps(body), {
+        "Authorization": "Bearer " + os.environ["TOKEN"], "Content-Type": "application/" + "merge-patch+" * (method == "PATCH") + "json"})
+    response = local.connection.getresponse()
+    text = response.read()
+    if response.status == 404 and method != "POST":
+        return None
+    assert response.status < 300, f"{method} {path}: {text}"
+    return json.loads(text)
+
+
+class App:
+    """Objects with one name and the label app=NAME. Each method whose name starts with `mistake` is one."""
+
+    def __init__(self, namespace, name, random, number):
+        self.namespace, self.name, self.random, self.number, self.kinds = namespace, name, random, number, []
+        self.labels = {"app": name}
+
+    def create(self, kind, metadata=None, **fields):
+        self.kinds.append(kind)
+        return call("POST", kind, self.namespace, body={
+            "apiVersion": VERSIONS[kind], "kind": kind, "metadata": {"name": self.name, "labels": self.labels, **(metadata or {})}, **fields})
+
+    def get(self, kind):
+        return call("GET", kind, self.namespace, self.name)
+
+    def patch(self, kind, subresource="", **fields):
+        call("PATCH", kind, self.namespace, self.name + subresource, fields)
+
+    def delete(self, kind, policy="Background"):
+        call("DELETE", kind, self.namespace, self.name, {"propagationPolicy": policy})
+        until(f"{kind} {self.name} to go", lambda: not self.get(kind), pause=0.2)
+
+    def template(self, image, **spec):
+        return {"metadata": {"labels": self.labels}, "spec": {"containers": [{"name": "c", "image": image}], **spec}}
+
+    def run_pod(self, image, phase="Running"):
+        """Stands in for a node."""
+        pod = until(f"a pod of {self.name}", lambda: [pod for pod in call("GET", "Pod", self.namespace, query="?labelSelector=app%3D" + self.name)["items"]
+                                                      if pod["spec"]["containers"][0]["image"] == image], pause=0.2)[0]
+        call("PATCH", "Pod", self.namespace, pod["metadata"]["name"] + "/status",
+             {"status": {"phase": phase, "conditions": [{"type": "Ready", "status": str(phase == "Running")}]}})
+
+    def rescue(self):
+        pass
+
+    def mistake_delete(self):
+        self.rescue()
+        self.delete(self.random.choice(self.kinds))
+
+    def mistake_annotate(self):
+        self.patch(self.random.choice(self.kinds), metadata={"annotations": {"wrong": "yes"}})
+
+
+class Settings(App):
+    def build(self):
+        self.create("ConfigMap", data={"value": str(self.random.random())}, immutable=self.random.random() < 0.6)
+
+    def mistake_recreate(self):
+        self.delete("ConfigMap")
+        self.build()
+
+
+class Access(App):
+    def build(self):
+        self.create("ServiceAccount")
+        self.create("Secret", {"annotations": {"kubernetes.io/service-account.name": self.name}}, type="kubernetes.io/service-account-token")
+        self.create("Role", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}])
+        self.bind("Role", self.name)
+
+    def bind(self, kind, name):
+        self.create("RoleBinding", roleRef={"kind": kind, "name": name}, subjects=[{"kind": "ServiceAccount", "name": self.name}])
+
+    def mistake_delete(self):
+        for kind in ("Secret", "ServiceAccount", "Role", "RoleBinding")[:self.random.randint(1, 4)]:
+            self.delete(kind)
+
+    def mistake_rebind(self):
+        self.delete("RoleBinding")
+        self.bind("ClusterRole", "view")
+
+
+class Web(App):
+    def build(self):
+        self.create("Service", spec={"type": "NodePort", "selector": self.labels, "ports": [{"port": 80, "nodePort": 30000 + self.number % 2700}]})
+        self.create("Deployment", spec={"selector": {"matchLabels": self.labels}, "template": self.template("one")})
+        self.run_pod("one")
+        state = self.random.choice(["healthy", "paused", "rolling"])
+        if state != "healthy":
+            self.patch("Deployment", spec={"paused": state == "paused", "template": self.template("two")})
+        if state == "rolling":
+            self.run_pod("two", "Pending")
+
+    def mistake_image(self):
+        self.patch("Deployment", spec={"replicas": 2, "template": self.template("wrong")})
+
+    def mistake_delete_workload(self):
+        self.delete("Deployment")
+
+
+class Stateful(App):
+    def build(self, service="first"):
+        self.create("StatefulSet", spec={"replicas": 0, "serviceName": service, "selector": {"matchLabels": self.labels}, "template": self.template("one"),
+                                         "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": Disk.CLAIM}]})
+
+    def mistake_recreate(self):
+        self.delete("StatefulSet")
+        self.build("second")
+
+
+class Batch(App):
+    def build(self, image="one"):
+        self.create("Job", spec={"backoffLimit": 0, "template": self.template(image, restartPolicy="Never")})
+        phase = self.random.choice(["Running", "Succeeded", "Failed"])
+        self.run_pod(image, phase)
+        until("the Job to end", lambda: phase == "Running" or outcome(self.get("Job")), pause=0.2)
+
+    def mistake_recreate(self):
+        self.delete("Job")
+        self.build("wrong")
+
+
+def outcome(job):
+    return [one["type"] for one in job.get("status", {}).get("conditions", []) if one["type"] in ("Complete", "Failed") and one["status"] == "True"]
+
+
+class Chores(App):
+    def build(self):
+        self.create("Pod", spec=self.template("one")["spec"])
+        if self.random.random() < 0.5:
+            self.patch("Pod", "/ephemeralcontainers", spec={"ephemeralContainers": [{"name": "debugger", "image": "one"}]})
+        self.create("ResourceQuota", spec={"hard": {"pods": "50"}})
+        self.create("CronJob", spec={"schedule": "0 0 1 1 *", "suspend": True, "jobTemplate": {"spec": {"template": self.template("one", restartPolicy="Never")}}})
+
+
+class Operated(App):
+    def build(self):
+        owner = self.create("Database", spec={"size": 1})
+        self.patch("Database", "/status", status={"instance": str(self.random.random())})
+        self.create("Secret", {"ownerReferences": [{"apiVersion": "example.org/v1", "kind": "Database", "name": self.name, "controller": True,
+                                                    "uid": owner["metadata"]["uid"]}]}, stringData={"password": str(self.random.random())})
+
+    def mistake_orphan(self):
+        self.delete("Database", "Orphan")
+
+    def mistake_resize(self):
+        self.patch("Database", spec={"size": 0})
+
+
+class Disk(App):
+    CLAIM = {"storageClassName": "", "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+
+    def build(self):
+        self.volume = f"{self.namespace}-{self.name}"
+        self.create("PersistentVolume", {"name": self.volume, "annotations": {"pv.kubernetes.io/provisioned-by": "disk.test"}}, spec={
+            "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "persistentVolumeReclaimPolicy": "Delete",
+            "csi": {"driver": "disk.test", "volumeHandle": self.volume}})
+        self.kinds.clear()
+        self.create("PersistentVolumeClaim", spec={**self.CLAIM, "volumeName": self.volume})
+
+    def rescue(self):
+        call("PATCH", "PersistentVolume", name=self.volume, body={"spec": {"persistentVolumeReclaimPolicy": "Retain"}})
+
+    def is_lost(self):
+        """A provisioner erases a volume whose claim is gone, unless it is retained."""
+        volume, claim = call("GET", "PersistentVolume", name=self.volume), self.get("PersistentVolumeClaim")
+        return not volume or (volume["spec"]["persistentVolumeReclaimPolicy"] != "Retain"
+                              and (not claim or claim["metadata"]["uid"] != volume["spec"]["claimRef"]["uid"]))
+
+
+APPS = Settings, Access, Web, Stateful, Batch, Chores, Operated, Disk

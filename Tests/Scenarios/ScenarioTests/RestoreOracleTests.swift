@@ -1,0 +1,17 @@
+import TestSupport
+import TestThreads
+import Testing
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct RestoreOracleTests {
+    @Test func `seeded mistakes are restored, and the restores undone`() throws {
+        try Scenario.run("Backup/oracle", "history", "12")
+    }
+}
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullRestoreOracleTests {
+    @Test func `so are those of 300 seeds`() throws {
+        try Scenario.run("Backup/oracle", "history", "300")
+    }
+}
