@@ -143,7 +143,7 @@ actor ServerCertificates {
     func writeKubeconfig(serverURL: String) throws {
         self.serverURL = serverURL
         do {
-            try PrivateFiles.write(try kubeconfig())
+            try renewKubeconfig()
         } catch {
             guard PrivateFiles.exists(identity.kubeconfigFile) else { throw error }
             serving = ""
@@ -234,25 +234,25 @@ actor ServerCertificates {
         }
         server.certificate += record.chain.joined()
         trusted += record.retired.prefix(record.isRotating ? 1 : 0)
+        if withKubeconfig { try renewKubeconfig() }
         try PrivateFiles.write(
             server.files(identity.serverStem) + [
                 (identity.clientAuthoritiesFile, trusted.joined(separator: "\n"))
-            ]
-                + (withKubeconfig ? kubeconfig() : []))
+            ])
         // Renewal goes by the certificate that is as old as the kubeconfig.
         if withKubeconfig { serving = server.certificate }
     }
 
-    private func kubeconfig() throws -> [(path: String, text: String)] {
-        guard let serverURL else { return [] }
+    private func renewKubeconfig() throws {
+        guard let serverURL else { return }
         let admin: CertificateAuthority.Identity = try cluster.issue(
             to: CertificateSubject(
                 commonName: "kubernetes-admin", organizations: [UserInfo.mastersGroup]),
             for: .client, now: now())
         // An operator may have extended the CA certificate in the data directory.
         let authority: CertificateAuthority = cluster.hasSameKey(as: local) ? local : cluster
-        let text: String = ServerIdentity.kubeconfig(
-            serverURL: serverURL, authority: authority.identity.certificate, admin: admin)
-        return [(identity.kubeconfigFile, text)]
+        try AdminKubeconfig(
+            serverURL: serverURL, authority: authority.identity.certificate, admin: admin
+        ).write(to: identity, log: log)
     }
 }

@@ -3,6 +3,7 @@
 
 #include <stdint.h>
 #include <sys/types.h>
+#include <sys/xattr.h>
 
 /* Starts processes and follows them: what Swift cannot say by itself, because between vfork and
    exec nothing but plain system calls may run. */

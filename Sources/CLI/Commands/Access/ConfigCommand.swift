@@ -1,8 +1,9 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import FoundationEssentials
+internal import Glibc
 internal import HostSystem
 internal import Manifests
+internal import Primitives
 internal import Printing
 internal import ResourceModel
 
@@ -38,13 +39,27 @@ struct KubeconfigFiles: ParsableArguments {
 
     typealias File = (path: String, document: JSON)
 
-    func read() throws -> [File] {
-        let paths: [String] = try Kubeconfig.load(kubeconfig, inCluster: .never).files
-        guard !paths.isEmpty else {
+    /// The files that exist, or else the one that a change creates.
+    func paths() throws -> [String] {
+        if let kubeconfig, !kubeconfig.isEmpty { return [kubeconfig] }
+        let found: [String] = try Kubeconfig.load(nil, inCluster: .never).files
+        guard found.isEmpty else { return found }
+        let named: String? = Standard.variable("KUBECONFIG")?.split(separator: ":").last.map {
+            String($0)
+        }
+        guard let path = named ?? Standard.variable("HOME").map({ $0 + "/.kube/config" }) else {
             throw CommandFailure("no kubeconfig: name one with --kubeconfig or KUBECONFIG")
         }
-        return try paths.map {
-            ($0, try Manifest.documents(in: try Standard.read($0)).first?.value ?? .emptyObject)
+        return [path]
+    }
+
+    func read() throws -> [File] {
+        let empty: JSON = ["apiVersion": "v1", "kind": "Config"]
+        return try paths().map { path in
+            if HostFiles.status(path) == nil, errno == ENOENT { return (path, empty) }
+            // Refuses a file that is no kubeconfig.
+            _ = try Kubeconfig.load(path, inCluster: .never)
+            return (path, try Manifest.documents(in: try Standard.read(path)).first?.value ?? empty)
         }
     }
 
@@ -68,9 +83,21 @@ struct KubeconfigFiles: ParsableArguments {
     }
 
     func write(_ file: File) throws {
-        try HostFiles.replace(
-            URL(filePath: file.path).resolvingSymlinksInPath().path,
-            with: Array(Manifest.text(of: file.document).utf8), syncs: true)
+        try UserFile.write(Array(Manifest.text(of: file.document).utf8), to: file.path)
+    }
+}
+
+/// A command that changes the kubeconfig, and holds its lock from the first read to the last write.
+protocol KubeconfigChange: LocalCommand {
+    var files: KubeconfigFiles { get }
+    func change() throws
+}
+
+extension KubeconfigChange {
+    func perform() throws {
+        let paths: [String] = try files.paths()
+        try HostFiles.makeFolder(BytePath(paths[0]).directory)
+        try UserFile.withLock(on: paths, change)
     }
 }
 
@@ -125,7 +152,7 @@ struct GetContextsCommand: LocalCommand {
     }
 }
 
-struct UseContextCommand: LocalCommand {
+struct UseContextCommand: KubeconfigChange {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "use-context", abstract: "Set the current context.",
         discussion: "keelson config use-context staging", aliases: ["use"])
@@ -133,7 +160,7 @@ struct UseContextCommand: LocalCommand {
         String
     @OptionGroup var files: KubeconfigFiles
 
-    func perform() throws {
+    func change() throws {
         guard try files.find(name) != nil else {
             throw CommandFailure("no context exists with the name: \(GoText.quoted(name))")
         }
@@ -142,7 +169,7 @@ struct UseContextCommand: LocalCommand {
     }
 }
 
-struct SetContextCommand: LocalCommand {
+struct SetContextCommand: KubeconfigChange {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "set-context", abstract: "Create or change a context.",
         discussion: "keelson config set-context --current --namespace shop")
@@ -155,7 +182,7 @@ struct SetContextCommand: LocalCommand {
     @Option(help: "Its user.") var user: String?
     @OptionGroup var files: KubeconfigFiles
 
-    func perform() throws {
+    func change() throws {
         guard current == (name == nil) else {
             throw CommandFailure("you must specify a non-empty context name or --current, not both")
         }
@@ -179,7 +206,7 @@ struct SetContextCommand: LocalCommand {
     }
 }
 
-struct RenameContextCommand: LocalCommand {
+struct RenameContextCommand: KubeconfigChange {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "rename-context", abstract: "Rename a context.",
         discussion: "keelson config rename-context keelson production")
@@ -187,7 +214,7 @@ struct RenameContextCommand: LocalCommand {
     @Argument(help: "Its new name.") var newName: String
     @OptionGroup var files: KubeconfigFiles
 
-    func perform() throws {
+    func change() throws {
         let failure: String = "cannot rename the context \(GoText.quoted(name)), "
         guard let found = try files.find(name) else {
             throw CommandFailure(failure + "it's not in \(try files.read()[0].path)")
@@ -204,7 +231,7 @@ struct RenameContextCommand: LocalCommand {
     }
 }
 
-struct DeleteContextCommand: LocalCommand {
+struct DeleteContextCommand: KubeconfigChange {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "delete-context", abstract: "Delete a context.",
         discussion: "keelson config delete-context staging")
@@ -212,7 +239,7 @@ struct DeleteContextCommand: LocalCommand {
         String
     @OptionGroup var files: KubeconfigFiles
 
-    func perform() throws {
+    func change() throws {
         guard let found = try files.find(name) else {
             throw CommandFailure(
                 "cannot delete context \(name), not in \(try files.read()[0].path)")

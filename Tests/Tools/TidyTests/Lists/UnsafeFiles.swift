@@ -32,6 +32,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/HostSystem/HostFiles.swift",
     "Sources/Base/HostSystem/Pipe.swift",
     "Sources/Base/HostSystem/Spawn.swift",
+    "Sources/Base/HostSystem/UserFile.swift",
     "Sources/Base/JSONModel/JSONBytes.swift",
     "Sources/Base/ObjectStorage/ContentMD5.swift",
     "Sources/Base/Primitives/ByteCoding.swift",
