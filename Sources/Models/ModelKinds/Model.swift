@@ -6,7 +6,7 @@ extension KindDefinition {
     /// Versions of trained models: the model metadata store.
     package static let model = KindDefinition(
         group: "models.keelson.dev", version: "v1alpha1", kind: "Model", resource: "models",
-        shortNames: ["mdl"], categories: ["serving"], hasStatus: true, schema: .model,
+        shortNames: ["mdl"], categories: ["serving"], hasStatus: true, lazySchema: .model,
         columns: [
             .shown("Model", "The name that all versions share.") { object in
                 let name = object.value(at: "spec.modelName").stringValue ?? ""

@@ -11,7 +11,7 @@ extension KindDefinition {
         scale: ScalePaths(
             specReplicas: "spec.replicas", statusReplicas: "status.replicas",
             selector: "status.selector"),
-        schema: .modelDeployment,
+        lazySchema: .modelDeployment,
         columns: [
             .text("URL", at: "status.url", "The endpoint URL."),
             .shown("Ready", "The Ready condition.") { object in

@@ -6,7 +6,7 @@ extension KindDefinition {
     package static let servingRuntime = KindDefinition(
         group: "models.keelson.dev", version: "v1alpha1", kind: "ServingRuntime",
         resource: "servingruntimes", shortNames: ["srt"], categories: ["serving"],
-        schema: .servingRuntime,
+        lazySchema: .servingRuntime,
         columns: [
             Column("Disabled", type: "boolean", "Whether it is disabled.") { object, _ in
                 .bool(object.value(at: "spec.disabled") == true)
@@ -32,7 +32,7 @@ extension KindDefinition {
     package static let clusterServingRuntime: KindDefinition = KindDefinition(
         group: "models.keelson.dev", version: "v1alpha1", kind: "ClusterServingRuntime",
         resource: "clusterservingruntimes", shortNames: ["csrt"], isNamespaced: false,
-        schema: .clusterServingRuntime, columns: servingRuntime.columns,
+        lazySchema: .clusterServingRuntime, columns: servingRuntime.columns,
         strategy: servingRuntime.strategy)
 }
 

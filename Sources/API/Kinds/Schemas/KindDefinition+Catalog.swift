@@ -1,10 +1,25 @@
-import ResourceModel
+package import ResourceModel
 
 /// The lines of `generatedResources` by type: the API version, the resource, then flags.
 private let resources: [String: [String]] = Dictionary(
     uniqueKeysWithValues: generatedResources.lines.map(\.words).map { ($0[0], Array($0[1...])) })
 
 extension KindDefinition {
+    /// Reads the schema only when it is needed. Any schema parses the whole catalog, which most
+    /// commands can do without.
+    package init(
+        group: String, version: String, kind: String, resource: String, shortNames: [String] = [],
+        categories: [String] = [], isNamespaced: Bool = true, hasStatus: Bool = false,
+        scale: ScalePaths? = nil, lazySchema: @autoclosure @escaping @Sendable () -> ObjectSchema,
+        columns: [Column], strategy: Strategy = Strategy()
+    ) {
+        self.init(
+            group: group, version: version, kind: kind, resource: resource, shortNames: shortNames,
+            categories: categories, isNamespaced: isNamespaced, hasStatus: hasStatus, scale: scale,
+            schema: ObjectSchema("", "", []), columns: columns, strategy: strategy)
+        loadSchema = lazySchema
+    }
+
     /// A kind of Kubernetes. Its names and schema are the catalog's. Objects are normalized before
     /// `strategy` sets its defaults, and checked against the catalog's rules after its own.
     init(
@@ -21,8 +36,8 @@ extension KindDefinition {
             kind: String(type.split(separator: ".")[2]), resource: words[1],
             shortNames: list("shortNames"), categories: list("categories"),
             isNamespaced: words.contains("namespaced"), hasStatus: words.contains("status"),
-            scale: scale, schema: ObjectSchema("", "", []), columns: columns, strategy: strategy)
-        loadSchema = { SchemaCatalog.type(type).schema }
+            scale: scale, lazySchema: SchemaCatalog.type(type).schema, columns: columns,
+            strategy: strategy)
         traits = KindTraits(kubernetesKind: kind)
         self.strategy.setDefaults = { object in
             SchemaCatalog.type(type).normalize(&object)

@@ -5,7 +5,7 @@ extension KindDefinition {
     /// Where and when the cluster is backed up (docs/internals/formats/backup-policy.md).
     package static let backupPolicy: KindDefinition = KindDefinition(
         group: "backup.keelson.dev", version: "v1alpha1", kind: "BackupPolicy",
-        resource: "backuppolicies", isNamespaced: false, hasStatus: true, schema: .backupPolicy,
+        resource: "backuppolicies", isNamespaced: false, hasStatus: true, lazySchema: .backupPolicy,
         columns: [
             .text("Location", at: "spec.location", "Where backups go."),
             .flag("Continuous", at: "spec.continuous", "Whether every change is archived."),

@@ -6,7 +6,7 @@ extension KindDefinition {
         group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition",
         resource: "customresourcedefinitions", shortNames: ["crd", "crds"],
         categories: ["api-extensions"], isNamespaced: false, hasStatus: true,
-        schema: .customResourceDefinition, columns: [.createdAt],
+        lazySchema: .customResourceDefinition, columns: [.createdAt],
         strategy: Strategy(
             setDefaults: { $0.setNameDefaults() },
             prepareForCreate: { object in
