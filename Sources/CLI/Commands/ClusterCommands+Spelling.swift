@@ -6,6 +6,7 @@ extension ClusterCommands {
     private static let flagsThatAreSet: [String: Set<String>] = [
         "delete": ["--wait"], "rollout": ["--watch"], "describe": ["--show-events"],
         "set": ["--overwrite"], "run": ["--attach"], "debug": ["--attach"],
+        "apply": ["--overwrite"],
     ]
 
     private static let flags: Set = [
@@ -21,6 +22,14 @@ extension ClusterCommands {
     /// Options that may stand without a value, and their values; the first is meant then.
     private static let optionalValues = [
         "--dry-run": ["client", "server", "none"], "--namespaced": ["true", "false"],
+        "--cascade": ["background", "foreground", "orphan"],
+        "--validate": ["strict", "true", "warn", "ignore", "false"],
+    ]
+
+    /// Values that kubectl has deprecated, and still takes.
+    private static let synonyms: [String: String] = [
+        "--cascade=false": "--cascade=orphan", "--cascade=true": "--cascade=background",
+        "--dry-run=false": "--dry-run=none", "--dry-run=true": "--dry-run=client",
     ]
 
     /// Those of `ClusterOptions` that take a value.
@@ -28,6 +37,11 @@ extension ClusterCommands {
         "-n", "-s", "--as", "--as-group", "--certificate-authority", "--cluster", "--context",
         "--kubeconfig", "--namespace", "--request-timeout", "--server", "--token", "--user",
         "--client-certificate", "--client-key", "--tls-server-name", "-v", "--v",
+        // Only kubectl has these.
+        "--as-uid", "--as-user-extra", "--cache-dir", "--kuberc", "--password", "--username",
+    ]
+    private static let commonFlags: Set<String> = [
+        "--insecure-skip-tls-verify", "--disable-compression", "--match-server-version", "--warnings-as-errors",
     ]
 
     /// Arguments with the words of one of the commands first, as of `-n shop get pods`.
@@ -42,7 +56,7 @@ extension ClusterCommands {
             if let command {
                 words.append(rest.removeFirst())
                 known = command.configuration.subcommands
-            } else if commonOptions.contains(name) || name == "--insecure-skip-tls-verify" {
+            } else if commonOptions.contains(name) || commonFlags.contains(name) {
                 let count = commonOptions.contains(next) ? 2 : 1
                 options += rest.prefix(count)
                 rest = rest.dropFirst(count)
@@ -60,7 +74,7 @@ extension ClusterCommands {
         while let next = rest.popFirst() {
             let name = String(next.hasPrefix("--") ? next.prefix { $0 != "=" } : next.prefix(2))
             if commonOptions.contains(next) { rest = rest.dropFirst() }
-            if !commonOptions.contains(name), name != "--insecure-skip-tls-verify" { words.append(next) }
+            if !commonOptions.contains(name), !commonFlags.contains(name) { words.append(next) }
         }
         return words
     }
@@ -92,7 +106,9 @@ extension ClusterCommands {
     /// `--flag=true` and `--flag=false`.
     private static func switched(_ argument: String, _ verb: String) -> [String] {
         let flag = String(argument.prefix { $0 != "=" })
-        guard flags.contains(flag) else { return [argument] }
+        // The parser would take the next word for the value.
+        if argument == flag + "=" { return [flag, ""] }
+        guard flags.contains(flag) else { return [synonyms[argument] ?? argument] }
         if argument == flag + "=true" { return [flag] }
         guard argument == flag + "=false" else { return [argument] }
         return flagsThatAreSet[verb]?.contains(flag) == true ? ["--no-" + flag.dropFirst(2)] : []

@@ -4,23 +4,46 @@ internal import ClusterAccess
 /// The verbs of kubectl, and how their arguments are read.
 package enum ClusterCommands {
     /// The commands, as subcommands of the one program.
-    package static var all: [any ParsableCommand.Type] { verbs }
+    package static let all: [any ParsableCommand.Type] =
+        models + backups + overview + machines + kubectlVerbs
 
-    private static let verbs: [any ParsableCommand.Type] = [
-        GetCommand.self, CreateCommand.self, DeleteCommand.self, ScaleCommand.self,
-        LabelCommand.self, AnnotateCommand.self, PatchCommand.self, SetCommand.self,
-        ApplyCommand.self, WaitCommand.self, RolloutCommand.self, LogsCommand.self,
-        RunCommand.self, ExposeCommand.self, EditCommand.self, ReplaceCommand.self,
-        PortForwardCommand.self, CopyCommand.self, DebugCommand.self, CordonCommand.self,
-        UncordonCommand.self, DrainCommand.self, AuthCommand.self, ConfigCommand.self,
-        VersionCommand.self, ClusterInfoCommand.self,
-        ExecCommand.self, EventsCommand.self, APIResourcesCommand.self, StatusCommand.self,
-        TreeCommand.self, PlanCommand.self, DriftCommand.self, DiffCommand.self,
-        DescribeCommand.self, ExplainCommand.self, TopCommand.self, TokenCommand.self,
-        NodeCommand.self, CertificateCommand.self, VolumeCommand.self, BackupCommand.self,
-        ModelCommand.self,
-        HistoryCommand.self, RestoreCommand.self, DashboardCommand.self,
+    package static let models: [any ParsableCommand.Type] = [ModelCommand.self]
+    package static let backups: [any ParsableCommand.Type] = [
+        RestoreCommand.self, HistoryCommand.self, BackupCommand.self, VolumeCommand.self,
     ]
+    package static let overview: [any ParsableCommand.Type] = [
+        StatusCommand.self, DashboardCommand.self, PlanCommand.self, DriftCommand.self,
+        TreeCommand.self,
+    ]
+    package static let machines: [any ParsableCommand.Type] = [
+        TokenCommand.self, NodeCommand.self, CertificateCommand.self,
+    ]
+    package static let maintenance: [any ParsableCommand.Type] = [
+        CordonCommand.self, UncordonCommand.self, DrainCommand.self,
+    ]
+    package static let objects: [any ParsableCommand.Type] = [
+        ApplyCommand.self, GetCommand.self, CreateCommand.self, DeleteCommand.self,
+        DiffCommand.self, EditCommand.self, PatchCommand.self, ReplaceCommand.self,
+        LabelCommand.self, AnnotateCommand.self,
+    ]
+    package static let workloads: [any ParsableCommand.Type] = [
+        RunCommand.self, ExposeCommand.self, SetCommand.self, ScaleCommand.self,
+        RolloutCommand.self, WaitCommand.self,
+    ]
+    package static let debugging: [any ParsableCommand.Type] = [
+        DescribeCommand.self, LogsCommand.self, EventsCommand.self, TopCommand.self,
+        ExecCommand.self, CopyCommand.self, PortForwardCommand.self, DebugCommand.self,
+    ]
+    package static let client: [any ParsableCommand.Type] = [
+        ConfigCommand.self, AuthCommand.self, ExplainCommand.self, APIResourcesCommand.self,
+        ClusterInfoCommand.self, VersionCommand.self,
+    ]
+    private static let kubectlVerbs: [any ParsableCommand.Type] =
+        objects + workloads + debugging + maintenance + client
+
+    static func isKubectlVerb(_ verb: String) -> Bool {
+        kubectlVerbs.contains { $0.configuration.commandName == verb }
+    }
 
     /// Whether arguments begin with one of the commands.
     package static func isOne(_ arguments: [String]) -> Bool {

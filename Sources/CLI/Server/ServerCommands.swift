@@ -12,12 +12,11 @@ internal import StoreCommands
 /// The commands that run a machine's part of a cluster.
 package enum ServerCommands {
     package static var cluster: [any ParsableCommand.Type] {
-        [
-            UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self,
-            ImageCommand.self, EnvtestCommand.self,
-        ]
+        [UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self]
     }
 
+    package static var image: any ParsableCommand.Type { ImageCommand.self }
+    package static var envtest: any ParsableCommand.Type { EnvtestCommand.self }
     package static var store: any ParsableCommand.Type { StoreCommand.self }
 
     /// Becomes one of the processes that a node starts from its own binary, if the arguments ask

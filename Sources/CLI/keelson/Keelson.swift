@@ -10,21 +10,37 @@ internal import StoreCommands
 @main
 struct Keelson: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keelson", abstract: "A control plane in one binary.",
+        commandName: "keelson",
+        abstract: "Kubernetes in one binary, with model serving and restore built in.",
+        discussion: """
+            keelson up                                # start a cluster on this machine
+            keelson model serve iris.joblib           # serve a model
+            keelson restore -n shop --to 10m          # undo a mistake
+
+            kubectl's commands work too. Those not listed here go to an installed kubectl.
+            """,
         version: "keelson \(ServerVersion.keelson)\netcd Version: \(ServerVersion.etcd)\n"
             + "Git SHA: \(BuildInfo.commit)",
         groupedSubcommands: [
+            CommandGroup(name: "Cluster", subcommands: ServerCommands.cluster),
+            CommandGroup(name: "Model serving", subcommands: ClusterCommands.models),
             CommandGroup(
-                name: "Cluster",
-                subcommands: ServerCommands.cluster + [SnapshotCommand.self, DoctorCommand.self]),
-            CommandGroup(name: "Object", subcommands: ClusterCommands.all),
+                name: "Backup and restore", subcommands: ClusterCommands.backups + [SnapshotCommand.self]),
+            CommandGroup(name: "Health and drift", subcommands: ClusterCommands.overview + [DoctorCommand.self]),
+            CommandGroup(name: "Object", subcommands: ClusterCommands.objects),
+            CommandGroup(name: "Workload", subcommands: ClusterCommands.workloads),
+            CommandGroup(name: "Debugging", subcommands: ClusterCommands.debugging),
             CommandGroup(
-                name: "Store",
+                name: "Node",
+                subcommands: ClusterCommands.machines + ClusterCommands.maintenance + [ServerCommands.image]),
+            CommandGroup(
+                name: "etcd",
                 subcommands: [
                     ServerCommands.store, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
                     DefragCommand.self, CheckCommand.self,
                 ]),
-            CommandGroup(name: "Other", subcommands: [CompletionCommand.self]),
+            CommandGroup(
+                name: "Other", subcommands: ClusterCommands.client + [CompletionCommand.self, ServerCommands.envtest]),
         ])
 
     /// Parses the arguments and runs what they ask for.
@@ -90,6 +106,8 @@ struct Keelson: ParsableCommand {
     /// Says what is wrong with arguments as kubectl does; what else ends a command has been said.
     private static func told(_ error: any Error, path: [String]) -> any Error {
         if error is ExitCode || exitCode(for: error) == .success { return error }
-        return ClusterCommands.complain(message(for: error), path: path)
+        let refusal: String = KubectlHandover.runIfAccepted(
+            Array(CommandLine.arguments.dropFirst()), refusal: message(for: error))
+        return ClusterCommands.complain(refusal, path: path)
     }
 }

@@ -182,6 +182,7 @@ final class ControlPlane {
         let prelude = """
             exec 2>&1
             cd '\(scratch.path)/home'
+            PATH='\(URL(filePath: kubectl.path).deletingLastPathComponent().path)':$PATH
             keelson() { '\(Programs.keelson)' "$@"; }
             terminal() {
                 script --quiet --return --command "'\(Programs.keelson)' $*" /dev/null > ../screen

@@ -84,10 +84,30 @@ must cmp "$T/up/inner/a b" "$T/down/inner/a b"
 must jane cp "shop/$POD:/tmp/renamed/inner/small" "$T/copy"
 must cmp "$T/up/small" "$T/copy"
 must fails_with 'No such file' jane cp "$POD:/absent" "$T/absent"
+inside() { jane exec "$POD" -- busybox "$@"; }
+must inside mkdir /tmp/a /tmp/b /tmp/c
+ln -s up/small "$T/link" && ln "$T/up/small" "$T/up/.hard"
+must jane cp "$T/up/." "$POD:/tmp/a"
+must jane cp "$T/up/inner/.." "$POD:/tmp/b/"
+must jane cp "$T/up/." "$POD:/tmp/new"
+must jane cp "$T/up/." "$POD:/tmp"
+must jane cp "$T/link" "$POD:/tmp/c"
+must jane cp "$T/up/" "$POD:/tmp/c"
+must inside cat /tmp/{a,b,new,.,c/up}/{small,.hard} /tmp/c/link
+must fails_with 'not a directory' jane cp "$T/link" "$POD:/tmp/absent/"
+must inside mkdir -m 0 /tmp/a/lost+found
+# A download needs no temporary file, and keeps what tar could read.
+TMPDIR=/absent must fails_with 'lost\+found' jane cp "$POD:/tmp/a/." "$T/most"
+must diff -r --exclude lost+found "$T/up" "$T/most"
+must fails_with 'not a directory' jane cp "$POD:/tmp/b" "$T/copy/below"
 must says '^65534$' jane debug "$POD" --image tools:1 --attach -- busybox id -u
 eventually says "^$POD  *[0-9]*m  *[0-9]*Mi$" jane top pods
 eventually says '[0-9]m  *[0-9]*%  *[0-9]*Mi  *[0-9]*%$' k top nodes
 must says '^typed$' k run once --image tools:1 -iq --rm --restart Never --command -- busybox cat <<< typed
+for run in 1 2 3; do
+    must k run "quick-$run" --image tools:1 -iq --rm --restart Never --command busybox expr 6000 + 42
+    must test "$(cat "$T/said")" = 6042
+done
 must fails_with 'terminated \(Error\)' k run failing --image tools:1 --attach --rm --restart Never --command -- busybox false
 
 step "a pod of another namespace stays out"

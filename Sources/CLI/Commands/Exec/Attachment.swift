@@ -29,7 +29,7 @@ struct AttachOptions: ParsableArguments {
         if !env.isEmpty {
             container["env"] = .array(
                 try env.pairs("--env").map {
-                    ["name": .string($0.key), "value": .string($0.value)]
+                    JSON.variable($0.key, $0.value)
                 })
         }
         if stdin { container["stdin"] = true }
@@ -68,21 +68,64 @@ struct AttachOptions: ParsableArguments {
             throw CommandFailure(
                 (["container \(container) did not start in time"] + words).joined(separator: ": "))
         }
+        var log = ContainerLog(path: try place.path("log"), container: container)
+        var isOutputShown: Bool = false
         if stdin, end() == nil {
+            // An attachment lacks what came before it. It also works for a user who may not read logs.
+            try? log.showRest(following: false, session.client)
             if tty, !quiet {
                 Standard.complain("If you don't see a command prompt, try pressing enter.")
             }
-            try ContainerProcess(
-                pod: pod, container: container, input: 0, wantsTerminal: tty, isQuiet: quiet
-            ).run(session)
+            var process = ContainerProcess(
+                pod: pod, container: container, input: 0, wantsTerminal: tty, isQuiet: quiet)
+            process.output = {
+                isOutputShown = isOutputShown || !$0.isEmpty
+                Standard.write($0)
+            }
+            process.errors = {
+                isOutputShown = isOutputShown || !$0.isEmpty
+                Standard.complain($0)
+            }
+            let outcome: Result<Void, any Error> = Result { try process.run(session) }
+            let hasEnded: Bool = try wait(.seconds(10)) { end() != nil }
+            if hasEnded, !isOutputShown {
+                // It may have ended before the attachment began.
+                try log.showRest(following: false, session.client)
+            } else {
+                try outcome.get()
+            }
         } else {
-            // Unlike an attachment, the log has what came before.
-            var request: ClusterClient.Request = ClusterClient.Request("GET", try place.path("log"))
-            request.query = [("container", container), ("follow", "true")]
-            try LogStream(label: "").show(request, session.client)
+            try log.showRest(following: true, session.client)
+            _ = try wait(.seconds(10)) { end() != nil }
         }
-        _ = try wait(.seconds(10)) { end() != nil }
         return end()["exitCode"].integerValue.map { Int32(clamping: $0) }
+    }
+}
+
+/// A container's log, of which no byte is shown twice.
+private struct ContainerLog {
+    let path: String
+    let container: String
+    var shownBytes: Int = 0
+
+    mutating func showRest(following: Bool, _ client: ClusterClient) throws {
+        var request = ClusterClient.Request("GET", path)
+        request.query = [("container", container), ("follow", following ? "true" : "")]
+        let skipped: Int = shownBytes
+        var offset: Int = 0
+        defer { shownBytes = max(skipped, offset) }
+        try client.stream(request) { piece in
+            Standard.write(Array(piece.dropFirst(max(0, skipped - offset))))
+            offset += piece.count
+            return true
+        }
+    }
+}
+
+extension JSON {
+    /// An entry of a container's `env`, which omits an empty value.
+    static func variable(_ name: String, _ value: String) -> JSON {
+        value.isEmpty ? ["name": .string(name)] : ["name": .string(name), "value": .string(value)]
     }
 }
 

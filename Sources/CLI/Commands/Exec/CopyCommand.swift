@@ -5,7 +5,6 @@ internal import Glibc
 internal import HostSystem
 internal import Primitives
 internal import ResourceModel
-internal import Runtimes
 
 struct CopyCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
@@ -57,27 +56,40 @@ struct CopyCommand: ClusterCommand {
 
     private func upload(to given: BytePath, _ target: ContainerProcess, _ session: Session) throws {
         let local: String = URL(filePath: source).resolvingSymlinksInPath().path
-        guard HostFiles.status(local) != nil else {
+        guard !source.isEmpty, HostFiles.status(local) != nil else {
             throw CommandFailure("\(source) doesn't exist in local filesystem")
         }
         var process: ContainerProcess = target
         process.command = ["test", "-d", given.text]
         // An answer other than yes, also from a container without `test`, makes it the copy's own name.
         let isDirectory: Bool = (try? process.outcome(session)) == .exited(0)
-        let path: BytePath =
-            isDirectory ? BytePath(given.text + "/" + BytePath(local).name) : Self.trimmed(given)
+        // As for cp, `DIR/.` means what is in the directory, and a link keeps its own name.
+        let name: String = Self.trimmed(BytePath(source)).name
+        let path: BytePath = isDirectory ? BytePath(given.text + "/" + name) : Self.trimmed(given)
+        guard isDirectory || !given.hasTrailingSlash || HostFiles.isFolder(local) else {
+            throw CommandFailure("\(given.text) is not a directory in the container")
+        }
         try withScratchDirectory { scratch in
-            // The link gives the copy its name, which no portable flag of tar can.
-            try HostFiles.makeLink(scratch + "/" + path.name, to: local)
-            let pipe: Pipe = try Pipe()
-            let member: [String] =
-                HostFiles.isFolder(local) ? ["./\(path.name)/."] : ["-h", "./" + path.name]
+            let members: [String]
+            if path.name == "." {
+                // An entry for the directory itself would change the destination's owner and mode.
+                let names: [String] = try FileManager.default.contentsOfDirectory(atPath: local)
+                guard !names.isEmpty else { return }
+                members = ["-C", local] + names.map { "./" + $0 }
+            } else {
+                // The link gives the copy its name, which no portable flag of tar can.
+                try HostFiles.makeLink(scratch + "/" + path.name, to: local)
+                members =
+                    ["-C", scratch]
+                    + (HostFiles.isFolder(local) ? ["./\(path.name)/."] : ["-h", "./" + path.name])
+            }
+            let pipe = try Pipe()
             guard let program = Spawn.find("tar") else {
                 throw CommandFailure("cp needs tar on this machine")
             }
             let reader: Descriptor = pipe.reader
             let tar: Int32 = try Spawn(
-                path: program, arguments: ["tar", "-cf", "-", "-C", scratch] + member,
+                path: program, arguments: ["tar", "-cf", "-"] + members,
                 standard: [0, pipe.writer.number, 2]
             ).start()
             // Its end of the pipe must be the last.
@@ -96,48 +108,21 @@ struct CopyCommand: ClusterCommand {
 
     private func download(_ given: BytePath, _ origin: ContainerProcess, _ session: Session) throws
     {
+        guard !destination.isEmpty else { throw CommandFailure("filepath can not be empty") }
         let path: BytePath = Self.trimmed(given)
-        try withScratchDirectory { scratch in
-            let file: Descriptor = try HostFiles.open(
-                scratch + "/copy.tar", O_WRONLY | O_CREAT, mode: 0o600)
-            var process: ContainerProcess = origin
-            process.command = ["tar", "-cf", "-", "-C", path.directory, "./" + path.name]
-            process.output = { try HostFiles.write($0, to: file.number, path: scratch) }
+        var process: ContainerProcess = origin
+        process.command = ["tar", "-cf", "-", "-C", path.directory, "./" + path.name]
+        try CopyExtraction(name: path.name, destination: destination).run { write in
+            process.output = write
             try process.run(session)
-            try unpack(try ArchiveEntries(scratch + "/copy.tar"), named: path.name)
         }
     }
 
-    /// The container chooses what is in the archive, so only files and directories below the copy are written.
-    private func unpack(_ archive: ArchiveEntries, named name: String) throws {
-        let top: [String] = BytePath(name).components.filter { $0 != "." }
-        while let entry = try archive.next() {
-            let parts: [String] = BytePath(entry.name).components.filter { $0 != "." }
-            guard BytePath(entry.name).isLocal, parts.starts(with: top),
-                entry.isDirectory || entry.isRegularFile
-            else {
-                Standard.complain(
-                    "warning: skipping \(GoText.quoted(entry.name)): it is a link, a special file or outside the copy"
-                )
-                continue
-            }
-            var path: String = ([destination] + parts.dropFirst(top.count)).joined(separator: "/")
-            if parts == top, entry.isRegularFile, HostFiles.isFolder(path) { path += "/" + name }
-            try HostFiles.makeFolder(
-                entry.isDirectory ? path : BytePath(path).directory, mode: 0o755)
-            guard entry.isRegularFile else { continue }
-            let file: Descriptor = try HostFiles.open(
-                path, O_WRONLY | O_CREAT | O_TRUNC, mode: 0o644)
-            while case let bytes = try archive.read(), !bytes.isEmpty {
-                try HostFiles.write(bytes, to: file.number, path: path)
-            }
-        }
-    }
-
-    /// Without slashes at its end.
+    /// Without slashes at its end. A path that gives a directory no name ends in a dot.
     private static func trimmed(_ path: BytePath) -> BytePath {
-        let inner: String = path.components.joined(separator: "/")
-        return BytePath(path.isAbsolute ? "/" + (inner.isEmpty ? "." : inner) : inner)
+        let parts: [String] =
+            path.components + ([nil, ".."].contains(path.components.last) ? ["."] : [])
+        return BytePath((path.isAbsolute ? "/" : "") + parts.joined(separator: "/"))
     }
 }
 

@@ -52,6 +52,7 @@ struct ContainerProcess {
     /// The descriptor from which its input is read.
     var input: Int32?
     var output: ([UInt8]) throws -> Void = { Standard.write($0) }
+    var errors: ([UInt8]) -> Void = { Standard.complain($0) }
     var wantsTerminal = false
     var isQuiet = false
 
@@ -77,7 +78,7 @@ struct ContainerProcess {
                 "Unable to use a TTY - input is not a terminal or the right kind of file")
         }
         let remote = try RemoteCommand(session.client, path(place, terminal != nil))
-        return try CommandConversation(remote, terminal).run(input: input, output: output)
+        return try CommandConversation(remote, terminal).run(input: input, output: output, errors: errors)
     }
 
     /// The command's arguments may be empty: they are in the path.
@@ -101,7 +102,9 @@ struct CommandConversation {
     }
 
     /// Passes on what each says, until the command has ended.
-    func run(input: Int32?, output: ([UInt8]) throws -> Void) throws -> CommandChannels.Event {
+    func run(
+        input: Int32?, output: ([UInt8]) throws -> Void, errors: ([UInt8]) -> Void
+    ) throws -> CommandChannels.Event {
         terminal?.makeRaw()
         defer { terminal?.restore() }
         tellSize()
@@ -110,7 +113,7 @@ struct CommandConversation {
             for event in try remote.exchange() {
                 switch event {
                 case .output(let bytes): try output(bytes)
-                case .errors(let bytes): Standard.complain(bytes)
+                case .errors(let bytes): errors(bytes)
                 case .exited, .failed: return event
                 }
             }

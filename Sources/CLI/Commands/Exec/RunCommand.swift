@@ -24,7 +24,7 @@ struct RunCommand: ClusterCommand {
     @Option(help: "A JSON merge patch for the pod.") var overrides: String?
     @OptionGroup var change: ChangeOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
-    @Argument(parsing: .postTerminator, help: "The container's arguments.") var arguments:
+    @Argument(help: "The container's arguments; after -- if any begins with a dash.") var arguments:
         [String] = []
 
     func run(_ session: Session) throws {

@@ -22,7 +22,7 @@ enum ObjectOutput {
         let text = ClusterOptions.plain(text) ?? ""
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         let argument = parts.count > 1 ? String(parts[1]) : ""
-        switch String(parts.first ?? "") {
+        switch (parts.first ?? "").lowercased() {
         case "" where allowsTable: self = .table(isWide: false)
         case "wide" where allowsTable: self = .table(isWide: true)
         case "json": self = .json

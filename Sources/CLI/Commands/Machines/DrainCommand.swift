@@ -86,8 +86,11 @@ struct DrainCommand: ClusterCommand {
             let pods: [Pod] = try evicted(
                 from: NodePods(node: node, client: session.client).list(labels: podSelector), node)
             for pod in pods { Standard.say("evicting pod \(pod.key)\(nodes.dryRun.suffix)") }
-            if nodes.dryRun == .none {
-                try evict(pods, NodePods(node: node, client: session.client), waiting)
+            let source = NodePods(node: node, client: session.client)
+            switch nodes.dryRun {
+            case .none: try evict(pods, source, waiting)
+            case .server: try checkEvictions(of: pods, source)
+            case .client: break
             }
             Standard.say("node/\(node) drained\(nodes.dryRun.suffix)")
         }
@@ -131,6 +134,14 @@ struct DrainCommand: ClusterCommand {
             Standard.complain("Warning: \(obstacle.warning): \(listed(obstacle.pods))")
         }
         return all.filter { !NodePods.stays($0) }
+    }
+
+    private func checkEvictions(of pods: [Pod], _ node: NodePods) throws {
+        let refusals: [String] = try pods.compactMap { pod in
+            try node.evict(pod, deletes: disableEviction, isDryRun: true)
+                .map { "cannot evict pod \(pod.key): \($0)" }
+        }
+        guard refusals.isEmpty else { throw CommandFailure(refusals.joined(separator: "\n")) }
     }
 
     private func evict(_ pods: [Pod], _ node: NodePods, _ waiting: Waiting) throws {
@@ -178,9 +189,12 @@ struct NodePods {
     }
 
     /// - Returns: the refusal of a disruption budget; nil if the pod goes or has gone.
-    func evict(_ pod: Pod, graceSeconds: Int64? = nil, deletes: Bool = false) throws -> String? {
+    func evict(
+        _ pod: Pod, graceSeconds: Int64? = nil, deletes: Bool = false, isDryRun: Bool = false
+    ) throws -> String? {
         var options: JSON = ["preconditions": ["uid": .string(pod.uid)]]
         options["gracePeriodSeconds"] = graceSeconds.map(JSON.integer)
+        if isDryRun { options["dryRun"] = ["All"] }
         let eviction: JSON = [
             "apiVersion": "policy/v1", "kind": "Eviction", "deleteOptions": options,
             "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],

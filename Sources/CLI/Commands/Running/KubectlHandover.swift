@@ -7,7 +7,7 @@ internal import HostSystem
 package enum KubectlHandover {
     private static let verbs: [String] = [
         "alpha", "api-versions", "attach", "autoscale", "certificate approve", "certificate deny",
-        "kuberc", "kustomize",
+        "kuberc", "kustomize", "options",
         "plugin", "proxy",
         "taint", "apply edit-last-applied", "apply set-last-applied", "apply view-last-applied",
         "auth reconcile",
@@ -27,10 +27,47 @@ package enum KubectlHandover {
     /// - Parameter given: as they were typed.
     package static func runIfNeeded(_ given: [String]) {
         guard let feature = feature(of: given) else { return }
-        guard Standard.variable(guardVariable) == nil, let program = Spawn.find("kubectl") else {
+        guard let program else {
             Standard.complain("error: \(feature) needs kubectl, which is not installed")
             exit(1)
         }
+        run(program, given)
+    }
+
+    /// Does not return if our parser refused a flag, and kubectl knows all flags of the command line.
+    /// - Returns: the parser's message, with any advice.
+    package static func runIfAccepted(_ given: [String], refusal: String) -> String {
+        let words: [String] = ClusterCommands.verbFirst(given)
+        guard
+            ["Unknown option", "does not take any value", "Missing value for"].contains(where: {
+                refusal.contains($0)
+            }),
+            ClusterCommands.isKubectlVerb(words[0])
+        else { return refusal }
+        guard let program else {
+            guard refusal.hasPrefix("Unknown"), !refusal.contains("Did you mean") else {
+                return refusal
+            }
+            return refusal + " (kubectl's other flags work once kubectl is installed)"
+        }
+        // With --help, kubectl only parses the flags.
+        let arguments: [String] = ["kubectl", "--help=true"] + given
+        guard let null = try? HostFiles.open("/dev/null", O_RDWR) else { return refusal }
+        var trial = Spawn(
+            path: program, arguments: arguments, standard: Array(repeating: null.number, count: 3))
+        trial.environment = environment
+        // A kubectl that cannot start leaves the refusal as it is.
+        guard let process = try? withExtendedLifetime(null, { try trial.start() }),
+            Spawn.wait(for: process) == 0
+        else { return refusal }
+        run(program, given)
+    }
+
+    private static var program: String? {
+        Standard.variable(guardVariable) == nil ? Spawn.find("kubectl") : nil
+    }
+
+    private static var environment: [String] {
         var environment: [String: String] = ProcessInfo.processInfo.environment
         environment[guardVariable] = "1"
         // kubectl reports a file that cannot be read itself.
@@ -38,8 +75,18 @@ package enum KubectlHandover {
         if Standard.variable("KUBECONFIG") == nil, let file = files.first {
             environment["KUBECONFIG"] = file
         }
-        var spawn: Spawn = Spawn(path: program, arguments: ["kubectl"] + given)
-        (spawn.environment, spawn.keepsSession) = (environment.map { "\($0)=\($1)" }, true)
+        environment["KUBECTL_APPLYSET"] = "true"
+        return environment.map { "\($0)=\($1)" }
+    }
+
+    private static func run(_ program: String, _ given: [String]) -> Never {
+        let words: [String] = ClusterCommands.prepared(ClusterCommands.verbFirst(given))
+        if words.first == "apply", words.contains("--wait") {
+            Standard.complain(
+                "Warning: kubectl runs this command, and its --wait does not wait for readiness")
+        }
+        var spawn = Spawn(path: program, arguments: ["kubectl"] + given)
+        (spawn.environment, spawn.keepsSession) = (environment, true)
         Standard.complain("error: \(spawn.replaceThisProcess())")
         exit(1)
     }
@@ -63,7 +110,7 @@ package enum KubectlHandover {
                     word.dropFirst($0.count)
                 }
             if word.hasPrefix("--template")
-                || ["go-template", "template", "kyaml"].contains(where: {
+                || ["go-template", "template", "kyaml", "jsonpath-as-json"].contains(where: {
                     format?.hasPrefix($0) == true
                 })
             {

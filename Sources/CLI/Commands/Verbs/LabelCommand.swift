@@ -83,6 +83,10 @@ private struct MetadataChange {
                     "all resources must be specified before \(word) changes: \(text)")
             }
         }
+        for (key, value) in set where word == "label" {
+            guard let problem = NameRule.labelValue.problems(value).first else { continue }
+            throw CommandFailure("invalid label value: \(GoText.quoted(key + "=" + value)): \(problem)")
+        }
         if let both = set.first(where: { removed.contains($0.0) }) {
             throw CommandFailure(
                 "can not both modify and remove a \(word) in the same command: \(both.0)")
@@ -96,20 +100,27 @@ private struct MetadataChange {
         let object = try session.get(place)
         let present = object["metadata"][field]
         if options.list {
-            Standard.say((present.objectValue?.members ?? []).sorted { $0.name < $1.name }
+            var shown: JSON = present ?? .emptyObject
+            for (key, value) in set { shown[key] = .string(value) }
+            for key in removed { shown[key] = nil }
+            if !set.isEmpty || !removed.isEmpty { Standard.complain("Warning: --list changes nothing") }
+            Standard.say((shown.objectValue?.members ?? []).sorted { $0.name < $1.name }
                 .map { "\($0.name)=\($0.value.stringValue ?? "")" })
             return
         }
         var values = JSON.emptyObject
         for (key, value) in set {
             if let there = present[key].stringValue, there != value, !options.overwrite {
+                let conflict: String = "'\(key)' already has a value (\(there))"
                 throw CommandFailure(
-                    "'\(key)' already has a value (\(there)), and --overwrite is false")
+                    word == "label"
+                        ? conflict + ", and --overwrite is false"
+                        : "--overwrite is false but found the following declared annotation(s): " + conflict)
             }
             values[key] = .string(value)
         }
         for key in removed {
-            if present[key] == nil { Standard.say("\(word) \(GoText.quoted(key)) not found.") }
+            if present[key] == nil, word == "label" { Standard.say("\(word) \(GoText.quoted(key)) not found.") }
             values[key] = JSON.null
         }
         var metadata = JSON.emptyObject
@@ -125,6 +136,7 @@ private struct MetadataChange {
 
     private func said(changes: Bool, removes: Bool) -> String {
         guard word == "label" else { return "annotated" }
+        if changes, removes { return "modified" }
         return changes ? "labeled" : removes ? "unlabeled" : "not labeled"
     }
 }

@@ -48,7 +48,9 @@ struct PatchCommand: ClusterCommand {
                 let isSame = before["metadata"]["resourceVersion"]
                     == after["metadata"]["resourceVersion"]
                 let isChanged = change.dryRun != .none ? before != after : !isSame
-                try change.say(isChanged ? "patched" : "patched (no change)", place, after, session)
+                var patched: ObjectPlace = place
+                if subresource == "scale" { (patched.kind.kind, patched.kind.group) = ("Scale", "autoscaling") }
+                try change.say(isChanged ? "patched" : "patched (no change)", patched, after, session)
             }
         }
     }

@@ -195,7 +195,7 @@ struct RolloutRestartCommand: ClusterCommand {
                 let spec = try session.get(place)["spec"]
                 guard spec["paused"] != true else {
                     throw CommandFailure(
-                        "can't restart paused deployment (run rollout resume first)")
+                        "deployments.apps \(GoText.quoted(place.name)) can't restart paused deployment (run rollout resume first)")
                 }
                 let mark = "kubectl.kubernetes.io/restartedAt"
                 var time: JSON { .string(Timestamp.text(seconds: Standard.nowSeconds)) }

@@ -18,11 +18,12 @@ struct SetEnvCommand: ClusterCommand {
     var arguments: [String] = []
     @OptionGroup var targets: TargetOptions
     @Option(
-        name: [.customShort("e", allowingJoined: true), .long], help: "NAME=value; repeatable.")
+        name: [.customShort("e", allowingJoined: true), .long],
+        help: "NAME=value, or - for such lines on standard input; repeatable.")
     var env: [String] = []
     @Option(
         name: [.customShort("c", allowingJoined: true), .long],
-        help: "The container, or a prefix and *.")
+        help: "The container; * matches any text.")
     var containers: String = "*"
     @Option(help: "configmap/NAME or secret/NAME, whose keys become variables.") var from: String?
     @Option(help: "Only these keys of --from, separated by commas.") var keys: [String] = []
@@ -36,19 +37,48 @@ struct SetEnvCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let first: Int =
             arguments.firstIndex { $0.contains("=") || $0.hasSuffix("-") } ?? arguments.count
-        let words: [String] = env + arguments[first...]
+        let words: [String] = try (env + arguments[first...]).flatMap {
+            $0 == "-" ? try Self.linesOfInput() : [$0]
+        }
         let removed: [JSON] = words.filter { !$0.contains("=") && $0.hasSuffix("-") }.map {
             .string(String($0.dropLast()))
         }
         let added: [JSON] =
             try words.filter { $0.contains("=") || !$0.hasSuffix("-") }.pairs("variable").map {
-                ["name": .string(prefix + $0.key), "value": .string($0.value)]
+                JSON.variable(prefix + $0.key, $0.value)
             } + references(session)
+        guard !added.contains(where: { removed.contains($0["name"] ?? .null) }) else {
+            throw CommandFailure(
+                "can not both modify and remove the same environment variable in the same command")
+        }
         guard list == (added + removed).isEmpty else {
             throw CommandFailure("specify either variables or --list")
         }
         for place in try targets.places(Array(arguments[..<first]), session) {
             session.attempt { try set(added, removing: removed, place, session) }
+        }
+    }
+
+    /// Without empty lines and comments. A `#` inside a word belongs to the value.
+    private static func linesOfInput() throws -> [String] {
+        let bytes: [UInt8] = try Standard.read("-")
+        guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
+            throw CommandFailure("standard input is not UTF-8 text")
+        }
+        let lines: [Substring] = text.trimmingPrefix("\u{FEFF}").split {
+            ["\n", "\r\n", "\r"].contains($0)
+        }
+        return try lines.compactMap { line in
+            var content: Substring = line[
+                ..<(line.firstRange(of: " #")?.lowerBound ?? line.endIndex)
+            ]
+            .drop(while: \.isWhitespace)
+            while content.last?.isWhitespace == true { content.removeLast() }
+            guard !content.isEmpty, content.first != "#" else { return nil }
+            guard content.contains("=") else {
+                throw CommandFailure("a line of standard input is not of the form NAME=value")
+            }
+            return String(content)
         }
     }
 
@@ -91,7 +121,7 @@ struct SetEnvCommand: ClusterCommand {
                 isFound = true
                 if list { show(all[index], of: place) }
                 let variables: [JSON] = try changed(
-                    all[index]["env"].arrayValue ?? [], added, removed)
+                    all[index]["env"].arrayValue ?? [], added, removed, of: place)
                 all[index]["env"] = variables.isEmpty ? nil : .array(variables)
             }
             spec[field] = .array(all)
@@ -110,11 +140,18 @@ struct SetEnvCommand: ClusterCommand {
             session)
     }
 
-    private func isChosen(_ name: String) -> Bool {
-        containers.hasSuffix("*") ? name.hasPrefix(containers.dropLast()) : name == containers
+    private static func matches(_ name: Substring, _ pattern: Substring) -> Bool {
+        guard let star = pattern.firstIndex(of: "*") else { return name == pattern }
+        let (head, tail): (Substring, Substring) = (pattern[..<star], pattern[star...].dropFirst())
+        return name.hasPrefix(head)
+            && (head.count...name.count).contains { matches(name.dropFirst($0), tail) }
     }
 
-    private func changed(_ present: [JSON], _ added: [JSON], _ removed: [JSON]) throws -> [JSON] {
+    private func isChosen(_ name: String) -> Bool { Self.matches(name[...], containers[...]) }
+
+    private func changed(
+        _ present: [JSON], _ added: [JSON], _ removed: [JSON], of place: ObjectPlace
+    ) throws -> [JSON] {
         var variables: [JSON] = present.filter { !removed.contains($0["name"] ?? .null) }
         for variable in added {
             guard let index = variables.firstIndex(where: { $0["name"] == variable["name"] }) else {
@@ -123,7 +160,7 @@ struct SetEnvCommand: ClusterCommand {
             }
             guard overwrite || variables[index] == variable else {
                 throw CommandFailure(
-                    "'\(variable["name"].stringValue ?? "")' already has a value, and --overwrite is false"
+                    "\(place.kind.resource)/\(place.name) '\(variable["name"].stringValue ?? "")' already has a value (\(variables[index]["value"].stringValue ?? "")), and --overwrite is false"
                 )
             }
             variables[index] = variable

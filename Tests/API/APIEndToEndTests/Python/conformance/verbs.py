@@ -1,5 +1,5 @@
 """Runs the same command lines with kubectl and with keelson, on kube-apiserver and on Keelson, and
-compares what they print and their exit codes. The scenario verbs.sh has those that need a node."""
+compares what they print and their exit codes. The scenario API/tenant.sh has those that need a node."""
 
 import json
 import os
@@ -10,68 +10,7 @@ import sys
 
 import servers
 
-LINES = r"""
-$K run web --image=web:1 --port=80 --env=A=b -l a=b,c=d --dry-run=client -o yaml -- one two
-$K run web --image=web:1 --restart=Never --command --annotations a=b --dry-run=client -o yaml -- sh
-$K run web --image=web:1 --overrides '{"spec":{"hostname":"h"}}' --dry-run=client -o yaml
-$K run web --image=web:1 --port=80
-$K run web --image=web:1
-$K run other --image=web:1 --rm 2>&1 | head -1
-$K run other --image=web:1 --restart=Sometimes 2>&1 | head -1
-$K expose pod web --dry-run=client -o yaml
-$K create deployment shop --image=shop:1 --port=8080
-$K expose deployment shop --port=80 --target-port=http --name=front --type=NodePort --dry-run=client -o yaml
-$K expose deployment/shop
-$K expose service shop --name=second --port=81 --dry-run=client -o yaml
-$K set env deployment/shop A=1 B=2=3
-$K set env deployment/shop A=1
-$K set env deployment shop A- -e C=4
-$K create configmap settings --from-literal=some.key=1 --from-literal=OTHER=2
-$K set env deployment/shop --from=configmap/settings --prefix=X_ --keys=some.key 2> /dev/null
-$K set env deployment/shop --list
-$K get configmap settings -o yaml | sed 's/"2"/"3"/' | $K replace -f -
-$K create configmap settings --from-literal=a=1 --dry-run=client -o yaml | $K replace -f -
-$K create configmap settings --from-literal=a=2 --dry-run=client -o yaml | $K replace --force -f -
-$K create configmap absent --dry-run=client -o yaml | $K replace -f -
-EDITOR="sed -i 's/a: \"2\"/a: \"5\"/'" $K edit configmap settings
-EDITOR=true $K edit configmap settings
-EDITOR="sed -i 's/replicas: 1/replicas: -1/'" $K edit deployment shop 2> /dev/null
-EDITOR="sed -i 's/shop:1/shop:2/'" $K edit deployment/shop
-$K get configmap/settings deployment/shop -o 'jsonpath={..data}{..image}'
-$K cordon n
-$K cordon n
-$K drain n --force --ignore-daemonsets 2> /dev/null
-$K uncordon n --dry-run=client
-$K uncordon n
-$K cordon absent
-$K auth can-i create deployments
-$K auth can-i get pods/web --subresource log --as alice
-$K auth can-i get /healthz --as alice
-$K auth can-i list pods -q --as alice
-$K create role reader --verb=get,list --resource=pods,deployments
-$K create rolebinding reader --role=reader --user=alice
-$K auth can-i list pods --as alice
-$K auth can-i --list --as alice | grep -e ^Resources -e ^pods -e ^deployments | sort
-$K auth whoami
-$K create token default --duration 1h | cut -d. -f2 | wc -l
-$K create token absent
-$K version -o json 2> /dev/null | grep -c '"minor": "34"'
-$K cluster-info | head -1
-$K get pods -v=6 2>&1 | grep -c 'GET.*/pods?limit=500.*200'
-$K get configmap settings -o 'go-template={{.data.a}}'
-$K api-versions | grep -x apps/v1
-$K config current-context
-$K config set-context second --cluster=c --user=u --namespace=shop
-$K config get-contexts
-$K config use-context second
-$K config set-context --current --namespace=other
-$K config rename-context second third
-$K config get-contexts -o name
-$K config use-context absent
-$K config use-context first
-$K config delete-context third
-$K config view -o 'jsonpath={.contexts[*].name}'
-""".strip().splitlines()
+LINES = pathlib.Path(__file__).with_name("verbs.txt").read_text().splitlines()
 
 
 def transcript(server, program, namespace, directory):
