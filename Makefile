@@ -10,9 +10,12 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 	$(print_next_steps)
 
 # What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
-test: test-deps ## Runs everything that a commit must pass; ends with `N passed, N failed`
-	@KEELSON='$(or $(KEELSON),$(CURDIR)/.build-test/release/keelson)' .ci/tally --first test-build --with tools lint \
-	    --then test-reference test-live test-e2e --and test-scenarios --beside test-cores simulate determinism canary
+test: unit-deps ## Before each commit: lint, unit tests, seeds, and each main job once; no root
+	@$(TALLY) --first test-build --with clients lint \
+	    --then test-reference test-live test-smoke --beside test-cores simulate determinism canary
+
+test-integration: test-deps ## Scenarios and comparisons with peers, on the same build; as root
+	@$(TALLY) --first test-build --with tools --then test-peers test-e2e --and test-scenarios
 
 package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package
 	@$(call install,dpkg-dev)

@@ -54,12 +54,14 @@ enum Kind {
     case tests
     /// Tests with real clocks, sockets or processes, which run a few at a time.
     case liveTests
+    /// Live tests that need root or a peer, and belong to `make test-integration`.
+    case integrationTests
     /// Tests that drive the binary with stock clients. Only the CLI's count as part of their subject.
     case endToEndTests
     case testSupport
     case testC
 
-    var hasTests: Bool { [.tests, .liveTests, .endToEndTests].contains(self) }
+    var hasTests: Bool { [.tests, .liveTests, .integrationTests, .endToEndTests].contains(self) }
 }
 
 /// The modules whose coverage guides libFuzzer in `make fuzz`.
@@ -67,8 +69,19 @@ let fuzzed: [String] =
     Context.environment["KEELSON_FUZZ"] == nil
     ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
 
-/// `make test` compiles each module once: optimised as for release, and open to the tests.
+/// The build of `make test` and `make check`: programs and tests together, one compiler job a module.
 let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
+
+/// The modules that the tests' time goes to. That build optimises no others.
+let optimisedForTests: Set<String> = [
+    "Admission", "Environment", "JSONModel", "Kinds", "MVCC", "Primitives", "Raft", "ReplicatedStore",
+    "ResourceModel", "SimulatedEnvironment", "Simulator", "Storage", "StoreModel", "TidyTests",
+    "Transport", "Verification", "Watching", "Wire", "WriteAheadLog",
+]
+
+/// That build leaves out the compiler's checks of its own work.
+let withoutVerifiers: [String] = ["-disable-ast-verifier", "-disable-llvm-verify", "-sil-verify-none"]
+    .flatMap { ["-Xfrontend", $0] }
 
 /// What `--static-swift-stdlib` would link. That flag itself hides the test library.
 let staticRuntime: [String] = [
@@ -189,14 +202,14 @@ let store: [Module] = [
         .store, "EtcdServerTests", .liveTests,
         "Environment EtcdServer Primitives Raft ReplicatedStore StoreModel Transport Wire"),
     module(
-        .store, "EtcdClientTests", .liveTests,
+        .store, "EtcdClientTests", .integrationTests,
         """
         Environment EtcdAPI EtcdClient EtcdServer Logging NIOCore Primitives ReplicatedStore Storage
         StoreCommands StoreModel Transport Wire
         """,
         needs: "keelson"),
-    module(.store, "EtcdSurfaceTests", .liveTests, exclude: ["Scripts"], needs: "keelson"),
-    module(.store, "HostileTests", .liveTests, "CNGHTTP2 Primitives Wire", needs: "keelson"),
+    module(.store, "EtcdSurfaceTests", .integrationTests, exclude: ["Scripts"], needs: "keelson"),
+    module(.store, "HostileTests", .integrationTests, "CNGHTTP2 Primitives Wire", needs: "keelson"),
     module(
         .store, "StoreEndToEndTests", .endToEndTests,
         "CNGHTTP2 EndToEndSupport EtcdAPI Primitives StoreModel Verification Wire",
@@ -442,7 +455,7 @@ let node: [Module] = [
         Runtimes ServiceModel VolumeData
         """),
     module(
-        .node, "ContainerTests", .liveTests,
+        .node, "ContainerTests", .integrationTests,
         "Containerd Logging PodModel ResourceModel Runtimes",
         exclude: ["Support/proto_peer.py"],
         needs: "keelson"),
@@ -482,7 +495,7 @@ let network: [Module] = [
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel Primitives"),
     module(
-        .network, "GatewayTests", .liveTests,
+        .network, "GatewayTests", .integrationTests,
         "Gateway NIOCore",
         exclude: ["Support/gateway.py"],
         needs: "keelson"),
@@ -703,7 +716,7 @@ let cli: [Module] = [
         "EndToEndSupport ResourceModel",
         exclude: [
             "Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a",
-            "Released/959ea89", "Released/a6afa5f",
+            "Released/959ea89", "Released/a6afa5f", "Released/7364003",
         ],
         needs: "keelson"),
 ]
@@ -771,7 +784,7 @@ let tools: [Module] = [
         .tools, "AgreementTests", .tests,
         "AdmissionControl Describing Kinds Planning PodModel Primitives ResourceModel"),
     module(.tools, "TidyTests", .tests),
-    module(.scenarios, "ScenarioTests", .liveTests, "Primitives history", needs: "keelson"),
+    module(.scenarios, "ScenarioTests", .integrationTests, "Primitives history", needs: "keelson"),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
@@ -811,12 +824,15 @@ func module(
     if !isTest {
         settings += [.strictMemorySafety(), .enableUpcomingFeature("InternalImportsByDefault")]
     }
-    let level: String? = name == "TidyTests" ? "-O" : isTest ? "-Onone" : release
+    let isOptimised: Bool = optimisedForTests.contains(name) || !(isTest || isTested)
+    let level: String? = isOptimised ? release : "-Onone"
     // The build of `make test` keeps the check of exclusive access.
     if let level, !isTested || level.hasPrefix("-O") {
-        settings.append(.unsafeFlags([level], .when(configuration: .release)))
+        // Without optimisation, a second job would check the module's types again.
+        let flags: [String] = level == "-Onone" ? [level, "-no-emit-module-separately-wmo"] : [level]
+        settings.append(.unsafeFlags(flags, .when(configuration: .release)))
     }
-    if isTested { settings += [.define("SIMULATION"), .unsafeFlags(["-enable-testing"])] }
+    if isTested { settings += [.define("SIMULATION"), .unsafeFlags(["-enable-testing"] + withoutVerifiers)] }
     if name == "TidyTests" { settings.append(.unsafeFlags(["-O"], .when(configuration: .debug))) }
     let isFuzzed: Bool = fuzzed.contains(name)
     if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
@@ -841,7 +857,7 @@ func module(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []),
                 linkerSettings: name == "CRE2" ? [.linkedLibrary(re2)] : [])
-        case .tests, .liveTests, .endToEndTests:
+        case .tests, .liveTests, .integrationTests, .endToEndTests:
             .testTarget(
                 name: name, dependencies: dependencies, path: path, exclude: exclude,
                 swiftSettings: settings)

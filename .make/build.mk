@@ -17,18 +17,17 @@ RELEASE := --configuration release --static-swift-stdlib -debug-info-format $(DE
 SIMULATION := --configuration release --scratch-path .build-simulate \
 	-Xswiftc -DSIMULATION -Xswiftc -cross-module-optimization -Xswiftc -enforce-exclusivity=unchecked \
 	--static-swift-stdlib
-# The everyday loop, in .build, compiles only the files that changed.
 LOOP := -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
-# `make test` builds programs and tests together, in a directory of their own (see Package.swift).
-TESTED := --configuration release --scratch-path .build-test --disable-xctest $(LOOP)
+# All tests share one build of programs and tests, with few modules optimised (see Package.swift).
+TESTED := .build-test/release
 # Set by `make test` once the tests are built.
 IS_BUILT ?=
-SIMULATE := $(if $(IS_BUILT),.build-test/release/simulate,.build-simulate/release/simulate)
+SIMULATE := $(if $(IS_BUILT),$(TESTED),.build-simulate/release)/simulate
 # Tests run without the package manager, which would let only one run at a time.
-TEST := $(if $(IS_BUILT),.build-test/release,.build/debug)/keelsonPackageTests.xctest $\
-	--testing-library swift-testing
+TEST := $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
-build_only = $(if $(IS_BUILT),true,KEELSON_ONLY='$(strip $(1))' $(BUILD) $(LOOP) --build-tests)
+build_only = $(if $(IS_BUILT),true,KEELSON_COMMIT=$(COMMIT) KEELSON_TESTED=yes KEELSON_ONLY='$(strip $(1))' $\
+	$(BUILD) --configuration release --scratch-path .build-test --disable-xctest $(LOOP) --build-tests)
 # What `keelson --version` names.
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 

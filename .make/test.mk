@@ -1,8 +1,10 @@
-# The parts of `make test` and `make test-full`.
+# The parts of `make test`, `make test-integration` and `make test-full`.
 
-# Test modules with real clocks, sockets and processes. They run by themselves, a few tests at a
-# time, since a processor that is busy with a thousand others makes them late.
-LIVE_TESTS := ^($(shell sed -n 's/.*"\(.*\)", \.\(live\|endToEnd\)Tests.*/\1/p' Package.swift | paste -sd '|'))\.
+TALLY := KEELSON='$(or $(KEELSON),$(CURDIR)/$(TESTED)/keelson)' .ci/tally
+# A pattern for the test modules of one kind in Package.swift.
+of_kind = ^($(shell sed -n 's/.*"\(.*\)", \.$(1)\b.*/\1/p' Package.swift | paste -sd '|'))\.
+# Tests with real clocks, sockets and processes run a few at a time, since a processor that is busy
+# with a thousand others makes them late.
 LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # Suites with heavy peers or long runs are named Full..., and left to `make test-full`.
 # FullDiskTests is about full disks.
@@ -12,11 +14,13 @@ PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade test-co
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
-# These run one at a time and mostly wait, so `make test` runs them beside all others.
-CLUSTER_SCENARIOS := ^ScenarioTests\.ClusterScenarioTests/
+# Each of these suites runs one scenario at a time and mostly waits, so they run beside all others.
+CLUSTER_SCENARIOS := ^ScenarioTests\.(Cluster|Backup)ScenarioTests/
 END_TO_END_MODULES := $(notdir $(wildcard Tests/*/*EndToEndTests))
 # A pattern for the suites with a tag of Tests/Base/TestThreads/Tags.swift.
-tagged = ($(shell grep -rlE --include='*.swift' '\.tags.*\.$(1)' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
+tagged = ($(shell grep -rlE --include='*.swift' '\.tags[^"]*\.$(1)\b' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
+SMOKE_TESTS = $(END_TO_END)$(call tagged,smoke)
+ROOT_TESTS = \.$(call tagged,root)
 
 # Times that a store is saved, wiped and restored.
 DRILLS ?= 100
@@ -28,34 +32,43 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 	@KEELSON='$(PROGRAM)' .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
 	    --then $(PARTS)
 
-test-build: test-deps ## Builds the tests of `make test`, and the programs that they run
-	KEELSON_COMMIT=$(COMMIT) KEELSON_TESTED=yes KEELSON_ONLY='tests keelson simulate copier websites' \
-	    $(BUILD) $(TESTED) --build-tests
+test-build: unit-deps ## Builds all tests, and the programs that they run
+	$(call build_only,tests keelson simulate copier websites)
 
-check: tools ## Builds and tests one subject (AREA=store|api|cluster|controllers|node|network|models|backup|dashboard|cli)
+# Only a subject or module with such tests needs the peers.
+CHECK_TOOLS = $(shell grep -qiE '(\.$(AREA), "\w+|"$(AREA))", \.(integration|endToEnd)Tests' Package.swift && echo tools)
+check: unit-deps $(if $(AREA),$(CHECK_TOOLS)) ## Builds and tests one module or subject (AREA=PlanningTests, or store|api|node|...; FILTER=pattern)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA))
-	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)' \
-	    $(if $(filter %Tests,$(AREA)),,--skip '\.$(call tagged,allSubjects)'))
+	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)')
 
-test-unit: test-cores test-live test-scenarios ## Runs all unit tests, the rules of docs/internals/STYLE.md included
+test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/internals/STYLE.md included
 
-test-cores: test-deps ## Runs those that need nothing but the processor (FILTER=pattern)
+test-cores: unit-deps ## Runs those that need nothing but the processor (FILTER=pattern)
 	@$(call build_only,tests)
-	$(TEST) --skip '$(LIVE_TESTS)' --skip '$(FULL_TESTS)' $(if $(FILTER),--filter '$(FILTER)')
+	$(TEST) $(foreach kind,live integration endToEnd,--skip '$(call of_kind,$(kind)Tests)') \
+	    --skip '$(FULL_TESTS)' $(if $(FILTER),--filter '$(FILTER)')
 
-test-live: test-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
+test-live: unit-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
 	@$(call build_only,tests keelson)
-	$(TEST) $(LIVE_WIDTH) --filter '$(LIVE_TESTS)$(FILTER)' --skip '$(END_TO_END)' \
+	$(TEST) $(LIVE_WIDTH) --filter '$(call of_kind,liveTests)$(FILTER)' --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
+
+test-smoke: clients ## Runs each main job once on the binary
+	@$(call build_only,$(END_TO_END_MODULES))
+	$(TEST) $(LIVE_WIDTH) --filter '$(SMOKE_TESTS)'
+
+test-peers: tools ## Runs the tests with containerd, etcd, Kubernetes and a browser; as root (FILTER=pattern)
+	@$(call build_only,tests keelson)
+	$(TEST) $(LIVE_WIDTH) --filter '($(call of_kind,integrationTests)|$(ROOT_TESTS))$(FILTER)' \
 	    --skip '$(FULL_TESTS)' --skip '$(CLUSTER_SCENARIOS)'
 
-test-scenarios: test-deps ## Runs the scenarios of joined clusters; as root (FILTER=pattern)
+test-scenarios: tools ## Runs the scenarios of joined clusters; as root (FILTER=pattern)
 	@$(call build_only,ScenarioTests keelson)
 	$(TEST) --filter '$(CLUSTER_SCENARIOS)$(FILTER)'
 
 test-e2e: tools ## Drives real servers with stock etcdctl, kubectl and others (FILTER=pattern)
 	@$(call build_only,$(END_TO_END_MODULES))
-	$(TEST) $(LIVE_WIDTH) --filter '$(END_TO_END)$(FILTER)' --skip '$(FULL_TESTS)'
+	$(TEST) $(LIVE_WIDTH) --filter '$(END_TO_END)$(FILTER)' --skip '$(FULL_TESTS)' $(if $(IS_BUILT),--skip '$(SMOKE_TESTS)')
 
 # It leaves out the test that applies a backup: an external etcd is backed up with etcd's tools.
 KILL_SECONDS ?= 20
@@ -75,7 +88,7 @@ drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
-HISTORY := $(if $(IS_BUILT),.build-test/release,.build/debug)/history
+HISTORY := $(TESTED)/history
 faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
 	bash Tests/Scenarios/Upgrades/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
@@ -89,7 +102,7 @@ MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git
 DEBIAN ?= 12 13
 STEPS ?=
 # The binary that `make test-upgrade` and the step `upgrade` begin with.
-PREVIOUS ?= .build/a6afa5f/.build/release/keelson
+PREVIOUS ?= .build/7364003/.build/release/keelson
 UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))
 test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Installs the package on emulated machines; as root (DEBIAN= STEPS= SEED=)
 	@$(call install,$(MACHINE_PACKAGES))
@@ -99,13 +112,13 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
-# Only a debug build has the faults.
 soak: tools $(if $(KEELSON),,keelson) ## Churns objects on a node, and fails if anything grows; as root (MINUTES=)
 	bash Tests/Scenarios/Cluster/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
 
+# Only the build of the tests has the faults.
 test-containment: test-deps ## Breaks the work for one object on three servers under load; as root
-	KEELSON_ONLY=keelson $(BUILD) $(LOOP) --product keelson
-	bash Tests/Scenarios/Cluster/containment.sh .build/debug/keelson
+	@$(call build_only,keelson)
+	bash Tests/Scenarios/Cluster/containment.sh $(TESTED)/keelson
 
 # Its programs are only unpacked, and come first on the tests' PATH.
 CONTAINERD2 := $(abspath $(TOOLS))/containerd2

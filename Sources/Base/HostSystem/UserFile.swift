@@ -42,7 +42,9 @@ package enum UserFile {
                 return try replace(path, like: old, with: bytes)
             } catch {
                 // Another user's file, a read-only directory, or a bind mount.
-                guard [EPERM, EACCES, EROFS, EBUSY, EINVAL].contains(error.code) else { throw error }
+                guard [EPERM, EACCES, EROFS, EBUSY, EINVAL].contains(error.code) else {
+                    throw error
+                }
             }
         }
         let file: Descriptor = try HostFiles.open(path, O_WRONLY | O_CREAT)

@@ -6,6 +6,7 @@ enum Released: String, CaseIterable {
     case first = "495e27a"
     case second = "959ea89"
     case third = "a6afa5f"
+    case fourth = "7364003"
 
     func path(_ name: String) -> String {
         Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name

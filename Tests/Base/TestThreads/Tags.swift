@@ -4,6 +4,8 @@ public import Testing
 extension Tag {
     /// `make test-etcd` runs the suite on an external etcd too.
     @Tag public static var externalEtcd: Self
-    /// The suite drives all subjects at once, so the check of its own subject leaves it out.
-    @Tag public static var allSubjects: Self
+    /// An end-to-end suite that `make test` runs. It needs no root, and no peer but kubectl and etcdctl.
+    @Tag public static var smoke: Self
+    /// A suite of a live module that needs root, and is left to `make test-integration`.
+    @Tag public static var root: Self
 }

@@ -11,14 +11,16 @@ import Testing
     }
 
     private func volumeDrivers() throws -> [String] {
-        try FileManager.default.subpathsOfDirectory(atPath: BuiltPrograms.root + "/Sources")
-            .filter { $0.hasSuffix(".swift") }.map { try text("Sources/" + $0) }
-            .flatMap { $0.utf8.split(separator: 0x0A) }.map { String(decoding: $0, as: UTF8.self) }
-            .filter { ($0 as NSString).contains("VolumeDriver") }
-            .compactMap {
-                $0.firstMatch(of: /(?:actor|class|struct|enum|extension) (\w+):.*\bVolumeDriver\b/)
-            }
-            .map { String($0.1) }
+        let paths = try FileManager.default.subpathsOfDirectory(
+            atPath: BuiltPrograms.root + "/Sources")
+        let declaration = /(?:actor|class|struct|enum|extension) (\w+):.*\bVolumeDriver\b/
+        var names: [String] = []
+        for path in paths where path.hasSuffix(".swift") {
+            let source = try text("Sources/" + path)
+            guard strstr(source, "VolumeDriver") != nil else { continue }
+            for match in source.matches(of: declaration) { names.append(String(match.1)) }
+        }
+        return names
     }
 
     private func routeKinds() throws -> [String] {

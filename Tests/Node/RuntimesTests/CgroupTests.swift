@@ -1,10 +1,11 @@
 import Foundation
 import Runtimes
 import TestSupport
+import TestThreads
 import Testing
 
 /// Limits, where this machine lets us set them; where not, the runtime says why.
-@Suite struct CgroupTests {
+@Suite(.tags(.root)) struct CgroupTests {
     @Test func `the status says of everything whether it is there, and how or why not`()
         async throws
     {

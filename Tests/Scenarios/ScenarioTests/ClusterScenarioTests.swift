@@ -8,20 +8,16 @@ import Testing
 
 /// Clusters of several machines, each a network namespace.
 @Suite(
-    .ownThreads, .serialized, .tags(.allSubjects),
+    .ownThreads, .serialized,
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
         "Cluster/cluster", "Cluster/joining", "Cluster/certificates", "API/guards",
-        "Node/machine-checks", "Backup/restore", "Cluster/stuck-log",
-        "Cluster/identity", "API/node-powers", "Harness/harness-checks", "Backup/recovery",
-        "Backup/volumes", "API/store-overrides",
+        "Node/machine-checks", "Cluster/stuck-log",
+        "Cluster/identity", "API/node-powers", "Harness/harness-checks", "API/store-overrides",
         "Cluster/components", "Cluster/outage", "Cluster/rotation",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
-
-    @Test(arguments: ["Node/csi", "Node/nfs"])
-    func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }
 
     @Test func `nodes use the tunnel where direct routes do not work`() throws {
         try Scenario.run("Network/routing")
@@ -29,14 +25,6 @@ struct ClusterScenarioTests {
 
     @Test func `a node repairs its network after a firewall's reload`() throws {
         try Scenario.run("Network/breakage", "1", "flush_ruleset")
-    }
-
-    @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
-        try Scenario.run("Upgrades/released", "959ea89")
-    }
-
-    @Test func `a released volume backup restores`() throws {
-        try Scenario.run("Upgrades/released-volumes", "a6afa5f")
     }
 
     @Test func `a minute of faults loses nothing`() throws {
@@ -62,7 +50,7 @@ struct FullClusterScenarioTests {
         .enabled(
             if: ["seaweedfs/bin/weed", "postgresql/bin/postgres"].allSatisfy {
                 FileManager.default.isExecutableFile(atPath: BuiltPrograms.tools + "/" + $0)
-            }, "needs `make tools seaweedfs`"))
+            }, "needs `make application-tools seaweedfs`"))
     func `PostgreSQL outlives its namespace, its node and every disk`() throws {
         try Scenario.run("Backup/volume-postgres")
     }

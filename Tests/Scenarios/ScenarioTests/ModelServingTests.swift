@@ -8,7 +8,7 @@ private func areInstalled(_ tools: String...) -> Bool {
 }
 
 @Suite(
-    .serialized, .ownThreads, .tags(.allSubjects),
+    .serialized, .ownThreads,
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ModelServingTests {
     @Test func `models are served, rolled out and scaled on the pod network`() throws {

@@ -4,7 +4,7 @@ import TestThreads
 import Testing
 
 @Suite(
-    .ownThreads, .tags(.allSubjects), .enabled(if: TestHost.isRoot, "containers need root"),
+    .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"),
     .enabled(
         if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/prometheus/bin"),
         "Prometheus is not installed"))

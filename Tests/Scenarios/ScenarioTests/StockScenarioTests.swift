@@ -8,7 +8,7 @@ private let hasKubernetes = FileManager.default.isExecutableFile(
 
 /// Recording and restoring a stock Kubernetes.
 @Suite(
-    .ownThreads, .tags(.allSubjects),
+    .ownThreads,
     .enabled(
         if: TestHost.isRoot && hasKubernetes, "needs root, and kube-apiserver from `make tools`"))
 struct StockScenarioTests {

@@ -48,7 +48,7 @@ import Testing
     {
         let backend = try provider().open()
         defer { backend.close() }
-        let names = (1...300).map { BlockName(high: UInt64($0 / 2 + 1), low: UInt32($0 % 2)) }
+        let names = (1...300).map { (n: UInt64) in BlockName(high: n / 2 + 1, low: UInt32(n % 2)) }
         var random = SplitMix64(seed: 1)
         var stored = [Bytes?](repeating: nil, count: names.count)
         func read() -> [Bytes?] {

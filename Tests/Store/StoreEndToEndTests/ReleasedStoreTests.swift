@@ -4,7 +4,7 @@ import Testing
 
 @testable import EndToEndSupport
 
-@Suite(.ownThreads) struct ReleasedStoreTests {
+@Suite(.ownThreads, .tags(.smoke)) struct ReleasedStoreTests {
     @Test(arguments: Released.allCases, ["clean", "killed"])
     func `a released data directory opens with every key`(release: Released, name: String) throws {
         let scratch = try Scratch()
@@ -83,6 +83,10 @@ import Testing
             switch release {
             case .first: try compareHistory(with: expected, etcdctl)
             case .second, .third: try compareHistoryAndUsers(etcdctl)
+            case .fourth:
+                #expect(
+                    try etcdctl("get", "/fixture/1", "--rev=30").lines == ["/fixture/1", "välue 1"])
+                #expect(try etcdctl("get", "a", "--rev=29").errors.contains("compacted"))
             }
         }
     }

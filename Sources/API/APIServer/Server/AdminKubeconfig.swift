@@ -40,7 +40,9 @@ struct AdminKubeconfig {
                 user["client-key-data"] = Self.data(admin.key)
             }
             try UserFile.write(Bytes(Manifest.text(of: document).utf8), to: files.kubeconfigFile)
-            if lastURL != serverURL { try PrivateFiles.write([(files.kubeconfigURLFile, serverURL)]) }
+            if lastURL != serverURL {
+                try PrivateFiles.write([(files.kubeconfigURLFile, serverURL)])
+            }
         }
     }
 

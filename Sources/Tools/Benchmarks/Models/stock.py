@@ -43,7 +43,8 @@ pod = {"metadata": {"labels": labels}, "spec": get("deployment", model.status("l
 apply(thing("Deployment", "plain", {"replicas": 0, "selector": {"matchLabels": labels}, "template": pod}, "apps/v1"),
       thing("Service", "plain", {"selector": labels, "ports": [{"port": 80, "targetPort": 8080}]}, "v1"))
 plain = get("service/plain")["spec"]["clusterIP"]
-ours, theirs = [], []
+ours: list[float] = []
+theirs: list[float] = []
 for _ in range(ROUNDS):
     for times, work in ((ours, lambda: same(model.ask()[0], 200)), (theirs, scale_plain)):
         k("scale", "deployment/plain", "--replicas=0")
@@ -51,7 +52,7 @@ for _ in range(ROUNDS):
         time.sleep(2)
         times.append(timed(work))
     print(f"model {ours[-1]:.2f} s, plain Deployment {theirs[-1]:.2f} s", flush=True)
-ours, theirs = statistics.median(ours), statistics.median(theirs)
-print(f"waking from zero: {ours:.2f} s; a plain Deployment: {theirs:.2f} s; ratio {ours / theirs:.2f} (target 1.2)")
+our_median, their_median = statistics.median(ours), statistics.median(theirs)
+print(f"waking from zero: {our_median:.2f} s; a plain Deployment: {their_median:.2f} s; ratio {our_median / their_median:.2f} (target 1.2)")
 controller, gateway = memory("controller"), memory("gateway")
 print(f"controller {controller:.0f} MiB, gateway {gateway:.0f} MiB, together {controller + gateway:.0f} MiB (target 120)")

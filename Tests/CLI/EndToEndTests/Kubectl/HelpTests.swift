@@ -4,7 +4,7 @@ import Testing
 
 @testable import EndToEndSupport
 
-@Suite(.ownThreads) struct HelpTests {
+@Suite(.ownThreads, .tags(.smoke)) struct HelpTests {
     private struct Command: Decodable {
         var commandName: String
         var shouldDisplay: Bool?

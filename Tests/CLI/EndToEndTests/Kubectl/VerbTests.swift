@@ -6,7 +6,7 @@ import Testing
 
 /// Every verb of the program is recorded on a pipe and on a terminal, and is told of in
 /// docs/reference/compatibility/kubectl.md, beside every verb of kubectl.
-@Suite(.ownThreads) struct VerbTests {
+@Suite(.ownThreads, .tags(.smoke)) struct VerbTests {
     /// Verbs of which nothing is recorded, and why. Nothing else may be missing.
     private static let unrecorded = [
         "server": "serves until it is ended; every test here runs it",

@@ -12,7 +12,7 @@ import tempfile
 
 LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Objects", "Planning",
            "APIClient", "Reconciliation", "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
-           "KeelsonOperatorTesting"]
+           "KeelsonOperatorTesting", "KeelsonOperatorWebhooks"]
 
 
 def run(*command):

@@ -7,7 +7,8 @@ struct Manifest: Sendable {
         var dependencies: Set<String>
 
         var isTest: Bool {
-            ["tests", "liveTests", "endToEndTests", "testSupport", "testC"].contains(kind)
+            ["tests", "liveTests", "integrationTests", "endToEndTests", "testSupport", "testC"]
+                .contains(kind)
         }
         /// The subject is in lower case.
         var directory: String { "\(isTest ? "Tests" : "Sources")/\(subject)/\(name)" }

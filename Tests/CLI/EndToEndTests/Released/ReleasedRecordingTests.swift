@@ -1,0 +1,21 @@
+import TestThreads
+import Testing
+
+@testable import EndToEndSupport
+
+@Suite(.ownThreads, .tags(.smoke)) struct ReleasedRecordingTests {
+    @Test func `a released recording verifies, and has each version of an object`() throws {
+        let scratch = try Scratch()
+        try Released.fourth.unpack("recording", into: scratch)
+        let script = """
+            cd '\(scratch.path)'
+            key=--encryption-key-file=recording.key
+            "$0" snapshot verify recording $key > /dev/null
+            for moment in "$(cat recording.moment)" r260; do
+                "$0" get configmap settings -n default -o 'jsonpath={.data.colour},' --at "$moment" --from recording $key
+            done
+            """
+        let answer = try ChildProcess.run(["/bin/sh", "-ec", script, Programs.keelson])
+        #expect(answer.output == "red,blue,", "\(answer.errors)")
+    }
+}

@@ -1,0 +1,25 @@
+import TestSupport
+import TestThreads
+import Testing
+
+/// Backups, volumes, and the data of earlier releases.
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct BackupScenarioTests {
+    @Test(arguments: ["Backup/restore", "Backup/recovery", "Backup/volumes"])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(arguments: ["Node/csi", "Node/nfs"])
+    func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `a released cluster comes back with its workloads, volumes and canary`() throws {
+        try Scenario.run("Upgrades/released", "959ea89")
+    }
+
+    @Test func `a released volume backup restores`() throws {
+        try Scenario.run("Upgrades/released-volumes", "a6afa5f")
+    }
+
+    @Test func `a released upload is served`() throws {
+        try Scenario.run("Upgrades/released-uploads", "7364003")
+    }
+}
