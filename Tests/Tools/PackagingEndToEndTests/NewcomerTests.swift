@@ -4,12 +4,12 @@ import Testing
 
 @testable import EndToEndSupport
 
-/// README.md, command by command, from an empty folder: what it shows must come, line by line, but
+/// README.md, command by command, from a new clone: what it shows must come, line by line, but
 /// for numbers, times and names that differ from run to run.
 @Suite(.ownThreads) struct NewcomerTests {
     @Test func `the commands of README lead from nothing to a restored backup`() throws {
         let steps = try Newcomer.steps()
-        #expect(steps.count > 10)
+        #expect(steps.count > 8)
         let newcomer = try Newcomer()
         // Containers' cgroups would outlast the namespaces.
         defer { _ = try? newcomer.follow(Newcomer.Step(command: "make stop", shown: ["..."])) }
@@ -82,7 +82,7 @@ private final class Newcomer {
         try set()
     }
 
-    /// What is there before: the repository at its address, with all that is in the folder of the
+    /// What is there before: a clone, with all that is in the folder of the
     /// project and would be committed.
     private func set() throws {
         let built = (Programs.keelson as NSString).deletingLastPathComponent
@@ -104,9 +104,8 @@ private final class Newcomer {
             git config --global init.defaultBranch main
             git config --global user.name newcomer
             git config --global user.email newcomer@localhost
-            git config --global url.'\(scratch.path)/origin'.insteadOf https://SERVER/keelson.git
             cd '\(scratch.path)/origin' && git init --quiet && git add . &&
-                git commit --quiet --message all && cd '\(scratch.path)/empty'
+                git commit --quiet --message all && cd '\(scratch.path)/empty' && git clone --quiet ../origin .
             """, within: .patience)
         guard answer.isGood else { throw TooLate(description: "set-up: \(answer.lines)") }
     }
