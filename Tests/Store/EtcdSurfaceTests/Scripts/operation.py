@@ -41,7 +41,7 @@ etcd_server_slow_apply_total etcd_server_slow_read_indexes_total etcd_server_sna
 etcd_snap_db_fsync_duration_seconds etcd_snap_db_save_total_duration_seconds etcd_snap_fsync_duration_seconds
 grpc_server_handled_total grpc_server_msg_received_total grpc_server_msg_sent_total grpc_server_started_total os_fd_limit
 os_fd_used""".split()
-DOCS = os.path.dirname(os.path.abspath(__file__)) + "/../../../../docs"
+DOCS = os.path.dirname(os.path.abspath(__file__)) + "/../../../../docs/"
 
 
 def metric(store, name):
