@@ -111,6 +111,8 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 
 test-upgrade: test-deps $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Upgrades/upgrade-libraries.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Network/routing.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 soak: tools $(if $(KEELSON),,keelson) ## Churns objects on a node, and fails if anything grows; as root (MINUTES=)
 	bash Tests/Scenarios/Cluster/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))

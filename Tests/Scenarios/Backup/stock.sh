@@ -26,6 +26,12 @@ must says '^red 1$' k get -n shop configmap/settings deployment/web -o 'jsonpath
 key=(--encryption-key-file backup.key) recording=(--from backups --encryption-key-file backup.key)
 snapshot=(--from etcd.db --encryption-provider-config providers.yaml)
 must fails_with 'another recorder' k backup run --to backups "${key[@]}"
+
+step "the README, with the binary at hand"
+install -D "$KUBECONFIG" reader/.kube/config
+{ echo 'make() { :; }'; sed -n '/^## Undo/,/^```$/p' "$ROOT/README.md" | sed '1,/^```sh$/d; $d'; echo 'kill $!'; } > readme.sh
+HOME=$T/reader PATH=$T/bin:$PATH timeout "$PATIENCE" bash -e readme.sh > readme.log 2>&1 || fail "the README"
+must says '^red$' k get -n undo-demo configmap/settings -o 'jsonpath={.data.colour}'
 [ "${2:-}" != guide ] || { passed; exit; }
 
 step "a release, with a CRD that is new to the recorder"
