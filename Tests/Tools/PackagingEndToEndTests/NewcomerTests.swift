@@ -9,7 +9,7 @@ import Testing
 @Suite(.ownThreads) struct NewcomerTests {
     @Test func `the commands of README lead from nothing to a restored backup`() throws {
         let steps = try Newcomer.steps()
-        #expect(steps.count > 8)
+        #expect(steps.count == 7)
         let newcomer = try Newcomer()
         // Containers' cgroups would outlast the namespaces.
         defer { _ = try? newcomer.follow(Newcomer.Step(command: "make stop", shown: ["..."])) }

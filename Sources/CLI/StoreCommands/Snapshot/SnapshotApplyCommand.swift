@@ -143,7 +143,7 @@ struct SnapshotApplyCommand: ParsableCommand {
                 point.clusterUID = (try? JSON(parsing: identity))["metadata"]["uid"].stringValue
                 let undo: String = RestorePoint.undoCommand(
                     try point.save(beside: nil, keys: opener.keys), flags: ["--encryption-key-file": key.encryptionKeyFile])
-                print((overwriteVolumes ? "To undo the changes of objects, but not of volumes, run: " : "To undo this, run: ") + undo)
+                complain((overwriteVolumes ? "To undo the changes of objects, but not of volumes, run: " : "To undo this, run: ") + undo)
             } report: {
                 show($0)
             } settle: { records in
