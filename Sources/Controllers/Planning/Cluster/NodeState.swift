@@ -53,7 +53,7 @@ final class SchedulingNode: Sendable {
         self.zone = zone
         self.node = node
         name = node.name
-        nameHash = name.hashValue
+        nameHash = ReplicaIndex.hash(ofNode: name)
         allocatable = Amounts(Node(node.json).allocatable)
         taints = Node(node.json).spec.taints
         isCordoned = Node(node.json).spec.unschedulable

@@ -1,3 +1,4 @@
+import Primitives
 import ResourceModel
 
 /// The pods that count as replicas of one another: those of one controller or, without a controller,
@@ -27,6 +28,13 @@ struct ReplicaIndex: Sendable {
 
     private var groups: [ReplicaGroup: [Entry]] = [:]
 
+    /// The same in every process, so that a plan repeats.
+    static func hash(ofNode name: String) -> Int {
+        var hasher = StableHasher()
+        hasher.combine(Bytes(name.utf8))
+        return Int(truncatingIfNeeded: hasher.value)
+    }
+
     /// Ordered by node name.
     subscript(group: ReplicaGroup) -> [Entry] { groups[group] ?? [] }
 
@@ -34,7 +42,7 @@ struct ReplicaIndex: Sendable {
         var entries: [Entry] = groups.removeValue(forKey: group) ?? []
         let place: Int = entries.firstPlace { $0.node >= node }
         if place == entries.count || entries[place].node != node {
-            entries.insert((node, node.hashValue, 0), at: place)
+            entries.insert((node, Self.hash(ofNode: node), 0), at: place)
         }
         entries[place].count += change
         if entries[place].count == 0 { entries.remove(at: place) }
