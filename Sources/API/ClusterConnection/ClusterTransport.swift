@@ -10,6 +10,7 @@ public final class ClusterTransport: APITransport {
     private static let requestTimeout: Duration = .seconds(90)
 
     private let endpoint: ClusterEndpoint
+    private let accept: String
     private let onWarning: @Sendable (String) -> Void
     private let pool: Mutex<(identity: HTTPIdentity, connections: HTTPConnectionPool)?> = Mutex(nil)
 
@@ -25,14 +26,15 @@ public final class ClusterTransport: APITransport {
         endpoint = try Kubeconfig.load(kubeconfig, inCluster: .first)
             .access(overrides, readFile: Kubeconfig.read)
         self.onWarning = onWarning
+        accept = "application/json"
         if endpoint.withholdsCredentials {
             onWarning("credentials are not sent to \(endpoint.server): no TLS")
         }
     }
 
     /// For a command, whose flags have chosen the endpoint. Warnings are dropped.
-    package init(_ endpoint: ClusterEndpoint) {
-        self.endpoint = endpoint
+    package init(_ endpoint: ClusterEndpoint, accept: String = "application/json") {
+        (self.endpoint, self.accept) = (endpoint, accept)
         onWarning = { _ in }
     }
 
@@ -82,7 +84,7 @@ public final class ClusterTransport: APITransport {
         var sent: HTTPRequest = HTTPRequest(
             request.method, endpoint.server + request.target,
             headers: [
-                HTTPHeader("Accept", "application/json"), HTTPHeader("User-Agent", "keelson"),
+                HTTPHeader("Accept", accept), HTTPHeader("User-Agent", "keelson"),
             ],
             timeout: Self.requestTimeout)
         if !request.contentType.isEmpty {

@@ -14,16 +14,23 @@ package struct RecordedAPI: Sendable {
         resources: [RecordedResource], unwatchable: [String], failedGroups: [String]
     )
 
+    /// The `Accept` header for lists of metadata. An aggregated server may have only whole objects.
+    package static let metadataType: String =
+        "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json"
+
     let transport: any APITransport
+    /// Asks for `metadataType`.
+    let metadata: any APITransport
     let scope: RecordingScope
     /// Blocks.
     let discover: @Sendable () throws -> Discovery
 
     package init(
-        _ transport: any APITransport, scope: RecordingScope,
+        _ transport: any APITransport, metadata: any APITransport, scope: RecordingScope,
         discover: @escaping @Sendable () throws -> Discovery
     ) {
         (self.transport, self.scope, self.discover) = (transport, scope, discover)
+        self.metadata = metadata
     }
 }
 
@@ -129,8 +136,35 @@ final class ClusterWatch: Sendable {
         return isExpected ? resource : nil
     }
 
-    func reader(of resource: RecordedResource) -> ResourceReader {
-        ResourceReader(resource: resource, scope: scope, transport: api.transport)
+    func reader(of resource: RecordedResource, isMetadata: Bool = false) -> ResourceReader {
+        ResourceReader(
+            resource: resource, scope: scope, transport: isMetadata ? api.metadata : api.transport,
+            isMetadata: isMetadata)
+    }
+
+    /// Asks once more, for a recorder that stops: a quiet watch was last heard up to 45 s ago.
+    func confirmCoverage() async {
+        let began: Int64 = BackupService.now
+        await withTaskGroup(of: Bool.self) { group in
+            let positions: [Position] = coverage.value.withLock { $0.heard.values.map(\.position) }
+            for position in positions {
+                group.addTask {
+                    // After a failure, coverage ends where it was.
+                    if (try? await self.reader(of: position.resource).isUnchanged(
+                        since: position.resourceVersion)) == true
+                    {
+                        self.cover { $0.hear(position, at: began) }
+                    }
+                    return true
+                }
+            }
+            group.addTask {
+                try? await Task.sleep(for: .seconds(3))
+                return false
+            }
+            for _ in positions { guard await group.next() == true else { break } }
+            group.cancelAll()
+        }
     }
 
     func cover(_ change: (inout Coverage) -> Void) { coverage.value.withLock { change(&$0) } }

@@ -8,6 +8,26 @@ struct Coverage: Sendable {
     private var open: [String: (from: Int64, resumed: Int64?)] = [:]
     private var closed: [RecordingGap] = []
     var unreadable: [String: String] = [:]
+    /// By resource, when its watch last opened or had an event or a bookmark.
+    var heard: [String: (time: Int64, position: Position)] = [:]
+    /// Since when a resumed watch counts for nothing, until the audit has compared its resource.
+    var unchecked: [String: Int64] = [:]
+
+    /// Up to when every watch without an open gap has been heard; nil if none has been.
+    var end: Int64? {
+        heard.filter { open[$0.key] == nil }.map(coveredTime).min()
+            ?? heard.map(coveredTime).max()
+    }
+
+    private func coveredTime(_ entry: (key: String, value: (time: Int64, position: Position)))
+        -> Int64
+    {
+        unchecked[entry.key] ?? entry.value.time
+    }
+
+    mutating func hear(_ position: Position, at time: Int64) {
+        heard[position.resource.name] = (time, position)
+    }
 
     /// Continues the gaps of an earlier run, and opens the one since its end.
     /// - Returns: when that began.

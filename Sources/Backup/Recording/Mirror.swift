@@ -17,6 +17,25 @@ final class Mirror: ChangeSource {
         var create: Revision
         var mod: Revision
         var version: Int64
+        /// Zero if unknown: the archive has only each resource's digest.
+        var fingerprint: UInt64 = 0
+    }
+
+    /// The fingerprints of one resource.
+    private struct Fingerprints {
+        var known: UInt64 = 0
+        var unknownCount: Int = 0
+        /// The archive's digest, until an object changes.
+        var inherited: UInt64?
+
+        var digest: UInt64? { unknownCount == 0 ? known : inherited }
+
+        /// Nil stands for no object.
+        mutating func replace(_ old: UInt64?, by new: UInt64?) {
+            known ^= (old ?? 0) ^ (new ?? 0)
+            unknownCount += (new == 0 ? 1 : 0) - (old == 0 ? 1 : 0)
+            inherited = nil
+        }
     }
 
     private struct State {
@@ -27,6 +46,7 @@ final class Mirror: ChangeSource {
         var liveBytes: Int = 0
         /// By resource; the recorder's own keys are under the empty name.
         var places: [String: [Bytes: Place]] = [:]
+        var fingerprints: [String: Fingerprints] = [:]
         var revision: Revision = Revision(1)
         var identity: String
         var positions: [String: Position] = [:]
@@ -58,17 +78,29 @@ final class Mirror: ChangeSource {
             return writtenBytes + tail.count - value.count
         }
 
+        mutating func note(_ fingerprint: UInt64, at key: Bytes, of resource: String) {
+            guard let old = places[resource]?[key]?.fingerprint, old != fingerprint else { return }
+            places[resource]?[key]?.fingerprint = fingerprint
+            fingerprints[resource]?.replace(old, by: fingerprint)
+        }
+
         /// - Parameter value: nil deletes.
-        mutating func set(_ key: Bytes, of resource: String, to value: Bytes?) throws {
+        mutating func set(
+            _ key: Bytes, of resource: String, to value: Bytes?, fingerprint: UInt64 = 0
+        ) throws {
             if tracked.resource == resource { tracked.keys.insert(key) }
             let old: Place? = places[resource]?[key]
-            if try old?.count == value?.count && old.map(self.value) == value { return }
+            if try old?.count == value?.count && old.map(self.value) == value {
+                return note(fingerprint, at: key, of: resource)
+            }
             let next: Revision = revision.next
             let new: Place? = try value.map {
                 Place(
                     offset: try append($0), count: $0.count, create: old?.create ?? next, mod: next,
-                    version: (old?.version ?? 0) + 1)
+                    version: (old?.version ?? 0) + 1, fingerprint: fingerprint)
             }
+            fingerprints[resource, default: Fingerprints()].replace(
+                old?.fingerprint, by: new?.fingerprint)
             (revision, places[resource, default: [:]][key]) = (next, new)
             liveBytes += (new?.count ?? 0) - (old?.count ?? 0)
             guard queue != nil else { return }
@@ -88,6 +120,8 @@ final class Mirror: ChangeSource {
         /// A segment or a snapshot ends with the positions that belong to its objects.
         mutating func savePositions() throws {
             for name in moved.sorted() {
+                let digest: UInt64? = fingerprints[name]?.digest
+                positions[name]?.digest = digest
                 try set(
                     Bytes((Position.prefix + name).utf8), of: "", to: positions[name]?.json.encoded)
             }
@@ -139,6 +173,12 @@ final class Mirror: ChangeSource {
                 }
             }
         }
+        content.withLock { state in
+            for (resource, places) in state.places {
+                state.fingerprints[resource] = Fingerprints(
+                    unknownCount: places.count, inherited: state.positions[resource]?.digest)
+            }
+        }
         beginQueue()
     }
 
@@ -162,6 +202,22 @@ final class Mirror: ChangeSource {
             || own.map { try JSON(parsing: $0) } == value.map { try JSON(parsing: $0) }
     }
 
+    /// Nil if only whole objects can be compared.
+    func digest(of resource: String) -> UInt64? {
+        content.withLock { ($0.fingerprints[resource] ?? Fingerprints()).digest }
+    }
+
+    func fingerprint(at key: Bytes, of resource: String) -> UInt64? {
+        content.withLock { $0.places[resource]?[key]?.fingerprint }
+    }
+
+    /// Takes the fingerprint of an object that an audit has found unchanged.
+    func confirm(_ fingerprint: UInt64, at key: Bytes, of resource: String) {
+        content.withLock {
+            if !$0.tracked.keys.contains(key) { $0.note(fingerprint, at: key, of: resource) }
+        }
+    }
+
     func trackChanges(of resource: String?) { content.withLock { $0.tracked = (resource, []) } }
 
     var trackedKeys: Set<Bytes> { content.withLock { $0.tracked.keys } }
@@ -172,11 +228,13 @@ final class Mirror: ChangeSource {
 
     /// - Parameter position: where the resource is after these changes.
     func apply(
-        _ changes: [(key: Bytes, value: Bytes?)], of resource: String,
+        _ changes: [ResourceReader.Change], of resource: String,
         reaching position: Position? = nil
     ) throws {
         try content.withLock { state in
-            for (key, value) in changes { try state.set(key, of: resource, to: value) }
+            for (key, value, fingerprint) in changes {
+                try state.set(key, of: resource, to: value, fingerprint: fingerprint)
+            }
             guard let position else { return }
             state.positions[resource] = position
             state.moved.insert(resource)
@@ -185,7 +243,7 @@ final class Mirror: ChangeSource {
 
     /// Removes a resource with its objects.
     func forget(_ resource: String) throws {
-        try apply(keys(of: resource).map { ($0, nil) }, of: resource)
+        try apply(keys(of: resource).map { ($0, nil, 0) }, of: resource)
         content.withLock { state in
             state.positions[resource] = nil
             state.moved.insert(resource)

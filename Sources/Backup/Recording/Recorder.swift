@@ -29,6 +29,7 @@ package final class Recorder: Sendable {
     private let keys: BackupKeys
     private let log: Logger
     private let running: Mutex<(service: BackupService, status: RecordingStatus)?> = Mutex(nil)
+    private let watching: Mutex<ClusterWatch?> = Mutex(nil)
 
     /// - Parameters:
     ///   - name: of the source, for people.
@@ -115,6 +116,9 @@ package final class Recorder: Sendable {
         }
     }
 
+    /// To be called before `run` is cancelled, so that the recording covers the time until then.
+    package func prepareToStop() async { await watching.withLock { $0 }?.confirmCoverage() }
+
     private struct Run: Sendable {
         let files: StatusFiles
         var status: RecordingStatus
@@ -190,12 +194,15 @@ package final class Recorder: Sendable {
         } catch {
             guard error.code == 403 else { throw error }
         }
-        let api: RecordedAPI = RecordedAPI(given.transport, scope: scope, discover: given.discover)
+        let api: RecordedAPI = RecordedAPI(
+            given.transport, metadata: given.metadata, scope: scope, discover: given.discover)
         return try await claim(scope.clusterUID.isEmpty ? name : scope.clusterUID) { run in
             let mirror: Mirror = try await blocking { try self.mirror(of: run, api.scope) }
             let watch: ClusterWatch = ClusterWatch(
                 api, into: mirror, run.coverage, isContinuous: settings.backups.isContinuous,
                 log: log)
+            watching.withLock { $0 = watch }
+            defer { watching.withLock { $0 = nil } }
             if let end = run.earlierEnd {
                 watch.cover {
                     for name in [""] + mirror.positions.keys { $0.lose(name, since: end) }
@@ -278,7 +285,7 @@ package final class Recorder: Sendable {
                 }
             }
         }
-        try mirror.apply([(Bytes(RecordingScope.key.utf8), scope.json.encoded)], of: "")
+        try mirror.apply([(Bytes(RecordingScope.key.utf8), scope.json.encoded, 0)], of: "")
         return mirror
     }
 
@@ -344,8 +351,9 @@ package final class Recorder: Sendable {
         status.cluster = (try? source.state().identity) ?? earlier?.cluster ?? status.cluster
         (status.writtenMilliseconds, status.isStopped) = (BackupService.now, isLast)
         (status.snapshotMilliseconds, status.failures) = (progress.snapshot, progress.problems)
+        let heard: Int64 = run.coverage.value.withLock { $0.end } ?? .max
         status.completeMilliseconds =
-            (status.isContinuous ? progress.archived : progress.snapshot)
+            (status.isContinuous ? progress.archived.map { min($0, heard) } : progress.snapshot)
             ?? status.completeMilliseconds
         if progress.snapshot != earlier?.snapshotMilliseconds,
             let oldest = try store.scheduledSnapshots().first(where: {

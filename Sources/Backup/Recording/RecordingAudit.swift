@@ -57,15 +57,25 @@ final class RecordingAudit: Sendable {
             let due: [String: Int64] = state.withLock { exchange(&$0.due, with: [:]) }
             let began: Int64 = BackupService.now
             var compared: Int = 0
+            var inFull: Int = 0
             for (name, since) in due where !isOutdated(name) {
                 guard let resource = cluster.mirror.positions[name]?.resource else { continue }
                 let reason: String
                 do {
-                    let count: Int = try await differences(
-                        cluster.reader(of: resource), cluster.mirror)
+                    cluster.mirror.trackChanges(of: name)
+                    defer { cluster.mirror.trackChanges(of: nil) }
+                    var count: Int = 0
+                    if try await !matchesMetadata(
+                        cluster.reader(of: resource, isMetadata: true), cluster.mirror)
+                    {
+                        count = try await differences(cluster.reader(of: resource), cluster.mirror)
+                        inFull += 1
+                    }
+                    guard !Task.isCancelled else { return }
                     compared += 1
                     guard count > 0 else {
                         state.withLock { $0.verified[name] = began }
+                        cluster.cover { $0.unchecked[name] = nil }
                         continue
                     }
                     reason = "\(count) objects differ"
@@ -87,25 +97,51 @@ final class RecordingAudit: Sendable {
             log.info(
                 "compared the recording with the cluster",
                 metadata: [
-                    "resources": "\(compared)", "milliseconds": "\(BackupService.now - began)",
+                    "resources": "\(compared)", "readInFull": "\(inFull)",
+                    "milliseconds": "\(BackupService.now - began)",
                 ])
         }
     }
 
-    /// An object that the watch reports meanwhile is current, whatever the list said.
+    private func matchesMetadata(_ reader: ResourceReader, _ mirror: Mirror) async throws -> Bool {
+        let name: String = reader.resource.name
+        guard var digest = mirror.digest(of: name) else { return false }
+        var suspects: Set<Bytes> = mirror.keys(of: name)
+        var unknown: [(key: Bytes, fingerprint: UInt64)] = []
+        _ = try await reader.list { page in
+            for (key, _, fingerprint) in page {
+                digest ^= fingerprint
+                switch mirror.fingerprint(at: key, of: name) {
+                case fingerprint: suspects.remove(key)
+                // The set's copy of the key shares its memory with the mirror.
+                case 0: unknown.append((suspects.remove(key) ?? key, fingerprint))
+                default: suspects.insert(key)
+                }
+            }
+        }
+        guard unknown.isEmpty || digest == 0 else { return false }
+        for (key, fingerprint) in unknown { mirror.confirm(fingerprint, at: key, of: name) }
+        return await unexplained(suspects, mirror) == 0
+    }
+
     private func differences(_ reader: ResourceReader, _ mirror: Mirror) async throws -> Int {
-        mirror.trackChanges(of: reader.resource.name)
-        defer { mirror.trackChanges(of: nil) }
         var suspects: Set<Bytes> = mirror.keys(of: reader.resource.name)
         _ = try await reader.list { page in
-            for (key, value) in page {
+            for (key, value, fingerprint) in page {
                 if try mirror.has(value, at: key, of: reader.resource.name) {
                     suspects.remove(key)
+                    mirror.confirm(fingerprint, at: key, of: reader.resource.name)
                 } else {
                     suspects.insert(key)
                 }
             }
         }
+        return await unexplained(suspects, mirror)
+    }
+
+    /// An object that the watch reports meanwhile is current, whatever the list said.
+    private func unexplained(_ keys: Set<Bytes>, _ mirror: Mirror) async -> Int {
+        var suspects: Set<Bytes> = keys
         let deadline: ContinuousClock.Instant = .now + Self.lag
         while true {
             suspects.subtract(mirror.trackedKeys)

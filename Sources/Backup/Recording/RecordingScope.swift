@@ -31,6 +31,8 @@ struct Position: Sendable, Equatable {
     var resource: RecordedResource
     /// Where its watch resumes; empty if it has to be listed.
     var resourceVersion: String
+    /// The XOR of its objects' fingerprints; nil if some are unknown.
+    var digest: UInt64?
 
     init(_ resource: RecordedResource, at resourceVersion: String) {
         (self.resource, self.resourceVersion) = (resource, resourceVersion)
@@ -44,14 +46,17 @@ struct Position: Sendable, Equatable {
             apiVersion: json["apiVersion"].stringValue ?? "", kind: json["kind"].stringValue ?? "",
             isNamespaced: json["isNamespaced"] == true)
         resourceVersion = json["resourceVersion"].stringValue ?? ""
+        digest = json["digest"].stringValue.flatMap { UInt64($0, radix: 16) }
     }
 
     var json: JSON {
-        [
+        var json: JSON = [
             "apiVersion": .string(resource.apiVersion), "kind": .string(resource.kind),
             "isNamespaced": .bool(resource.isNamespaced),
             "resourceVersion": .string(resourceVersion),
         ]
+        json["digest"] = digest.map { .string(String($0, radix: 16)) }
+        return json
     }
 }
 

@@ -33,6 +33,8 @@ package struct RecordingStatus: Sendable, Equatable {
     static let intervalMilliseconds: Int64 = 5_000
     /// A recorder that has been silent for so long has ended.
     static let silenceMilliseconds: Int64 = 20_000
+    /// A running recorder hears a quiet watch within this time, or opens a gap.
+    private static let quietMilliseconds: Int64 = 65_000
 
     /// Reasons in `unreadable` that limit a recording, and are no fault.
     static let notPermitted: String = "not permitted to this user"
@@ -43,7 +45,7 @@ package struct RecordingStatus: Sendable, Equatable {
     /// The API server, or etcd's endpoints.
     package var source: String = ""
     package var writtenMilliseconds: Int64 = 0
-    /// The archive has all that was seen until then.
+    /// Until then every watch has been heard, and the archive has all that it said.
     package var completeMilliseconds: Int64?
     package var snapshotMilliseconds: Int64?
     package var isStopped: Bool = false
@@ -138,7 +140,7 @@ package struct RecordingStatus: Sendable, Equatable {
         var found: [String] = gaps.filter { $0.from <= moment && moment <= $0.to ?? .max }.map {
             "the recording has a gap, in which it may show an earlier state: " + $0.text
         }
-        let slack: Int64 = isRunning(now: now) ? Self.silenceMilliseconds : 0
+        let slack: Int64 = isRunning(now: now) ? Self.quietMilliseconds : 0
         if let end = completeMilliseconds, moment > end + slack {
             found.append("the recording has a gap: it ends at \(ArchiveTime.text(end))")
         }

@@ -75,6 +75,7 @@ struct ResourceFollower {
         if failure.code == 404 {
             guard let served = await watch.rediscover(position.resource) else {
                 try watch.mirror.forget(name)
+                watch.cover { $0.heard[name] = nil }
                 watch.cover { $0.regain(name, at: BackupService.now) }
                 return false
             }
@@ -112,10 +113,11 @@ struct ResourceFollower {
             // After a crash in between, neither the old position nor the new one fits the objects.
             try watch.mirror.apply(changes, of: name, reaching: wasListed ? position : nil)
         }
-        try watch.mirror.apply(gone.map { ($0, nil) }, of: name, reaching: position)
+        try watch.mirror.apply(gone.map { ($0, nil, 0) }, of: name, reaching: position)
         (wasListed, needsCheck, current) = (true, false, BackupService.now)
         closed = current
         watch.audit.didList(name, at: began)
+        watch.cover { $0.unchecked[name] = nil }
         watch.noteChange(of: name)
     }
 
@@ -128,10 +130,8 @@ struct ResourceFollower {
     }
 
     private mutating func follow() async throws {
-        let events: ObjectWatch = ObjectWatch(
-            try await reader.open(
-                "watch=true&allowWatchBookmarks=true&timeoutSeconds=\(Int.random(in: Self.watchSeconds))&resourceVersion="
-                    + ObjectClient.escaped(position.resourceVersion)))
+        let events: ObjectWatch = try await reader.watch(
+            from: position.resourceVersion, seconds: Int.random(in: Self.watchSeconds))
         defer {
             events.close()
             closed = BackupService.now
@@ -139,11 +139,14 @@ struct ResourceFollower {
         watch.cover { coverage in
             if BackupService.now - closed > 1_000 { coverage.lose(name, since: closed) }
             coverage.regain(name, at: BackupService.now)
+            if needsCheck { coverage.unchecked[name] = coverage.unchecked[name] ?? current }
+            coverage.hear(position, at: BackupService.now)
         }
         watch.audit.didOpen(events, of: name, doubtfulSince: needsCheck ? current : nil)
         needsCheck = false
         while let event = try await events.next() {
             current = BackupService.now
+            defer { watch.cover { $0.hear(position, at: current) } }
             switch event {
             case .added(let object), .modified(let object): try record(object, isDeleted: false)
             case .deleted(let object): try record(object, isDeleted: true)

@@ -6,11 +6,13 @@ internal import ResourceModel
 /// Reads one resource from the API, in the form that the mirror keeps.
 struct ResourceReader: Sendable {
     /// Without a value, a deletion.
-    typealias Change = (key: Bytes, value: Bytes?)
+    typealias Change = (key: Bytes, value: Bytes?, fingerprint: UInt64)
 
     let resource: RecordedResource
     let scope: RecordingScope
     let transport: any APITransport
+    /// Whether the transport asks for metadata alone, so that changes have no values.
+    let isMetadata: Bool
 
     func open(_ query: String) async throws(APIFailure) -> any APIAnswer {
         let single: String? = scope.namespaces.count == 1 ? scope.namespaces[0] : nil
@@ -33,6 +35,23 @@ struct ResourceReader: Sendable {
     func version() async throws(APIFailure) -> Int64? {
         StoredObject(try await open("limit=1&timeoutSeconds=10").body())?
             .value(at: "metadata.resourceVersion").stringValue.flatMap { Int64($0) }
+    }
+
+    func watch(from version: String, seconds: Int) async throws(APIFailure) -> ObjectWatch {
+        ObjectWatch(
+            try await open(
+                "watch=true&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion="
+                    + ObjectClient.escaped(version)))
+    }
+
+    /// Takes a second.
+    func isUnchanged(since version: String) async throws -> Bool {
+        let events: ObjectWatch = try await watch(from: version, seconds: 1)
+        defer { events.close() }
+        while let event = try await events.next() {
+            guard case .bookmark = event else { return false }
+        }
+        return !Task.isCancelled
     }
 
     /// Visits each page.
@@ -67,11 +86,29 @@ struct ResourceReader: Sendable {
                 ? item["metadata"]["namespace"].stringValue : nil,
             name: own)
         guard scope.includes(place) else { return nil }
-        guard !isDeleted else { return (Bytes(place.key.utf8), nil) }
+        let (key, fingerprint): (Bytes, UInt64) = (
+            Bytes(place.key.utf8), Self.fingerprint(item["metadata"])
+        )
+        guard !isDeleted, !isMetadata else { return (key, nil, fingerprint) }
         // The items of a built-in list do not say what they are.
         var object: JSON = item
         object["apiVersion"] = .string(resource.apiVersion)
         object["kind"] = .string(resource.kind)
-        return (Bytes(place.key.utf8), StoredObject.encode(object).bytes)
+        return (key, StoredObject.encode(object).bytes, fingerprint)
+    }
+
+    /// Names one version of an object, by FNV-1a; never zero. The times of its writes count, since a
+    /// restored etcd gives out its revisions again.
+    static func fingerprint(_ metadata: JSON?) -> UInt64 {
+        let parts: [JSON?] =
+            [metadata["resourceVersion"]]
+            + (metadata["managedFields"].arrayValue ?? []).map { $0["time"] } + [metadata["uid"]]
+        var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+        for part in parts {
+            for byte in (part.stringValue ?? "").utf8 {
+                hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3
+            }
+        }
+        return max(1, hash)
     }
 }

@@ -22,11 +22,12 @@ import Testing
             name: "configmaps", apiVersion: "v1", kind: "ConfigMap", isNamespaced: true)
         let values: [Bytes?] = [nil, [1], [1], [2], nil, nil]
         try mirror.apply(
-            values.map { (key, $0) }, of: "configmaps", reaching: Position(resource, at: "7"))
+            values.map { (key, $0, 5) }, of: "configmaps", reaching: Position(resource, at: "7"))
         let events = try mirror.takeChanges().flatMap(\.events)
         #expect(events.map(\.keyValue.modRevision.rawValue) == [11, 12, 13, 14])
         #expect(events.map(\.keyValue.version) == [1, 2, 0, 1])
-        #expect(Position(events[3].keyValue) == Position(resource, at: "7"))
+        #expect(Position(events[3].keyValue)?.resourceVersion == "7")
+        #expect(Position(events[3].keyValue)?.digest == 0)
         _ = mirror.follow(from: Revision(12))
         #expect(throws: BackupSource.Failure.compacted(floor: Revision(15))) {
             try mirror.takeChanges()
@@ -36,15 +37,15 @@ import Testing
     @Test func `a mirror that has rewritten its scratch file still knows its values`() throws {
         let mirror = try Mirror(identity: "a", after: .zero)
         let (kept, busy) = (Bytes(name("kept").key.utf8), Bytes(name("busy").key.utf8))
-        try mirror.apply([(kept, [1, 2, 3])], of: "configmaps")
+        try mirror.apply([(kept, [1, 2, 3], 5)], of: "configmaps")
         for round in 0..<70 {
             try mirror.apply(
-                [(busy, Bytes(repeating: 0, count: 1 << 20 + round))], of: "configmaps")
+                [(busy, Bytes(repeating: 0, count: 1 << 20 + round), 5)], of: "configmaps")
         }
         mirror.beginQueue()
         _ = mirror.follow(from: nil)
         #expect(try mirror.takeChanges().isEmpty)
-        try mirror.apply([(kept, [1, 2, 3])], of: "configmaps")
+        try mirror.apply([(kept, [1, 2, 3], 5)], of: "configmaps")
         #expect(try mirror.takeChanges().isEmpty)
     }
 
@@ -61,6 +62,18 @@ import Testing
     @Test(arguments: ["at-12:00.snapshot", "./gs://b", "/mnt/c:/backups"])
     func `a path may have a colon`(path: String) throws {
         #expect(try openBackupStore(path).localDisk != nil)
+    }
+
+    @Test func `coverage ends where the quietest watch without a gap was last heard`() {
+        var coverage = Coverage()
+        for (name, time) in [("pods", 9_000), ("secrets", 2_000), ("services", 5_000)] {
+            let resource = RecordedResource(
+                name: name, apiVersion: "v1", kind: "", isNamespaced: true)
+            coverage.hear(Position(resource, at: "1"), at: Int64(time))
+        }
+        #expect(coverage.end == 2_000)
+        coverage.lose("secrets", since: 2_000)
+        #expect(coverage.end == 5_000)
     }
 
     @Test func `one outage is one gap, which lasts until its watches have settled`() {

@@ -24,7 +24,7 @@ struct StockScenarioTests {
 struct FullStockScenarioTests {
     @Test(arguments: [
         "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
-        "Backup/stock-faults", "Backup/stock-restore",
+        "Backup/stock-faults", "Backup/stock-restore", "Backup/stock-coverage",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

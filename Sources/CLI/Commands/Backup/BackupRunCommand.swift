@@ -134,6 +134,7 @@ struct BackupRunCommand: ClusterCommand {
         await withTaskGroup(of: Void.self) { group in
             group.addTask {
                 guard (try? await signals.next()) != nil else { return }
+                await recorder.prepareToStop()
                 doStop.finish()
             }
             if let election {
@@ -187,7 +188,11 @@ struct BackupRunCommand: ClusterCommand {
             scope.namespaces = [session.namespace]
         }
         return .api(
-            RecordedAPI(transport, scope: scope) { [endpoint = session.client.endpoint] in
+            RecordedAPI(
+                transport,
+                metadata: ClusterTransport(
+                    session.client.endpoint, accept: RecordedAPI.metadataType), scope: scope
+            ) { [endpoint = session.client.endpoint] in
                 let directory: ResourceDirectory = ResourceDirectory(
                     ClusterClient(endpoint, requestTimeout: .seconds(30)) { _ in })
                 let kinds: [ResourceKind] = try directory.preferred()

@@ -28,9 +28,13 @@ enum RecordingReport {
             let mode: String =
                 !status.isContinuous
                 ? "single backups" : status.isRunning(now: now) ? "running" : "stopped"
+            // The first snapshot is dated just after the watches have opened.
+            let end: String? = item["completeTime"].stringValue.map {
+                max($0, item["oldestTime"].stringValue ?? "")
+            }
             let lines: [String] = [
                 "Recording \(status.cluster) of \(status.source): \(mode)",
-                "  From \(item["oldestTime"].stringValue ?? "<none>") to \(item["completeTime"].stringValue ?? "<none>")",
+                "  From \(item["oldestTime"].stringValue ?? "<none>") to \(end ?? "<none>")",
                 "  Last snapshot \(item["snapshotTime"].stringValue ?? "<none>")",
             ]
             let earlier: [String] = timelines.filter {
