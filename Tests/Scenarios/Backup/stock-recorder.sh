@@ -64,6 +64,7 @@ resource=$(k get crds -o 'jsonpath={.items[0].metadata.name}')
 eventually says / k get "$resource" -o name --from backups
 must k delete crd "$resource"
 eventually not says "$resource" k snapshot status backups
+must says " deleted " k history "$resource" --from backups
 must says '^No resources' k get serviceaccounts -n kube-system --from backups
 must k patch configmap settings -n shop -p '{"data": {"colour": "blue"}}' --field-manager painter
 eventually says painter k history -n shop --from backups

@@ -19,7 +19,7 @@ final class HistoryReader: Sendable {
         }
     }
 
-    private static let everything: KeyRange = KeyRange(
+    static let everything: KeyRange = KeyRange(
         key: Bytes(RegistryKeys.root.utf8), end: Bytes("/registry0".utf8))
     private static let scanSecondsMax: Int = 50
 

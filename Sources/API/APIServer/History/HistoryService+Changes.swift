@@ -1,3 +1,4 @@
+internal import Authorization
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
@@ -11,7 +12,29 @@ extension HistoryService {
     func changes(_ query: QueryParameters, _ user: UserInfo, _ reach: HistoryReader.Reach)
         async throws(APIFailure) -> JSON
     {
-        let scope: HistoryScope = try await scope(query, user, others: ["after", "until", "limit"])
+        let retired: RetiredResources = RetiredResources(
+            served: Set(reader.registry.contents.resources.map(Self.name)),
+            resource: query["resource"] ?? "",
+            namespace: query["namespace"] ?? "", name: query["name"] ?? "")
+        var scope: HistoryScope = HistoryScope()
+        do throws(APIFailure) {
+            scope = try await self.scope(query, user, others: ["after", "until", "limit"])
+        } catch {
+            guard error.code == 404, retired.isNamed else { throw error }
+            let parts: [String] = retired.resource.split(separator: ".", maxSplits: 1).map(
+                String.init)
+            try await authorizer.require(
+                AccessAttributes(
+                    verb: retired.name.isEmpty ? "list" : "get", group: parts[1],
+                    resource: parts[0],
+                    namespace: retired.namespace, name: retired.name), user)
+        }
+        var selection: KeySelection = scope.selection
+        if retired.resource.isEmpty || retired.isNamed {
+            selection = KeySelection(ranges: [HistoryReader.everything]) { [selection] in
+                selection.includes($0, $1) || retired.access(to: $0) != nil
+            }
+        }
         let limit: Int64 = try query.number("limit") ?? 100
         guard (1...Self.limitMax).contains(limit) else {
             throw .badRequest("limit must be 1 to \(Self.limitMax): \(limit)")
@@ -27,14 +50,31 @@ extension HistoryService {
         default: break
         }
         let page: ChangePage = try await past.changes(
-            scope.selection, after: after, through: last, limit: Int(limit), reach)
+            selection, after: after, through: last, limit: Int(limit), reach)
         // The archive has no previous values, but an earlier change in the page may.
         var earlier: [Bytes: Bytes] = [:]
-        let items: [JSON] = page.events.reversed().compactMap { change in
+        var items: [JSON] = []
+        for change in page.events.reversed() {
             let stored: KeyValue = change.event.keyValue
-            defer { earlier[stored.key] = stored.value }
-            return scope.resource(of: stored.key).map {
-                Self.item(change, change.event.previous?.value ?? earlier[stored.key], $0)
+            let previous: Bytes? = change.event.previous?.value ?? earlier[stored.key]
+            earlier[stored.key] = stored.value
+            if let resource = scope.resource(of: stored.key) {
+                items.append(
+                    Self.item(
+                        change, previous, resource: Self.name(of: resource),
+                        kind: resource.kind.kind))
+            } else if let access = retired.access(to: stored.key),
+                try await permits(access, at: change.revision, user)
+            {
+                // A deletion whose object is not known has only the plural.
+                let kind: String? =
+                    (try? JSON(parsing: previous.flatMap { $0.isEmpty ? nil : $0 } ?? stored.value))[
+                        "kind"
+                    ].stringValue
+                items.append(
+                    Self.item(
+                        change, previous, resource: access.resource + "." + access.group,
+                        kind: kind ?? access.resource))
             }
         }
         var result: JSON = ["revision": .integer(last.rawValue), "items": .array(items.reversed())]
@@ -49,19 +89,34 @@ extension HistoryService {
         return result
     }
 
-    private static func item(_ change: DatedEvent, _ previous: Bytes?, _ resource: ServedResource)
+    /// By the rules of `HistoryScope.add`.
+    private func permits(_ given: AccessAttributes, at revision: Revision, _ user: UserInfo)
+        async throws(APIFailure) -> Bool
+    {
+        var access: AccessAttributes = given
+        if !access.namespace.isEmpty, try await revision < birth(of: access.namespace) {
+            access.namespace = ""
+        }
+        return try await authorizer.decide(access, by: user).isAllowed
+    }
+
+    private static func item(
+        _ change: DatedEvent, _ previous: Bytes?, resource: String, kind: String
+    )
         -> JSON
     {
         let event: Event = change.event
-        let place: [String] = BytePath(resource.keys.place(of: event.keyValue.key)).components
+        let place: [String] = event.keyValue.key.split(separator: 0x2F).dropFirst(3).map {
+            String(decoding: $0, as: UTF8.self)
+        }
         var item: JSON = [
             "revision": .integer(change.revision.rawValue),
             "time": .string(Moment.time(milliseconds: change.milliseconds).description),
             "type": event.kind == .delete ? "DELETED" : event.isCreate ? "ADDED" : "MODIFIED",
-            "resource": .string(name(of: resource)), "kind": .string(resource.kind.kind),
+            "resource": .string(resource), "kind": .string(kind),
             "name": .string(place.last ?? ""),
         ]
-        if resource.kind.isNamespaced { item["namespace"] = place.first.map(JSON.string) }
+        if place.count > 1 { item["namespace"] = place.first.map(JSON.string) }
         // A deletion has no value, and no manager.
         guard let object = try? JSON(parsing: event.keyValue.value) else { return item }
         let summary: ChangeSummary = ChangeSummary(

@@ -4,6 +4,7 @@ internal import Backups
 internal import ClusterAccess
 internal import ModelKinds
 internal import ObjectHistory
+internal import Primitives
 internal import Printing
 internal import ResourceModel
 internal import Restoring
@@ -99,8 +100,20 @@ struct HistoryCommand: ClusterCommand {
         try HistoryRequests.requireAPI(session)
         let namespace: String = allNamespaces ? "" : session.namespace
         guard !resources.isEmpty else { return [("namespace", namespace)] }
-        let parts: [(kind: ResourceKind, names: [String])] =
-            try ResourceArguments.parse(resources, session.directory).parts
+        let parts: [(kind: ResourceKind, names: [String])]
+        do {
+            parts = try ResourceArguments.parse(resources, session.directory).parts
+        } catch let unknown as UnknownResource {
+            let words: [String] = resources.flatMap { BytePath($0).segments }
+            guard restore == nil, words.count <= 2, words[0].split(separator: ".").count > 2 else {
+                throw unknown
+            }
+            session.warn("\(words[0]) is not served, so it is taken for the name of a deleted CRD")
+            return [
+                ("namespace", namespace), ("resource", words[0].lowercased()),
+                ("name", words.dropFirst().first ?? ""),
+            ]
+        }
         guard parts.count == 1, parts[0].names.count <= 1 else {
             throw CommandFailure("name one type or one object")
         }
