@@ -22,6 +22,10 @@ package enum VolumeKeys {
     /// With a node's name, the key of a map from each deleted volume that it keeps to its `time` and
     /// `bytes`.
     package static let keptPrefix: String = "/keelson/kept-volumes/"
+    /// In such a record: the directories that have no PersistentVolume. No volume has this name.
+    package static let orphans: String = "_orphans"
+    /// How the outcome of a request begins if there is nothing to back up.
+    package static let noDirectory: String = "the volume has no directory"
     /// On a Node: the same as text, where the node or its server is of release a6afa5f.
     package static let kept: String = "backup.keelson.dev/kept-volumes"
 

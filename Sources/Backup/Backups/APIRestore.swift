@@ -6,11 +6,14 @@ internal import StoreModel
 /// Plans how an earlier state of an object is written through the API, where `RestorePlan` writes
 /// to the store. RBAC and admission apply then, and a deleted object gets a new UID.
 package enum APIRestore {
+    /// In a plan, that of an owner which is still to be created.
+    package static let pendingUID: JSON = "(new)"
     /// What the server sets, and keeps on an update.
     private static let assigned: [String] = [
         "uid", "resourceVersion", "creationTimestamp", "generation", "managedFields",
         "deletionTimestamp", "deletionGracePeriodSeconds",
     ]
+    private static let gates: JSON = [["name": "backup.keelson.dev/restore"]]
     private static let bindingAnnotations: [String] = [
         "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller",
         "volume.kubernetes.io/selected-node", ClaimOrigin.time, ClaimOrigin.source,
@@ -43,10 +46,14 @@ package enum APIRestore {
         let owners: [JSON] = try references.compactMap { reference in
             var owner: JSON = reference
             owner["uid"] = try ownerUID(reference)
+            if let uid = owner["uid"], uid != pendingUID {
+                LiveIdentities.relabel(&object, from: reference["uid"].stringValue ?? "", to: uid)
+            }
             return owner["uid"] == nil ? nil : owner
         }
         object["metadata"]["ownerReferences"] = owners.isEmpty ? nil : .array(owners)
         if owners.count < references.count { note = "without its owner, which is gone" }
+        AssignedFields.keep(of: present, in: &object, name)
         func keep(_ path: String...) { take(path[...], from: present, into: &object) }
         switch name.kind {
         case "statefulsets.apps":
@@ -60,26 +67,10 @@ package enum APIRestore {
                     }
                 }
             }
-        case "pods": keep("spec", "nodeName")
-        case "services"
-        where present != nil && saved["spec"]["type"] != "ExternalName"
-            && (saved["spec"]["clusterIP"] == "None") == (present["spec"]["clusterIP"] == "None"):
-            keep("spec", "clusterIP")
-            keep("spec", "clusterIPs")
-        case "jobs.batch" where saved["spec"]["manualSelector"] != true:
-            keep("spec", "selector")
-            for label in ["controller-uid", "batch.kubernetes.io/controller-uid"] {
-                keep("metadata", "labels", label)
-                keep("spec", "template", "metadata", "labels", label)
-            }
-        case "persistentvolumes" where present != nil:
-            keep("spec", "claimRef")
-
-        case "persistentvolumes":
+        case "persistentvolumes" where present == nil:
             // Reserved for a claim of that name, which will have a new UID.
             for field in ["uid", "resourceVersion"] { object["spec"]["claimRef"]?[field] = nil }
         case "persistentvolumeclaims":
-            keep("spec", "volumeName")
             if present != nil {
                 for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
                     keep("metadata", "annotations", group + "/storage-provisioner")
@@ -112,12 +103,48 @@ package enum APIRestore {
             let isStaged: Bool =
                 present.map { Job($0).spec.suspend == true && !hasFinished($0, name) } ?? true
             return hasFinished(saved, name) && isStaged ? status : nil
+        case "pods":
+            guard hasFinished(saved, name),
+                present == nil || present["spec"]["schedulingGates"] == gates
+            else { return nil }
+            for field in ["qosClass", "observedGeneration", "ephemeralContainerStatuses"] {
+                status[field] = nil
+            }
+            return status
         case _ where name.isCustom && present["status"] ?? .emptyObject == .emptyObject:
             // The generation starts over, and the operator has yet to see it.
             if status["observedGeneration"].integerValue != nil { status["observedGeneration"] = 0 }
             return status == .emptyObject ? nil : status
         default: return nil
         }
+    }
+
+    /// Keeps a finished Job or pod from starting until it has its status.
+    /// - Returns: the merge patch that ends this.
+    package static func hold(_ object: inout JSON, _ name: ObjectName) -> JSON {
+        var release: JSON = ["metadata": .emptyObject, "spec": .emptyObject]
+        func set(_ part: String, _ field: String, to value: JSON?) {
+            release[part][field] = object[part][field] ?? .null
+            object[part][field] = value
+        }
+        guard name.kind == "pods" else {
+            set("spec", "suspend", to: true)
+            return release
+        }
+        set("spec", "schedulingGates", to: gates)
+        // A finished Job deletes a pod of its own that is pending.
+        for field in Resource(object).controller == nil ? [] : ["labels", "ownerReferences"] {
+            set("metadata", field, to: nil)
+        }
+        return release
+    }
+
+    /// The revision that a StatefulSet in a rollout gives the pods below its partition.
+    package static func outgoingRevision(_ saved: JSON, _ name: ObjectName) -> JSON? {
+        let status: JSON? = saved["status"]
+        return name.kind == "statefulsets.apps"
+            && status["currentRevision"] != status["updateRevision"]
+            ? status["currentRevision"] : nil
     }
 
     package static func hasFinished(_ saved: JSON, _ name: ObjectName) -> Bool {

@@ -28,6 +28,7 @@ struct LiveIdentities {
         // What is no object says nothing of what it is now.
         if let present, let there = try? JSON(parsing: present) {
             Self.keepIdentity(of: there, in: &object)
+            AssignedFields.keep(of: there, in: &object, name)
             Self.keepState(of: there, in: &object)
             if name.isCustom, there["status"] == nil { object["status"] = before["status"] }
         } else if let generation = object["metadata"]["generation"].integerValue {
@@ -47,7 +48,7 @@ struct LiveIdentities {
     }
 
     /// A job knows its pods by labels with its uid, and has them itself.
-    private static func relabel(_ object: inout JSON, from uid: String, to now: JSON) {
+    static func relabel(_ object: inout JSON, from uid: String, to now: JSON) {
         for label in ["controller-uid", "batch.kubernetes.io/controller-uid"]
         where object["metadata"]["labels"][label].stringValue == uid {
             object["metadata"]["labels"][label] = now
@@ -71,21 +72,8 @@ struct LiveIdentities {
     /// What was made anew stays what it is now to others.
     private static func keepIdentity(of there: JSON, in object: inout JSON) {
         guard let uid = there["metadata"]["uid"], uid != object["metadata"]["uid"] else { return }
-        let uidBefore = object["metadata"]["uid"].stringValue
         object["metadata"]["uid"] = uid
         object["metadata"]["creationTimestamp"] = there["metadata"]["creationTimestamp"]
-        switch object["kind"].stringValue {
-        case "Service":
-            // Pods that run have its address in their environment.
-            object["spec"]["clusterIP"] = there["spec"]["clusterIP"]
-            object["spec"]["clusterIPs"] = there["spec"]["clusterIPs"]
-        case "Job":
-            // Its pods bear its uid, by which it knows them.
-            object["spec"]["selector"] = there["spec"]["selector"]
-            object["spec"]["template"]["metadata"] = there["spec"]["template"]["metadata"]
-            if let uidBefore { relabel(&object, from: uidBefore, to: uid) }
-        default: break
-        }
     }
 
     /// The status tells of what is there now, and the generation tells controllers to look at it
@@ -93,17 +81,7 @@ struct LiveIdentities {
     private static func keepState(of there: JSON, in object: inout JSON) {
         guard object["kind"] != "Namespace" else { return }
         object["status"] = there["status"]
-        switch object["kind"].stringValue {
-        // Where a pod runs was not asked for by whoever made it, as a rule.
-        case "Pod": object["spec"]["nodeName"] = there["spec"]["nodeName"]
-        // Whose storage is whose stays: what was written since is in it.
-        case "PersistentVolumeClaim":
-            object["spec"]["volumeName"] = there["spec"]["volumeName"]
-        case "Service": keepAllocations(of: there["spec"], in: &object)
-        case "PersistentVolume":
-            object["spec"]["claimRef"] = there["spec"]["claimRef"]
-        default: break
-        }
+        if object["kind"] == "Service" { keepAllocations(of: there["spec"], in: &object) }
         guard let generation = there["metadata"]["generation"].integerValue else { return }
         var (old, new) = (there, object)
         old["metadata"] = nil

@@ -108,7 +108,7 @@ private struct NamespaceMove {
                 ClaimOrigin.source, to: hasData ? ClaimOrigin.name(of: original) : nil, in: &object)
         case "pods":
             object["spec"]["nodeName"] = nil
-            object["status"] = ["phase": "Pending"]
+            if !APIRestore.hasFinished(object, name) { object["status"] = ["phase": "Pending"] }
         case "secrets" where object["type"] == "kubernetes.io/service-account-token":
             // It would act as the original's account.
             object["data"]?["token"] = nil

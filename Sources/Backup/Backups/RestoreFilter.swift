@@ -14,8 +14,6 @@ package struct RestoreFilter: Sendable, Equatable {
     package var storageClasses: [String: String] = [:]
     /// For an undo: exactly these objects.
     package var names: Set<ObjectName>?
-    /// For an undo: the only claims whose data may be overwritten.
-    package var volumes: Set<ObjectName>?
 
     package init() {}
 
@@ -35,7 +33,6 @@ package struct RestoreFilter: Sendable, Equatable {
             storageClasses[member.name] = member.value.stringValue
         }
         names = json["keys"].map { Set([ObjectName](keys: $0)) }
-        volumes = json["volumes"].map { Set([ObjectName](keys: $0)) }
     }
 
     package var json: JSON {
@@ -46,7 +43,6 @@ package struct RestoreFilter: Sendable, Equatable {
         ]
         for (old, new) in storageClasses { json["storageClasses"][old] = .string(new) }
         json["keys"] = names.map { Array($0).keys }
-        json["volumes"] = volumes.map { Array($0).keys }
         return json
     }
 

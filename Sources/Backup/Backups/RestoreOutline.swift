@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 package import StoreModel
@@ -6,6 +7,9 @@ package import StoreModel
 /// caller says what is there now. `RestorePlan` then fits each object to a store, and `APIRestore`
 /// to an API.
 package struct RestoreOutline {
+    /// Returns the present objects: nil for one that is missing, and no entry for one that may not be read.
+    package typealias Reader = ([ObjectName]) async throws -> [ObjectName: JSON?]
+
     private let source: any SavedObjects
     package private(set) var selection: RestoreSelection
     /// Written in place of what was saved, or besides it.
@@ -15,8 +19,68 @@ package struct RestoreOutline {
         (self.source, self.selection) = (source, selection.resolved(in: source))
     }
 
+    /// Fits the outline to what a target has now.
+    /// - Parameter releases: the records in one of `helmStores`.
+    package mutating func fit(
+        read: Reader,
+        releases: (ObjectName) async throws -> [ObjectName: JSON]
+    ) async throws {
+        let dependencies: ClusterDependencies = ClusterDependencies(source, selection)
+        for (name, present) in try await read(dependencies.required + dependencies.related) {
+            try include(name, over: present)
+        }
+        var records: [ObjectName: JSON] = [:]
+        for store in helmStores { records.merge(try await releases(store)) { $1 } }
+        reconcileReleases(with: records)
+        try await excludeSupersededJobs(read)
+        try await includeFinishedPods(read)
+    }
+
+    /// Not under a Job that was recreated since, which has pods of its own.
+    private mutating func includeFinishedPods(_ read: Reader) async throws {
+        var uids: [ObjectName: String] = [:]
+        selection.forEach("jobs.batch", in: source) { name, job in
+            guard selection.wants(name), APIRestore.hasFinished(job.json, name),
+                !selection.skips(job.json.encoded, name)
+            else { return }
+            uids[name] = job.uid
+        }
+        let owners: Set<String> = Set(
+            try await read(Array(uids.keys)).compactMap { name, present in
+                present == nil || present.map(Resource.init)?.uid == uids[name] ? uids[name] : nil
+            })
+        guard !owners.isEmpty else { return }
+        var pods: Set<ObjectName> = []
+        selection.forEach("pods", in: source) { name, pod in
+            guard owners.contains(pod.controller?.uid ?? ""), Pod(pod).isFinished,
+                pod.finalizers.isEmpty,
+                !pod.isTerminating, selection.filter.includes(name)
+            else { return }
+            pods.insert(name)
+        }
+        selection.finishedPods = pods
+    }
+
+    private mutating func excludeSupersededJobs(_ read: Reader) async throws {
+        var jobs: [ObjectName: [ObjectName]] = [:]
+        selection.forEach("jobs.batch", in: source) { name, job in
+            guard selection.wants(name), let owner = RestoreSelection.cronJob(of: job, name) else {
+                return
+            }
+            jobs[owner, default: []].append(name)
+        }
+        for (owner, present) in try await read(Array(jobs.keys)) {
+            // What cannot be decoded is reported where it is restored.
+            let saved: JSON? = source.entry(owner).flatMap { try? JSON(parsing: $0.value) }
+            let times: [String] = [saved, present].map {
+                $0["status"]["lastScheduleTime"].stringValue ?? ""
+            }
+            if times[0] < times[1] { selection.superseded.formUnion(jobs[owner] ?? []) }
+        }
+    }
+
     /// Adds one of `ClusterDependencies` if it is missing. One that exists is shared, and stays.
-    package mutating func include(_ dependency: ObjectName, over present: JSON?) throws {
+    private mutating func include(_ dependency: ObjectName, over present: JSON?) throws {
         if present == nil, !selection.filter.excludes(dependency) {
             selection.dependencies.insert(dependency)
         }
@@ -28,13 +92,13 @@ package struct RestoreOutline {
     }
 
     /// The kinds and namespaces in which Helm's records are restored; the names are their prefix.
-    package var helmStores: [ObjectName] {
+    private var helmStores: [ObjectName] {
         Set(savedReleases.keys.map { HelmRelease.store(of: $0) }).sorted { $0.key < $1.key }
     }
 
     /// Leaves each Helm release with one deployed revision.
     /// - Parameter present: the records in `helmStores` now.
-    package mutating func reconcileReleases(with present: [ObjectName: JSON]) {
+    private mutating func reconcileReleases(with present: [ObjectName: JSON]) {
         rewritten = HelmRelease.rollbacks(to: savedReleases, from: present, time: selection.moment)
             .mapValues { ($0.record.encoded, $0.note) }
     }
@@ -88,12 +152,20 @@ package struct RestoreOutline {
         return RestoreOrder(addedKinds: selection.addedKinds) { visit in
             present.forEachObject(of: selection) { name, entry in
                 guard source.entry(name) == nil, selection.filter.matches(entry.value),
-                    !selection.skips(entry.value, name),
+                    !selection.skips(entry.value, name), !Self.isScheduled(entry.value, name),
                     !releases.contains(HelmRelease.release(name)), !Self.isInfrastructure(name)
                 else { return }
                 visit(name, entry.value)
             }
         }.names.reversed()
+    }
+
+    /// A CronJob's later runs are no mistake. They go only with it.
+    private static func isScheduled(_ value: Bytes, _ name: ObjectName) -> Bool {
+        name.kind == "jobs.batch"
+            && (try? JSON(parsing: value)).flatMap {
+                RestoreSelection.cronJob(of: Resource($0), name)
+            } != nil
     }
 
     /// What records the state of machines, goes with its claim, or may hold the backups' key.

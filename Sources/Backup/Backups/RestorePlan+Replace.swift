@@ -7,7 +7,7 @@ internal import StoreModel
 extension RestorePlan {
     private static let immutableFields: [String: String] = [
         "jobs.batch": "spec.template.spec", "deployments.apps": "spec.selector",
-        "daemonsets.apps": "spec.selector",
+        "daemonsets.apps": "spec.selector", "pods": "spec.containers",
         "statefulsets.apps": "spec.selector", "replicasets.apps": "spec.selector",
     ]
 

@@ -27,6 +27,17 @@ extension RestorePlan {
         return step
     }
 
+    /// A store has no discovery, so the sources of volume populators are left as they are.
+    func dropLostSource(_ step: inout RestoreStep) async throws {
+        let kinds: [String: String] = [
+            "PersistentVolumeClaim": ObjectName.claims, "VolumeSnapshot": "volumesnapshots.snapshot.storage.k8s.io",
+        ]
+        guard let source = step.dataSource, let kind = kinds[source.kind] else { return }
+        let key: String = ObjectName(kind: kind, namespace: source.namespace, name: source.name).key
+        guard !goesBack(KeyRange(key: Bytes(key.utf8))), try await client.object(at: key) == nil else { return }
+        try step.dropDataSource()
+    }
+
     /// A claim that was made anew and asks for this volume has another uid than the volume knows.
     private func fit(volume: JSON, _ step: RestoreStep) async throws -> RestoreStep {
         let reference = volume["spec"]["claimRef"]

@@ -29,8 +29,13 @@ package struct RestoreSelection: Sendable {
     var isResolved: Bool = false
     /// The objects that match the filter's selector; nil without one.
     var labelled: Set<ObjectName>?
-    /// Revisions of workloads. They are created if missing, and otherwise left to their controllers.
+    /// Revisions of workloads, and the pods that a StatefulSet had not updated yet. They
+    /// are created if missing, and otherwise left to their controllers.
     package internal(set) var history: Set<ObjectName> = []
+    /// The Jobs of CronJobs that have run again since.
+    var superseded: Set<ObjectName> = []
+    /// The pods of finished Jobs, which no controller would make again.
+    package internal(set) var finishedPods: Set<ObjectName> = []
     /// The replicas that autoscalers allow their workloads.
     var autoscaled: [ObjectName: ClosedRange<Int>] = [:]
 
@@ -39,7 +44,7 @@ package struct RestoreSelection: Sendable {
 
     /// Whether an object is asked for.
     package func wants(_ object: ObjectName) -> Bool {
-        if dependencies.contains(object) || history.contains(object) { return true }
+        if dependencies.contains(object) || history.contains(object) || finishedPods.contains(object) { return true }
         if let names = filter.names { return names.contains(object) }
         guard filter.includes(object), labelled?.contains(object) != false else { return false }
         if let namespace, object.namespace != namespace {
@@ -52,9 +57,11 @@ package struct RestoreSelection: Sendable {
 
     /// Whether an object is not put back; what was asked for by name always is.
     package func skips(_ value: Bytes, _ name: ObjectName) -> Bool {
-        guard objects.isEmpty, !includesOwned, filter.names == nil, !history.contains(name) else { return false }
+        guard objects.isEmpty, !includesOwned, filter.names == nil, !history.contains(name),
+            !finishedPods.contains(name)
+        else { return false }
         return name == policySecret.map { ObjectName(kind: "secrets", namespace: "kube-system", name: $0) }
-            || RestorePlan.isSkipped(value: value, name)
+            || superseded.contains(name) || RestorePlan.isSkipped(value: value, name)
     }
 
     /// Every name must mean one saved object before anything is written.
@@ -183,20 +190,20 @@ package struct RestorePlan {
 
     private func outline() async throws -> RestoreOutline {
         var outline = RestoreOutline(image, selection)
-        let dependencies = ClusterDependencies(image, selection)
-        for name in dependencies.required + dependencies.related {
-            try outline.include(name, over: try await client.object(at: name.key))
-        }
-        var records: [ObjectName: JSON] = [:]
-        for store in outline.helmStores {
+        try await outline.fit { names in
+            var found: [ObjectName: JSON?] = [:]
+            for name in names { found[name] = .some(try await client.object(at: name.key)) }
+            return found
+        } releases: { store in
+            var records: [ObjectName: JSON] = [:]
             let found = try await client.range(RangeRequest(.prefix(store.key)), isSerializable: false)
             for record in found.answer.keyValues {
                 // One that is encrypted at rest stays as it is.
                 guard let name = ObjectName(key: record.key) else { continue }
                 records[name] = try? JSON(parsing: record.value)
             }
+            return records
         }
-        outline.reconcileReleases(with: records)
         return outline
     }
 
@@ -257,6 +264,7 @@ package struct RestorePlan {
         step = ClaimOrigin.marked(step, saved: saved.value, over: present?.value, selection)
         guard let present else {
             try await checkNamespace(of: name)
+            try await dropLostSource(&step)
             return step
         }
         step.modRevision = present.modRevision
@@ -348,7 +356,7 @@ package struct RestorePlan {
     private static let recreated: [String: [String]] = [
         "Deployment.apps": ["replicasets.apps"], "ReplicaSet.apps": ["pods"],
         "StatefulSet.apps": ["pods", "controllerrevisions.apps"],
-        "DaemonSet.apps": ["pods", "controllerrevisions.apps"], "CronJob.batch": ["jobs.batch"],
+        "DaemonSet.apps": ["pods", "controllerrevisions.apps"],
         "Job.batch": ["pods"], "ReplicationController": ["pods"], "Node": ["pods"],
         "Service": ["endpoints", "endpointslices.discovery.k8s.io"],
     ]

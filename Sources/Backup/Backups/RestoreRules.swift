@@ -49,10 +49,25 @@ extension RestoreSelection {
             }
             result.history.formUnion(names.filter { objects.isEmpty || !wants($0) })
         }
+        // A StatefulSet would create these pods from its new template.
+        var updates: [ObjectName: String] = [:]
+        forEach("statefulsets.apps", in: source) { name, set in
+            guard revisions[name]?.contains(where: result.history.contains) == true else { return }
+            updates[name] = set.json["status"]["updateRevision"].stringValue
+        }
+        guard !updates.isEmpty else { return result }
+        forEach("pods", in: source) { name, pod in
+            guard let update = updates[workload(pod.controller?.json, beside: name)],
+                !pod.isTerminating,
+                pod.metadata["labels"]["controller-revision-hash"].stringValue ?? update != update,
+                !filter.excludes(name), objects.isEmpty || !wants(name)
+            else { return }
+            result.history.insert(name)
+        }
         return result
     }
 
-    private func forEach(
+    func forEach(
         _ kind: String, in source: any SavedObjects, _ body: (ObjectName, Resource) -> Void
     ) {
         var reader: BackupReader = BackupReader(
@@ -77,6 +92,11 @@ extension RestoreSelection {
         }
         if name.kind == "pods" {
             keep("ephemeralContainers", because: "they belong to a debugging session")
+            // It starts anew, and the rollout must not take it for ready.
+            if history.contains(name) {
+                object["spec"]["nodeName"] = nil
+                object["status"] = ["phase": "Pending"]
+            }
         }
         guard let present else { return (object, caveats) }
         switch name.kind {
@@ -85,6 +105,17 @@ extension RestoreSelection {
                 keep("persistentVolumeReclaimPolicy", because: "a retained volume stays retained")
             }
             keep("capacity", because: "a volume keeps its size")
+            keep("nodeAffinity", because: "its data has moved")
+            // These say what its node has done, as a status would.
+            for member in [saved, present].flatMap({
+                $0["metadata"]["annotations"].objectValue?.members ?? []
+            })
+            where member.name.hasPrefix("backup.keelson.dev/")
+                || member.name == LocalStorage.stateAnnotation
+            {
+                APIRestore.take(
+                    ["metadata", "annotations", member.name], from: present, into: &object)
+            }
         case "persistentvolumeclaims":
             for field in [
                 "resources", "accessModes", "storageClassName", "volumeMode", "selector",
@@ -114,10 +145,19 @@ extension RestoreSelection {
         return (object, caveats)
     }
 
+    /// The CronJob that has made a Job.
+    static func cronJob(of job: Resource, _ name: ObjectName) -> ObjectName? {
+        guard name.kind == "jobs.batch", let owner = job.controller, owner.kind?.group == "batch",
+            owner.kind?.kind == "CronJob"
+        else { return nil }
+        return ObjectName(kind: "cronjobs.batch", namespace: name.namespace, name: owner.name)
+    }
+
     /// What the checks after the restore may expect of a saved object.
     package func expectation(of saved: JSON, _ name: ObjectName) -> RestoreRecord.Expectation? {
         let object: Resource = Resource(saved)
-        if history.contains(name)
+        if history.contains(name) || Self.cronJob(of: object, name) != nil
+            || (name.kind == "pods" && object.controller != nil && Pod(object).isFinished)
             || (name.kind == "jobs.batch" && object.integer("spec.ttlSecondsAfterFinished") != nil)
         {
             return .transient
@@ -130,6 +170,29 @@ extension RestoreSelection {
                 object.integer($0) ?? 0 > 0
             }
         return isUnready ? .unready : nil
+    }
+}
+
+extension RestoreStep {
+    /// What a claim is to be filled from.
+    package var dataSource: (group: String, kind: String, namespace: String?, name: String)? {
+        // What is encrypted at rest is written as it is.
+        guard name.kind == ObjectName.claims, let spec = (try? JSON(parsing: value))["spec"],
+            let source = spec["dataSourceRef"] ?? spec["dataSource"],
+            let text = source["name"].stringValue
+        else { return nil }
+        return (
+            source["apiGroup"].stringValue ?? "", source["kind"].stringValue ?? "",
+            source["namespace"].stringValue ?? name.namespace, text
+        )
+    }
+
+    /// A new claim would wait for ever for a snapshot or a claim that is gone.
+    package mutating func dropDataSource() throws {
+        caveats.append("spec.dataSource is not restored: \(dataSource?.name ?? "") is gone")
+        var claim: JSON = try JSON(parsing: value)
+        for field in ["dataSource", "dataSourceRef"] { claim["spec"][field] = nil }
+        value = claim.encoded
     }
 }
 

@@ -1,6 +1,6 @@
 package import Backups
 package import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// Restores through an API, with the user's permissions. Admission applies, and new objects get new UIDs.
 package final class APIDestination: RestoreDestination {
@@ -28,6 +28,13 @@ package final class APIDestination: RestoreDestination {
     package func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
         if case .plan = pass { (outline, replaced) = (nil, []) }
         try await APIRestoreRun(self, pass).run(report: report)
+    }
+
+    /// The Kubernetes API takes no volume contents.
+    package var volumes: [JSON] { [] }
+
+    package func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
+        throw BackupError(description: "the Kubernetes API has no volume backups")
     }
 
     package func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {

@@ -46,6 +46,15 @@ extension APIRestoreRun {
             status = nil
             caveats.append("this user may not write its status")
         }
+        if present == nil, let kind, let revision = APIRestore.outgoingRevision(saved, name) {
+            if try await isPermitted("PATCH", try kind.path(of: name) + "/status") {
+                write.outgoingRevision = revision
+            } else {
+                caveats.append(
+                    "this user may not write its status, so a pod that is deleted returns with the new template"
+                )
+            }
+        }
         guard !isFinished || status != nil else {
             write.record.note = "it had finished, and would run again"
             return write
@@ -66,13 +75,13 @@ extension APIRestoreRun {
         else { return write }
 
         var namespace: String? = name.namespace
+        var release: JSON?
         let isTrial: Bool = pass != .write && isInNewNamespace(name)
         if isTrial || isFinished || inlineStatus != nil {
             var body: JSON = try JSON(parsing: step.value)
             // The server validates nothing for a namespace that is not there yet.
             if isTrial { (namespace, body["metadata"]["namespace"]) = ("default", "default") }
-            // A finished Job must not start before it has its status.
-            if isFinished { body["spec"]["suspend"] = true }
+            if isFinished { release = APIRestore.hold(&body, name) }
             if let inlineStatus { body["status"] = inlineStatus }
             step.value = body.encoded
         }
@@ -88,12 +97,8 @@ extension APIRestoreRun {
             write.patches.append(
                 (Self.patch(path + "/status", ["status": status]), "its status was refused"))
         }
-        if isFinished {
-            write.patches.append(
-                (
-                    Self.patch(path, ["spec": ["suspend": saved["spec"]["suspend"] ?? false]]),
-                    "it is still suspended"
-                ))
+        if let release {
+            write.patches.append((Self.patch(path, release), "it is still suspended or gated"))
         }
         if let managers = APIRestore.ownership(of: item.saved) {
             write.patches.append(
@@ -105,7 +110,7 @@ extension APIRestoreRun {
         return write
     }
 
-    private static func patch(_ path: String, _ body: JSON) -> APIRequest {
+    static func patch(_ path: String, _ body: JSON) -> APIRequest {
         APIRequest(
             "PATCH", path + "?fieldManager=" + manager, contentType: "application/merge-patch+json",
             body: body.encoded)
@@ -159,11 +164,6 @@ extension APIRestoreRun {
                 return known[name].flatMap(\.self)
             }
         } while !missing.isEmpty
-        if present == nil, item.name.kind == "statefulsets.apps",
-            object["status"]["currentRevision"] != object["status"]["updateRevision"]
-        {
-            caveats.append("it was in a rollout, and all its pods start with the new template")
-        }
         let adjusted: (object: JSON, caveats: [String]) = destination.selection.adjusted(
             object, item.name, over: present)
         return (adjusted.object, caveats + adjusted.caveats)
@@ -189,7 +189,7 @@ extension APIRestoreRun {
             }
             // A plan shows the reference that the object ends up with.
             if case .plan = pass, uids[owner.uid] == nil, coming.contains(owner.uid) {
-                uids[owner.uid] = "(new)"
+                uids[owner.uid] = APIRestore.pendingUID
             }
         }
         if !owners.isEmpty {
@@ -259,23 +259,15 @@ extension APIRestoreRun {
         (step.value, step.note) = (claim.encoded, "bound again to its retained volume \(name.name)")
     }
 
-    /// A claim would wait for ever for a snapshot or a claim that is gone.
     private func dropLostSource(_ step: inout RestoreStep) async throws {
-        var claim: JSON = try JSON(parsing: step.value)
-        guard let source = claim["spec"]["dataSourceRef"] ?? claim["spec"]["dataSource"],
-            let text = source["name"].stringValue
-        else { return }
+        guard let source = step.dataSource else { return }
         if let name = try await objects.name(
-            text, kind: source["kind"].stringValue ?? "",
-            group: source["apiGroup"].stringValue ?? "",
-            in: source["namespace"].stringValue ?? step.name.namespace)
+            source.name, kind: source.kind, group: source.group, in: source.namespace)
         {
             guard destination.source.entry(name) == nil || !destination.selection.wants(name),
                 try await objects.read([name])[name] == .some(nil)
             else { return }
         }
-        for field in ["dataSource", "dataSourceRef"] { claim["spec"][field] = nil }
-        step.value = claim.encoded
-        step.caveats.append("spec.dataSource is not restored: \(text) is gone")
+        try step.dropDataSource()
     }
 }

@@ -21,6 +21,7 @@ final class APIRestoreRun {
         var present: JSON?
         var request: APIRequest?
         var conflicts: Int = 0
+        var outgoingRevision: JSON?
         /// Sent after it, each only if the one before has succeeded.
         var patches: [(request: APIRequest, failure: String)] = []
     }
@@ -66,6 +67,14 @@ final class APIRestoreRun {
                 {
                     var record: RestoreRecord = write.record
                     if record.error != nil { untied[record.name] = nil }
+                    if let error = record.error,
+                        outline.selection.finishedPods.contains(record.name)
+                    {
+                        // Its service account may have gone with the end of its Job, as a Helm hook's does.
+                        (record.action, record.note, record.error) = (
+                            .skip, "it had finished, and is refused: " + error, nil
+                        )
+                    }
                     if pass == .write, record.error.map(retries) == true {
                         refused.append(write.item)
                         continue
@@ -102,26 +111,16 @@ final class APIRestoreRun {
 
     private func prepare() async throws {
         var outline: RestoreOutline = RestoreOutline(destination.source, destination.selection)
-        let dependencies: ClusterDependencies = ClusterDependencies(
-            destination.source, destination.selection)
-        // What a tenant may not read, it could not create either.
-        for (name, present) in try await objects.read(dependencies.required + dependencies.related)
-        {
-            try outline.include(name, over: present)
+        try await outline.fit(read: objects.read) { store in
+            guard let kind = try await objects.kind(store.kind) else { return [:] }
+            return try await objects.list(kind, in: store.namespace, labels: "owner=helm")
         }
-        var releases: [ObjectName: JSON] = [:]
-        for store in outline.helmStores {
-            guard let kind = try await objects.kind(store.kind) else { continue }
-            releases.merge(try await objects.list(kind, in: store.namespace, labels: "owner=helm"))
-            { $1 }
-        }
-        outline.reconcileReleases(with: releases)
         var (items, others): ([Item], [RestoreRecord]) = ([], [])
         for name in outline.names {
             let value: Bytes = outline.entry(name)?.value ?? []
             // What cannot be decoded is reported below.
             let saved: JSON? = try? JSON(parsing: value)
-            if destination.selection.skips(value, name)
+            if outline.selection.skips(value, name)
                 || destination.portability?.isMachinery(saved ?? .null, name) == true
             {
                 others.append(RestoreRecord(name, .skip))
@@ -191,6 +190,7 @@ final class APIRestoreRun {
                 }
             }
             if pass == .write { await patch(&writes) }
+            for write in writes where pass == .write { try await resumeRollout(write) }
             done += writes
         }
         touched.formUnion(
@@ -246,6 +246,27 @@ final class APIRestoreRun {
         objects.note(written, as: name)
         destination.written[name] = written
         if destination.replaced.remove(name) != nil { write.record.action = .replace }
+    }
+
+    /// The controller takes a new StatefulSet's template for the current one, and a sync that is under
+    /// way overwrites the correction.
+    private func resumeRollout(_ write: Write) async throws {
+        let name: ObjectName = write.item.name
+        guard let revision = write.outgoingRevision, let kind = try await objects.kind(name.kind)
+        else { return }
+        _ = try await objects.poll(name, for: .seconds(5)) { $0["status"]["updateRevision"] != nil }
+        for _ in 0..<5 {
+            // A failure shows in the next line.
+            _ = await api.send([
+                Self.patch(
+                    try kind.path(of: name) + "/status", ["status": ["currentRevision": revision]])
+            ])
+            guard
+                try await objects.poll(
+                    name, for: .seconds(1), until: { $0["status"]["currentRevision"] != revision })
+            else { return }
+        }
+        api.warn("\(name) was in a rollout, which its controller now takes for complete")
     }
 
     static func isAllocation(_ failure: APIFailure, _ name: ObjectName) -> Bool {

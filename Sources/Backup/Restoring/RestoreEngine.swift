@@ -16,6 +16,20 @@ package protocol RestoreDestination: AnyObject {
     func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws
     /// The present values; nil for an object that does not exist. One that may not be read has no entry.
     func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?]
+    /// The claims whose data is on its way after the last pass, or would be, as `VolumeRestores.awaited`.
+    var volumes: [JSON] { get }
+    /// Backs up a claim's volume, and waits for the result.
+    /// - Returns: the time of the backup; nil if the volume has no data.
+    func backUp(_ claim: ObjectName, isRestorePoint: Bool) async throws -> String?
+}
+
+extension ObjectName {
+    /// From an item of `RestoreDestination.volumes`.
+    package init(claim: JSON) {
+        self.init(
+            kind: Self.claims, namespace: claim["namespace"].stringValue,
+            name: claim["name"].stringValue ?? "")
+    }
 }
 
 /// The four steps of every restore into a running cluster: plan, restore point, write, read back
@@ -43,8 +57,10 @@ package struct RestoreEngine {
         }
     }
 
-    /// The garbage collector and the token controller delete within this time.
-    private static let settling: Duration = .milliseconds(500)
+    /// Whether a volume whose backup fails is overwritten all the same.
+    package var allowsDataLoss: Bool = false
+    /// Whether `settle` returns only when the volumes have their data.
+    package var awaitsVolumes: Bool = true
 
     private let destination: any RestoreDestination
     private var pruning: RestorePruner?
@@ -63,13 +79,15 @@ package struct RestoreEngine {
 
     /// Carries out the last plan.
     /// - Parameters:
-    ///   - save: stores the restore point. Nothing is written unless it returns.
+    ///   - save: stores the restore point, unless it is empty. Nothing is written unless it returns.
     ///   - settle: waits for volumes and workloads.
     package func execute(
         save: (RestorePoint) async throws -> Void, report: (RestoreRecord) -> Void,
         settle: ([RestoreRecord]) async throws -> Void
     ) async throws -> (records: [RestoreRecord], findings: [Finding]) {
-        try await save(try await restorePoint())
+        var (point, findings): (RestorePoint, [Finding]) = try await volumesSaved()
+        try await addObjects(to: &point)
+        if !point.isEmpty { try await save(point) }
         var done: [RestoreRecord] = []
         func note(_ record: RestoreRecord) {
             done.append(record)
@@ -80,10 +98,19 @@ package struct RestoreEngine {
         await pruning?.delete(
             isBeforeWrites: false, failed: done.filter { $0.error != nil }.map(\.name), report: note
         )
-        let settled: ContinuousClock.Instant = .now + Self.settling
         try await settle(done)
-        try await Task.sleep(until: settled)
-        return (done, try await readBack(done))
+        findings += try await Settling.wait(for: done, in: destination)
+        // The restored data is only in the backups of an earlier claim of that name.
+        for claim in destination.volumes where awaitsVolumes && claim["isRecreated"] == true {
+            let name: ObjectName = ObjectName(claim: claim)
+            do {
+                _ = try await destination.backUp(name, isRestorePoint: false)
+            } catch {
+                findings.append(
+                    Finding(name: name, text: "has no backup of its restored data yet: \(error)"))
+            }
+        }
+        return (done, findings + (try await readBack(done)))
     }
 
     private func records(of pass: RestorePass) async throws -> [RestoreRecord] {
@@ -92,8 +119,31 @@ package struct RestoreEngine {
         return records
     }
 
-    private func restorePoint() async throws -> RestorePoint {
-        var point: RestorePoint = RestorePoint()
+    private func volumesSaved() async throws -> (RestorePoint, [Finding]) {
+        var (point, findings): (RestorePoint, [Finding]) = (RestorePoint(), [])
+        let claims: [JSON] = destination.volumes.filter { $0["overwrites"] == true }
+        // Backups are chosen by the second, and these must not count as the ones to restore.
+        if !claims.isEmpty { try await Task.sleep(for: .seconds(1)) }
+        for name in claims.map(ObjectName.init(claim:)) {
+            do {
+                point.volumes[name] = try await destination.backUp(name, isRestorePoint: true)
+            } catch {
+                guard allowsDataLoss else {
+                    throw BackupError(
+                        description:
+                            "nothing was changed: cannot back up \(name) before overwriting it: \(error). "
+                            + "Give --allow-data-loss to go on without an undo for it")
+                }
+                findings.append(
+                    Finding(
+                        name: name,
+                        text: "was not backed up, so the undo does not cover its data: \(error)"))
+            }
+        }
+        return (point, findings)
+    }
+
+    private func addObjects(to point: inout RestorePoint) async throws {
         let touched: [RestoreRecord] = planned.filter(\.writes)
         let present: [ObjectName: Bytes?] = try await destination.read(
             touched.filter { $0.action != .create }.map(\.name))
@@ -107,13 +157,13 @@ package struct RestoreEngine {
         }
         for (name, object) in pruning?.deleted ?? [:] { point.objects[name] = object.encoded }
         point.changed += pruning?.lost ?? []
-        return point
     }
 
     private func readBack(_ done: [RestoreRecord]) async throws -> [Finding] {
         let plan: [ObjectName: RestoreRecord] = Dictionary(planned.map { ($0.name, $0) }) { $1 }
         var findings: [Finding] = []
-        var reported: Set<ObjectName> = Set(done.filter { $0.error != nil }.map(\.name))
+        var reported: Set<ObjectName> = Set(
+            done.filter { $0.error != nil || $0.action == .skip }.map(\.name))
         for record in done where record.writes && record.action != .delete && record.error == nil {
             if plan[record.name]?.writes != true {
                 findings.append(

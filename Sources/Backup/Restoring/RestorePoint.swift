@@ -19,9 +19,9 @@ package struct RestorePoint {
     package var changed: [ObjectName] = []
     /// In the order of their creation.
     package var created: [ObjectName] = []
-    /// The claims that were backed up because their data is overwritten.
-    package var volumes: [ObjectName] = []
-    /// The same state in the history of a Keelson cluster, which also has UIDs and volumes.
+    /// The claims whose data is overwritten, each with the time of the backup that was taken first.
+    package var volumes: [ObjectName: String] = [:]
+    /// The same state in the history of a Keelson cluster, which also has UIDs.
     package var revision: Revision?
     /// Nil for a restore of all namespaces.
     package var namespace: String?
@@ -44,7 +44,9 @@ package struct RestorePoint {
         }
         changed = [ObjectName](keys: json["changed"])
         created = [ObjectName](keys: json["created"])
-        volumes = [ObjectName](keys: json["volumes"])
+        for claim in [ObjectName](keys: json["volumes"]) {
+            volumes[claim] = (json["backupTimes"][claim.key] ?? json["time"]).stringValue
+        }
         revision = json["revision"].integerValue.map { Revision($0) }
         namespace = json["namespace"].stringValue
         (clusterUID, server) = (json["clusterUID"].stringValue, json["server"].stringValue)
@@ -90,8 +92,10 @@ package struct RestorePoint {
     private func write(to sink: any BackupSink, keys: BackupKeys, now: Int64) throws {
         var json: JSON = [
             "version": 1, "time": .string(ArchiveTime.text(now)), "changed": changed.keys,
-            "created": created.keys, "volumes": volumes.keys,
+            "created": created.keys, "volumes": Array(volumes.keys).keys,
+            "backupTimes": .emptyObject,
         ]
+        for (claim, time) in volumes { json["backupTimes"][claim.key] = .string(time) }
         json["revision"] = revision.map { .integer($0.rawValue) }
         json["namespace"] = namespace.map(JSON.string)
         json["clusterUID"] = clusterUID.map(JSON.string)

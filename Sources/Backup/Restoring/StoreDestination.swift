@@ -1,5 +1,6 @@
 package import Backups
 package import Primitives
+package import ResourceModel
 package import StoreModel
 package import VolumeBackups
 
@@ -10,7 +11,9 @@ package final class StoreDestination: RestoreDestination {
     private let store: any KeyValueClient
     private let overwritesVolumes: Bool
     /// Those of the last pass.
-    package var volumes: VolumeRestores?
+    package var restores: VolumeRestores?
+
+    package var volumes: [JSON] { restores?.awaited ?? [] }
 
     package init(
         _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,
@@ -25,7 +28,12 @@ package final class StoreDestination: RestoreDestination {
             source, selection, store: store, overwritesVolumes: overwritesVolumes,
             isDryRun: pass != .write)
         try await run.run(report: report)
-        volumes = run.volumes
+        restores = run.volumes
+    }
+
+    package func backUp(_ claim: ObjectName, isRestorePoint: Bool) async throws -> String? {
+        try await VolumeRequest.backUp(
+            claimAt: claim.key, isRestorePoint: isRestorePoint, in: store)
     }
 
     package func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {

@@ -17,6 +17,8 @@ struct StoreRestoreRun {
     private var selection: RestoreSelection
     private let store: any KeyValueClient
     private let isDryRun: Bool
+    /// By kind and namespace, the size of the largest value that the store has validated.
+    private var validatedBytes: [ObjectName: Int] = [:]
     var volumes: VolumeRestores
     /// Whether an object that changes between its plan and its write is planned again.
     var retries: (ObjectName) -> Bool = \.isNamespaceDefault
@@ -49,8 +51,8 @@ struct StoreRestoreRun {
                 var step: RestoreStep = planned
                 try await review(&step)
                 let volume: String? = try await volumes.prepare(
-                    &step, origin: plan.origin(of: step),
-                    mayOverwrite: selection.filter.volumes?.contains(planned.name) != false)
+                    &step, origin: plan.origin(of: step))
+                if isDryRun { try await validate(step) }
                 var isDone: Bool = isDryRun ? true : try await plan.perform(step)
                 for _ in 1..<Self.attemptsMax where !isDone && retries(step.name) {
                     guard step.action != .tie, let again = try await plan.replanned(step) else {
@@ -74,5 +76,22 @@ struct StoreRestoreRun {
         } catch let pause as Pause {
             return pause.last
         }
+    }
+
+    /// Sends the write under a condition that never holds: a store checks permissions, size and quota
+    /// first. Each costs a round of consensus, so one stands for the smaller ones beside it, except
+    /// among Services, whose addresses count.
+    private mutating func validate(_ step: RestoreStep) async throws {
+        let group: ObjectName = ObjectName(
+            kind: step.name.kind, namespace: step.name.namespace, name: "")
+        guard RestoreRecord(step).writes,
+            group.kind == "services" || step.value.count > validatedBytes[group] ?? -1
+        else { return }
+        validatedBytes[group] = step.value.count
+        let key: Bytes = Bytes(step.name.key.utf8)
+        _ = try await store.transaction(
+            TransactionRequest(
+                compares: [Compare(KeyRange(key: key), .less, .mod(.zero))],
+                success: [.put(PutRequest(key: key, value: step.value))]))
     }
 }

@@ -8,6 +8,7 @@ internal import VolumeProtocol
 struct ClaimRoutes {
     static let disabled: String =
         "volume backups are off: set spec.volumes.enabled in backuppolicy/default"
+    static let busy: String = "the volume is being restored or moved: see keelson volume list"
     private static let resource: String = "persistentvolumeclaims"
 
     private let service: VolumeService
@@ -24,6 +25,9 @@ struct ClaimRoutes {
             var result: JSON = ["items": .array(try await rows(in: path.first))]
             result["policy"] = try await service.policy().map {
                 Self.summary($0, isDetailed: call.isAdministrator)
+            }
+            if path.isEmpty, call.isAdministrator {
+                result["unclaimed"] = .array(try await service.unclaimedDirectories())
             }
             return result
         }
@@ -176,7 +180,7 @@ struct ClaimRoutes {
         if let pending = situation.request, pending.action != .backup,
             request.action != .restore || situation.annotation(VolumeKeys.error) == nil
         {
-            throw VolumeError("the volume is being restored or moved: see keelson volume list")
+            throw VolumeError(Self.busy)
         }
         try await request.save(for: situation.identity, in: service.store)
         try await service.annotate(situation, [VolumeKeys.request: request.id])
@@ -205,7 +209,8 @@ struct ClaimRoutes {
             throw VolumeError(
                 "a CSI or NFS volume is restored in place: --overwrite replaces its data")
         }
-        let backup: VolumeBackup = try await backup(situation, at: wish["seconds"].integerValue)
+        let backup: VolumeBackup = try await backup(
+            situation, at: wish["seconds"].integerValue ?? situation.lastRegularSeconds)
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
         if let pending = situation.request, pending.action == .restore, pending.target != nil {

@@ -106,7 +106,7 @@ struct NodeRoutes {
                 hasData
                 ? "the volume has data on node \(situation.node), which is left as it is: "
                     + "--overwrite replaces it"
-                : "the volume has no directory on node \(situation.node)"
+                : "\(VolumeKeys.noDirectory) on node \(situation.node)"
             try await end(request.id, situation, ["error": .string(text)], [VolumeKeys.hold: nil])
         }
         if hasData, order.action != .restore {
@@ -220,6 +220,8 @@ struct NodeRoutes {
         var changes: [String: String?] = [
             VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
             VolumeSituation.restoredAt: nil, VolumeSituation.place: place,
+            VolumeSituation.restorePointsSince: situation.request?.isRestorePoint == true
+                ? situation.annotation(VolumeSituation.restorePointsSince) ?? backup.time : nil,
         ]
         if situation.annotation(VolumeSituation.place) != place {
             changes[VolumeSituation.firstBackup] = backup.time

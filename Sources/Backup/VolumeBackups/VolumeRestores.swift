@@ -15,6 +15,8 @@ package struct VolumeRestores {
         let mark: String?
         /// Whether the volume has data that the restore replaces.
         var overwrites: Bool = false
+        /// Whether that data comes from another claim's backups.
+        var isRecreated: Bool = false
         var shown: String = ""
         var changedAt: ContinuousClock.Instant?
 
@@ -44,10 +46,9 @@ package struct VolumeRestores {
     /// To be called before a step is performed. A claim whose data follows loses its warning.
     /// - Parameter origin: `NAMESPACE/NAME/UID` of the claim in the backup; nil for other objects.
     /// - Returns: a line about its volume.
-    package mutating func prepare(_ step: inout RestoreStep, origin: String?, mayOverwrite: Bool)
+    package mutating func prepare(_ step: inout RestoreStep, origin: String?)
         async throws -> String?
     {
-        let overwrites: Bool = overwrites && mayOverwrite
         if step.name.kind == "persistentvolumes", step.action == .create {
             returned.insert(step.name.name)
         }
@@ -57,7 +58,7 @@ package struct VolumeRestores {
         else { return nil }
         let own: String = "pvc-" + identity.uid
         let name: String = claim["spec"]["volumeName"].stringValue ?? own
-        var volume: StoredDocument = try await store.document(VolumeService.key(ofVolume: name))
+        let volume: StoredDocument = try await store.document(VolumeService.key(ofVolume: name))
         let node: String? = VolumeSituation.node(of: volume.value)
         let isLeaving: Bool = volume.value["metadata"]["deletionTimestamp"] != nil
         let exists: Bool = volume.value != nil && !isLeaving && !returned.contains(name)
@@ -116,17 +117,13 @@ package struct VolumeRestores {
         try await request.save(for: identity, in: store)
         pending.append(
             Pending(
-                claim: identity, request: request.id, mark: nil, overwrites: overwrites && exists))
-        if exists, var json = volume.value {
-            // This only wakes the node, which otherwise asks within half a minute.
-            Self.annotate(&json, VolumeKeys.request, request.id)
-            volume.value = json
-            _ = try await store.save([volume])
-        }
+                claim: identity, request: request.id, mark: nil, overwrites: overwrites && exists,
+                isRecreated: overwrites && exists && source != identity))
+        if exists { try await request.announce(onVolumeAt: volume.key, in: store) }
         return label + text
     }
 
-    private static func annotate(_ object: inout JSON, _ key: String, _ value: String) {
+    static func annotate(_ object: inout JSON, _ key: String, _ value: String) {
         object["metadata"]["annotations"] = object["metadata"]["annotations"] ?? .emptyObject
         object["metadata"]["annotations"][key] = .string(value)
     }
@@ -190,6 +187,7 @@ package struct VolumeRestores {
             [
                 "namespace": .string($0.claim.namespace), "name": .string($0.claim.name),
                 "id": .string($0.request ?? $0.mark ?? ""), "overwrites": .bool($0.overwrites),
+                "isRecreated": .bool($0.isRecreated),
             ]
         }
     }

@@ -14,6 +14,9 @@ struct VolumeSituation: Sendable {
     /// so the restored state soon needs one of its own.
     static let restoredAt: String = "backup.keelson.dev/restored-at"
 
+    /// On a volume whose latest backups are restore points: the time of the first of them.
+    static let restorePointsSince: String = "backup.keelson.dev/restore-points-since"
+
     /// On a volume: `LOCATION-MARK/DIRECTORY` of its last backup, and the time of its first one there.
     static let place: String = "backup.keelson.dev/place"
     static let firstBackup: String = "backup.keelson.dev/first-backup"
@@ -53,6 +56,12 @@ struct VolumeSituation: Sendable {
     var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
 
     func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
+
+    /// The moment that "the last backup" means; nil for now. A restore point has the data that a user
+    /// wanted replaced, so a repeated restore must not choose it.
+    var lastRegularSeconds: Int64? {
+        annotation(Self.restorePointsSince).flatMap(Timestamp.seconds).map { $0 - 1 }
+    }
 
     private var createdSeconds: Int64 {
         Timestamp.seconds(volume["metadata"]["creationTimestamp"].stringValue ?? "") ?? 0

@@ -20,6 +20,8 @@ actor KeptExpiry {
     private var published: JSON? = .emptyObject
     /// The Node's annotation; empty while that is unknown.
     private var annotated: String? = ""
+    /// Directories without a PersistentVolume, as a restore of the cluster leaves them.
+    private var orphans: [String] = []
 
     init(kept: KeptVolumes, node: String, directory: String, client: ObjectClient, log: Logger) {
         (self.kept, self.node, self.directory) = (kept, node, directory)
@@ -27,12 +29,15 @@ actor KeptExpiry {
     }
 
     /// Runs until the task is cancelled.
-    func run(_ eviction: Eviction) async {
+    /// - Parameter volumes: the names of this node's volumes.
+    func run(_ eviction: Eviction, volumes: @Sendable () async -> Set<String>) async {
         // The server may still list what was removed just before a restart.
-        if HostFiles.isFolder(directory + "/volumes/.kept") { published = nil }
+        if HostFiles.isFolder(directory + "/volumes") { published = nil }
         var checks: Int = 0
         while await Ticks.next(every: .seconds(2)) {
             checks += 1
+            orphans = Set(HostFiles.names(in: directory + "/volumes")).subtracting(await volumes())
+                .filter(NameRule.dns1123Subdomain.allows).sorted()
             // Volumes may have a disk of their own, which eviction does not watch.
             while let space = VolumeFiles.space(at: directory + "/volumes"),
                 space.available < eviction.threshold(of: .disk, capacity: space.capacity),
@@ -43,7 +48,7 @@ actor KeptExpiry {
             do {
                 if checks % Self.settingsChecks == 0 {
                     try await removeCaches()
-                    if await !kept.isEmpty {
+                    if await !kept.isEmpty || !orphans.isEmpty {
                         // A restore of the cluster may have taken the list.
                         published = nil
                         try await expire()
@@ -57,7 +62,10 @@ actor KeptExpiry {
     }
 
     func publish() async throws {
-        let summary: JSON = try await kept.summary()
+        var summary: JSON = try await kept.summary()
+        if !orphans.isEmpty {
+            summary[VolumeKeys.orphans] = .array(orphans.prefix(500).map(JSON.string))
+        }
         guard summary != published else { return }
         var annotation: String?
         do throws(APIFailure) {

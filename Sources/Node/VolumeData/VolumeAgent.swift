@@ -66,7 +66,7 @@ package actor VolumeAgent {
         // Each restore cleans its own place as well.
         try? await VolumeFolders().remove(directory + "/volumes/.restoring")
         await withDiscardingTaskGroup { group in
-            group.addTask { await self.expiry.run(eviction) }
+            group.addTask { await self.expiry.run(eviction) { await Set(self.entries.keys) } }
             group.addTask { [wakeups] in
                 repeat { wakeups.send() } while await Ticks.next(every: .seconds(1))
             }

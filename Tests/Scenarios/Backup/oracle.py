@@ -8,13 +8,16 @@ import re
 import shlex
 import subprocess
 import sys
+import threading
 import time
 
-from oracle_apps import APPS, CLUSTER_SCOPED, VERSIONS, Disk, call, outcome, until
+from oracle_apps import APPS, CLUSTER_SCOPED, VERSIONS, App, Disk, Ledger, call, outcome, until
 
 KEELSON, SCRATCH = os.environ["KEELSON"], os.environ["T"]
 # Seeds that share a moment, and wait for the controllers together.
 ROUND = 25
+# A server takes four requests for history from one user at a time, and a client repeats the others only for a while.
+COMMANDS = threading.Semaphore(8)
 BOOKKEEPING = re.compile(r"deployment\.kubernetes\.io/|pv\.kubernetes\.io/|backup\.keelson\.dev/|kubernetes\.io/service-account\.uid")
 
 
@@ -29,6 +32,13 @@ def essence(kind, item):
         kept["spec"].pop(field, None)
     if kind == "Database":
         kept["status"] = item.get("status")
+    if kind == "Pod":
+        kept["phase"] = item["status"]["phase"]
+    if kind == "StatefulSet" and item["spec"]["replicas"]:
+        kept["isRolling"] = item["status"].get("currentRevision") != item["status"].get("updateRevision")
+    if kind == "PersistentVolumeClaim" and item["spec"]["storageClassName"] == "local-path":
+        kept["rows"] = Ledger.file(item).read_text()
+        del kept["spec"]["volumeName"]
     if kind == "Job":
         kept["spec"], kept["outcome"] = repr(sorted_deeply(kept["spec"])).replace(metadata["uid"], "UID"), outcome(item)
     if kept.get("type") == "kubernetes.io/service-account-token":
@@ -46,7 +56,7 @@ class Note:
     """A namespace once its controllers have settled."""
 
     def __init__(self, namespace):
-        until(f"{namespace} to settle", lambda: self.read(namespace), pause=0.7, ignoring=AssertionError)
+        until(f"{namespace} to settle", lambda: self.read(namespace), pause=0.7, ignoring=(AssertionError, FileNotFoundError))
 
     def read(self, namespace):
         own = call("GET", "Namespace", name=namespace)
@@ -54,6 +64,7 @@ class Note:
         items = [(kind, item) for kind in VERSIONS if own and kind not in CLUSTER_SCOPED for item in call("GET", kind, namespace)["items"]]
         uids = {item["metadata"]["uid"] for _, item in items}
         self.objects, self.uids, self.revisions, self.job_pods = {}, {}, set(), set()
+        self.finished_pods = set()
         for kind, item in items:
             metadata = item["metadata"]
             key, owners = (kind, metadata["name"]), metadata.get("ownerReferences", [])
@@ -63,8 +74,12 @@ class Note:
                 if owners:
                     self.revisions.add((owners[0]["name"], item["spec"]["template"]["spec"]["containers"][0]["image"]))
             elif kind == "Pod" and owners:
+                if owners[0]["kind"] == "StatefulSet":
+                    self.objects[metadata["name"], owners[0]["name"]] = item["spec"]["containers"][0]["image"]
                 if owners[0]["kind"] == "Job" and item["status"]["phase"] == "Pending":
                     self.job_pods.add(("Job", owners[0]["name"]))
+                if item["status"]["phase"] in ("Succeeded", "Failed") and metadata["labels"].get("controller-uid") == owners[0]["uid"]:
+                    self.finished_pods.add((("Job", owners[0]["name"]), metadata["name"]))
             elif metadata["name"] not in ("default", "kube-root-ca.crt"):
                 self.objects[key], self.uids[key] = essence(kind, item), metadata["uid"]
         return True
@@ -74,6 +89,7 @@ class Trial:
     def __init__(self, source, seed):
         self.seed, self.namespace, self.random = seed, f"{source}-{seed}", random.Random(seed)
         self.apps, self.undos, self.log = [], [], []
+        self.is_tenant, self.has_data = source == "history" and seed % 3 == 0, source == "history" and seed % 4 == 0
 
     def add(self, kinds, suffix):
         for kind in kinds:
@@ -83,11 +99,16 @@ class Trial:
     def build(self):
         call("POST", "Namespace", body={"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.namespace}})
         until("the default account", lambda: call("GET", "ServiceAccount", self.namespace, "default"), pause=0.2)
-        self.add(self.random.sample(APPS, self.random.randint(3, 6)), "")
+        kinds = self.random.sample(APPS, self.random.randint(3, 6))
+        # A Disk has no backup, which is an error with --overwrite-volumes.
+        self.add([kind for kind in kinds if kind is not Disk] + [Ledger] if self.has_data else kinds, "")
+        if self.is_tenant:
+            App(self.namespace, "tenant", None, 0).create(
+                "RoleBinding", roleRef={"kind": "ClusterRole", "name": "cluster-admin"}, subjects=[{"kind": "User", "name": self.namespace}])
         self.good = Note(self.namespace)
 
     def damage(self):
-        if self.random.random() < 0.2:
+        if self.random.random() < 0.2 and not self.is_tenant:
             for app in self.apps:
                 app.rescue()
             self.log.append("the namespace is deleted")
@@ -105,9 +126,10 @@ class Trial:
 
     def run(self, words, kill_after=None):
         """Returns the undo command, if one was printed."""
+        words = words + ["--as", self.namespace] * self.is_tenant
         self.log.append(f"$ keelson {shlex.join(words)}" + (" (killed)" if kill_after else ""))
         undos = []
-        with subprocess.Popen([KEELSON, *words, "--yes", "--no-wait"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        with COMMANDS, subprocess.Popen([KEELSON, *words, "--yes", "--no-wait"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
             for line in process.stdout:
                 self.log.append(line.rstrip())
                 if line.startswith("To undo this"):
@@ -123,7 +145,7 @@ class Trial:
         chosen = {names[0], *self.random.sample(names, 2)} if self.random.random() < 0.25 else None
         excluded = self.random.choice([None] * 6 + ["Service", "RoleBinding"])
         prunes = self.random.random() < 0.5
-        words = ["restore", "-n", self.namespace, *source] + ["--prune"] * prunes
+        words = ["restore", "-n", self.namespace, *source] + ["--prune"] * prunes + ["--overwrite-volumes"] * self.has_data
         words += ["-l", f"app in ({','.join(sorted(chosen))})"] if chosen else []
         words += ["--exclude-resources", excluded.lower()] if excluded else []
 
@@ -140,12 +162,15 @@ class Trial:
             Note(self.namespace)
         self.undos += self.run(words)
         note = self.expect(expected, {one for one in self.good.revisions if is_selected(("Deployment", one[0]))})
+        for job, pod in self.good.finished_pods - note.finished_pods:
+            assert job in self.damaged.objects or not is_selected(job) or len(self.undos) > 1, f"the finished pod {pod} is missing"
         for key, uid in self.damaged.uids.items():
             assert note.uids.get(key) == uid or expected.get(key) != self.damaged.objects[key], f"{key} was replaced for no reason"
 
     def undo(self):
         for words in reversed(self.undos):
-            self.run(words)
+            # A tenant cannot see that a Disk is retained, so an undo would spare its claim.
+            self.run(words + ["--allow-data-loss"] * (self.is_tenant and not self.has_data))
             if len(self.undos) > 1:
                 Note(self.namespace)
         self.expect(self.damaged.objects)

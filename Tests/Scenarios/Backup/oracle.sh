@@ -9,8 +9,11 @@ define() {
 }
 if [ "$2" = history ]; then
     use_machines
-    "$KEELSON" server --data-dir "$T/s1" --roles store,api,controllers --api-listen 127.0.0.1:7443 > "$T/server.log" 2>&1 & disown
+    "$KEELSON" server --data-dir "$T/s1" --node-name s1 --runtime process --api-listen 127.0.0.1:7443 > "$T/server.log" 2>&1 & disown
     define
+    . "$HERE/volume-helpers.sh"
+    mkdir "$T/backups" /run/data
+    policy "$T/backups"
 else
     . "$HERE/stock-helpers.sh"
     stock_api

@@ -2,7 +2,9 @@
 import http.client
 import json
 import os
+import pathlib
 import ssl
+import subprocess
 import sys
 import threading
 
@@ -56,7 +58,7 @@ class App:
         until(f"{kind} {self.name} to go", lambda: not self.get(kind), pause=0.2)
 
     def template(self, image, **spec):
-        return {"metadata": {"labels": self.labels}, "spec": {"containers": [{"name": "c", "image": image}], **spec}}
+        return {"metadata": {"labels": self.labels}, "spec": {"containers": [{"name": "c", "image": image}], "schedulerName": "none", **spec}}
 
     def run_pod(self, image, phase="Running"):
         """Stands in for a node."""
@@ -132,9 +134,23 @@ class Stateful(App):
         self.build("second")
 
 
+class Canary(App):
+    """A StatefulSet whose first pod still has the old template."""
+
+    def build(self):
+        strategy = self.random.choice([{"type": "OnDelete"}, {"rollingUpdate": {"partition": 1}}])
+        self.create("StatefulSet", spec={"replicas": 1, "podManagementPolicy": "Parallel", "updateStrategy": strategy,
+                                         "selector": {"matchLabels": self.labels}, "template": self.template("one")})
+        self.run_pod("one")
+        until("the first revision", lambda: self.get("StatefulSet")["status"].get("readyReplicas"), pause=0.2)
+        self.patch("StatefulSet", spec={"replicas": 2, "template": self.template("two")})
+        self.run_pod("two", "Pending")
+        until("the second revision", lambda: self.get("StatefulSet")["status"]["observedGeneration"] == 2, pause=0.2)
+
+
 class Batch(App):
-    def build(self, image="one"):
-        self.create("Job", spec={"backoffLimit": 0, "template": self.template(image, restartPolicy="Never")})
+    def build(self, image="one", metadata=None):
+        self.create("Job", metadata, spec={"backoffLimit": 0, "template": self.template(image, restartPolicy="Never")})
         phase = self.random.choice(["Running", "Succeeded", "Failed"])
         self.run_pod(image, phase)
         until("the Job to end", lambda: phase == "Running" or outcome(self.get("Job")), pause=0.2)
@@ -154,15 +170,30 @@ class Chores(App):
         if self.random.random() < 0.5:
             self.patch("Pod", "/ephemeralcontainers", spec={"ephemeralContainers": [{"name": "debugger", "image": "one"}]})
         self.create("ResourceQuota", spec={"hard": {"pods": "50"}})
-        self.create("CronJob", spec={"schedule": "0 0 1 1 *", "suspend": True, "jobTemplate": {"spec": {"template": self.template("one", restartPolicy="Never")}}})
+        self.run_pod("one", self.random.choice(["Pending", "Succeeded", "Failed"]))
+
+    def mistake_recreate(self):
+        self.delete("Pod")
+        self.create("Pod", spec={"schedulerName": "none", "containers": [{"name": "other", "image": "wrong"}]})
+
+
+class Nightly(Batch):
+    def build(self, image="one"):
+        owner = self.get("CronJob") or self.create("CronJob", spec={
+            "schedule": "0 0 1 1 *", "suspend": True, "jobTemplate": {"spec": {"template": self.template("one", restartPolicy="Never")}}})
+        super().build(image, owned_by(owner))
+
+
+def owned_by(owner):
+    return {"ownerReferences": [{"apiVersion": owner["apiVersion"], "kind": owner["kind"], "controller": True,
+                                 "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}]}
 
 
 class Operated(App):
     def build(self):
         owner = self.create("Database", spec={"size": 1})
         self.patch("Database", "/status", status={"instance": str(self.random.random())})
-        self.create("Secret", {"ownerReferences": [{"apiVersion": "example.org/v1", "kind": "Database", "name": self.name, "controller": True,
-                                                    "uid": owner["metadata"]["uid"]}]}, stringData={"password": str(self.random.random())})
+        self.create("Secret", owned_by(owner), stringData={"password": str(self.random.random())})
 
     def mistake_orphan(self):
         self.delete("Database", "Orphan")
@@ -192,4 +223,33 @@ class Disk(App):
                               and (not claim or claim["metadata"]["uid"] != volume["spec"]["claimRef"]["uid"]))
 
 
-APPS = Settings, Access, Web, Stateful, Batch, Chores, Operated, Disk
+class Ledger(App):
+    """A pod that really runs, and a file in its volume."""
+
+    def build(self, backs_up=True):
+        self.create("PersistentVolumeClaim", spec={**Disk.CLAIM, "storageClassName": "local-path"})
+        self.create("Deployment", spec={"selector": {"matchLabels": self.labels}, "template": {"metadata": {"labels": self.labels}, "spec": {
+            "terminationGracePeriodSeconds": 0, "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.name}}],
+            "containers": [{"name": "c", "image": "host", "command": ["sleep", "9999"], "volumeMounts": [{"name": "data", "mountPath": "/run/data"}]}]}}})
+        until("the ledger's pod", lambda: self.get("Deployment").get("status", {}).get("readyReplicas"), pause=0.2)
+        self.mistake_write()
+        if backs_up:
+            subprocess.run([os.environ["KEELSON"], "volume", "backup", self.name, "-n", self.namespace], check=True, stdout=subprocess.DEVNULL)
+
+    @staticmethod
+    def file(claim):
+        return pathlib.Path(os.environ["T"], "s1/node/volumes", claim["spec"]["volumeName"], "rows")
+
+    def mistake_write(self):
+        self.file(self.get("PersistentVolumeClaim")).write_text(str(self.random.random()))
+
+    def mistake_delete(self):
+        self.delete("Deployment")
+        self.delete("PersistentVolumeClaim")
+
+    def mistake_recreate(self):
+        self.mistake_delete()
+        self.build(backs_up=False)
+
+
+APPS = Settings, Access, Web, Stateful, Canary, Batch, Nightly, Chores, Operated, Disk

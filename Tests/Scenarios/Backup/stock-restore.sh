@@ -66,6 +66,36 @@ must not says . field pvc/new .metadata.deletionTimestamp
 must restore --include-resources pvc --prune --allow-data-loss --yes
 eventually fails_with NotFound k get pvc new
 
+step "a gzipped snapshot of etcd, and a dry run on the store"
+must etcdctl snapshot save etcd.db
+gzip etcd.db
+must k snapshot status etcd.db.gz
+must k delete service/squatter
+must k create service clusterip taker --clusterip 10.96.0.80 --tcp 80
+must fails_with 'needs a new address' k snapshot apply etcd.db.gz -n default --endpoints http://127.0.0.1:2379 --dry-run
+must k restore service/squatter --from etcd.db.gz --yes
+must k get service squatter
+head -c -4 etcd.db.gz > short.gz
+must fails_with 'cut off' k restore --all --from short.gz --yes
+
+step "the read-back waits for a slow operator"
+must k create -f - <<< '{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: snails.example.org},
+    spec: {group: example.org, scope: Namespaced, names: {kind: Snail, plural: snails}, versions: [{name: v1, served: true,
+    storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}'
+eventually k create -f - <<< '{apiVersion: example.org/v1, kind: Snail, metadata: {name: slow}, status: {observedGeneration: 1}}'
+must k create cronjob nightly --image one --schedule '0 0 1 1 *'
+must k create job first --from cronjob/nightly
+must k backup run --once --to backups
+must k delete snail/slow job/first
+{ until k get snail slow; do sleep 0.1; done; sleep 1.5; k delete snail slow; } > /dev/null 2>&1 &
+must fails_with 'slow is missing after the restore' restore snail/slow --yes
+
+step "a CronJob's Jobs come back, unless it has run since"
+must says 'would create jobs.batch default/first' restore --dry-run
+must k patch cronjob nightly --subresource status -p "{\"status\": {\"lastScheduleTime\": \"$(date -u +%FT%TZ)\"}}"
+must k create job second --from cronjob/nightly
+must not says 'jobs.batch default/' restore --prune --dry-run
+
 step "wrong input"
 must fails_with 'invalid selector' restore -l 'a in' --yes
 must fails_with 'matches the filters' restore -l app=none --prune --yes
@@ -73,7 +103,4 @@ must fails_with 'secrts' restore --exclude-resources secrts --yes
 must fails_with 'expected OLD=NEW' restore --map-storage-class old --yes
 must fails_with 'not a restore point' k restore --undo backups --yes
 must fails_with 'no flags that choose' k restore --undo backups --all --yes
-
-gzip < output > etcd.db.gz
-must fails_with 'gunzip' k restore --all --from etcd.db.gz --yes
 passed

@@ -107,7 +107,7 @@ for source in "${recording[*]} --to $good" "${snapshot[*]}"; do
     must says "^c2VzYW1l $(uid database/db)$" in_store get secret db -o 'jsonpath={.data.password} {.metadata.ownerReferences[0].uid}'
     must says "^$address$" in_store get service db -o 'jsonpath={.spec.clusterIP} {.spec.ports[0].nodePort}'
     must says Complete in_store get job migration
-    must says '^No resources' in_store get pods
+    must says '^Succeeded$' in_store get pods -o 'jsonpath={.items[*].status.phase}'
     eventually says '^data +Bound +disk' in_store get pvc data
     must says '^to create 0, to change 0,' in_store restore "${from[@]}" --dry-run
 done

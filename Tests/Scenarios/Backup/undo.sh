@@ -58,6 +58,8 @@ good=$(newest)
 must helm uninstall shop -n shop
 must k delete crd databases.example.org
 must k delete namespace shop
+must says 'deleted +database/db' k history -n shop --limit 1000
+must says 'added +database/db' k history databases.example.org/db -n shop
 must fails_with 'give --yes' k restore -n shop --to "$good"
 must says 'would create customresourcedefinitions.* databases.example.org .a dependency' k restore -n shop --to "$good" --dry-run
 must fails_with NotFound k get namespace shop
@@ -85,6 +87,15 @@ must says '^green$' k get configmap settings -n shop -o 'jsonpath={.data.colour}
 must fails_with 'error: persistentvolumeclaims empty/data-app-0: the original has no backup' \
     k restore -n shop --to "$unsaved" --to-namespace empty --yes
 must k exec -n empty app-0 -- test ! -e /data/rows
+
+step "a recreated claim has a backup of the restored data at once"
+must k delete database db -n shop
+eventually fails_with NotFound k get pvc data-app-0 -n shop
+application shop localhost/hello:1 /data 'sleep 10000'
+must k restore -n shop --to "$good" --overwrite-volumes --yes
+write shop wrong
+must k volume restore data-app-0 -n shop --overwrite
+eventually says '^first$' rows shop
 
 step "a tenant undoes its own namespace"
 before=$(newest)
@@ -116,6 +127,16 @@ must fails_with NotFound team get configmap later
 must says '"action": "create"' team $undo --yes -o json
 must says '^second$' rows team
 must team get configmap later
+must team volume restore data-app-0 --overwrite
+read -ra words < <(sed -n 's/^To undo this, run: keelson //p' "$T/said")
+must team "${words[@]}" --yes
+eventually says '^second$' rows team
+sed 's/example.org/example.net/g' "$T/chart/crds/database.yaml" > "$T/other.yaml"
+must k create -f "$T/other.yaml"
+eventually k create -n team -f - <<< '{apiVersion: example.net/v1, kind: Database, metadata: {name: hidden}}'
+must k delete -f "$T/other.yaml"
+must not says database/hidden team history
+must fails_with Forbidden team history databases.example.net
 must fails_with Forbidden team restore -n shop --to "$good" --dry-run
 must fails_with Forbidden team restore --all --to "$good" --dry-run
 must fails_with 'only a cluster administrator' team restore -n team --to "$good" --to-namespace default --dry-run
@@ -127,8 +148,27 @@ good=$(newest)
 must k delete priorityclass/rare
 must fails_with 'nothing was changed.*priorityclasses.scheduling.k8s.io/rare' team restore -n team --to "$good" --yes
 
+step "finished pods come back, and do not run again"
+must k create namespace batch
+must k create job once -n batch --image localhost/hello:1 -- true
+must k run bare -n batch --image localhost/hello:1 --restart Never --command -- true
+ended() { k get pods -n batch -o 'jsonpath={range .items[*]}{.metadata.name} {.status.phase} {.status.containerStatuses[0].state},{end}'; }
+eventually says 'Succeeded.*Succeeded' ended
+must k wait job/once -n batch --for condition=Complete
+ended > "$T/ended"
+good=$(newest)
+for way in "restore --yes --to" "history --restore"; do
+    must k delete job/once pod/bare -n batch
+    eventually not says . ended
+    # shellcheck disable=SC2086
+    must k $way "$good" -n batch
+    sleep 2
+    must diff "$T/ended" <(ended)
+done
+
 step "the whole cluster"
 good=$(newest)
+must k volume backup data-app-0 -n shop
 must k delete clusterrole/operator-shop
 must k delete configmap settings -n shop
 must k create namespace later

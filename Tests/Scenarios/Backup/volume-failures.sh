@@ -26,6 +26,14 @@ is_untouched() {
     must test "$(field pod/app-0 .metadata.uid)" = "$pod"
     must test -z "$(ls -A "$T/a1/node/volumes/.restoring")"
 }
+note_undo() { read -ra undo < <(sed -n 's/^To undo this, run: keelson //p' "$T/said"); }
+is_undone() {
+    must k "${undo[@]}" --yes
+    running default
+    must rm "$data/marker"
+    # The disk has no room for the copy that the undo has replaced.
+    rm -r "$(find "$T/a1/node/volumes/.kept" -maxdepth 1 -name '*_replaced' | sort | tail -1)"
+}
 
 step "an interrupted backup"
 must slow
@@ -45,6 +53,10 @@ kill_restic restore &
 one_error 'restic restore was interrupted' k volume restore data-app-0 --overwrite
 must fast
 is_untouched
+# Its restore point has the data that was to be replaced, and is not "the last backup".
+must test "$(count)" = 2
+first=$(k volume list data-app-0 | awk 'NR == 2 {print $1}')
+must says "$first" k volume restore data-app-0 --overwrite --dry-run
 
 step "a wrong key"
 openssl rand -base64 32 > "$T/other-key"
@@ -68,13 +80,17 @@ must mount -o "remount,size=$(($(du -sm "$T/backups" | cut -f1) + 10))m" "$T/bac
 head -c 30M /dev/urandom > "$data/more"
 one_error '[Nn]o space left' k volume backup data-app-0
 must mount -o remount,size=800m "$T/backups"
-must test "$(count)" = 2
+must test "$(count)" = 4
 rm "$data/more"
 
 step "a command that fails, and a freeze that lasts too long"
 must k annotate pod/app-0 'backup.keelson.dev/pre-command=echo locked >&2; exit 7' 'backup.keelson.dev/post-command=touch /run/data/unlocked'
 one_error 'pre-command of pod app-0 failed: exit code 7: "locked"' k volume backup data-app-0
 must test -e "$data/unlocked"
+one_error 'nothing was changed.*pre-command.*--allow-data-loss' k volume restore data-app-0 --overwrite
+must k snapshot save "$T/early"
+must fails_with 'nothing was changed.*pre-command.*--allow-data-loss' k snapshot apply "$T/early" -n default --overwrite-volumes
+is_untouched
 must k annotate --overwrite pod/app-0 'backup.keelson.dev/pre-command=head -c 100M /dev/urandom > /run/data/more' \
     backup.keelson.dev/timeout-seconds=10
 must slow
@@ -98,13 +114,18 @@ eventually says 'data-app-0 .* ok$' k volume list
 rm "$data/more"
 
 step "a restore replaces the data only with the flag"
-first=$(k volume list data-app-0 | awk 'NR == 2 {print $1}')
+rm "$data/marker"
+must k volume backup data-app-0
+first=$(k volume list data-app-0 | awk 'END {print $1}')
+echo now > "$data/marker"
 one_error 'no backup at or before' k volume restore data-app-0 --to-time 30d
 must says 'restored from' k volume restore data-app-0 --to-time "$first" --overwrite
+note_undo
 running default
 must test ! -e "$data/marker" -a "$(cksum < "$data/file")" = "$sum"
 must says now cat "$T"/a1/node/volumes/.kept/*_replaced/marker
 is_ticking
+is_undone
 
 step "snapshot apply replaces it only with its flag"
 must k volume backup data-app-0
@@ -114,8 +135,10 @@ must says 'keeps its data on node a1' k snapshot apply "$T/saved" -n default
 must says 'from the backup' k snapshot apply "$T/saved" -n default --overwrite-volumes --dry-run
 must test -e "$data/marker"
 must k snapshot apply "$T/saved" -n default --overwrite-volumes
+note_undo
 running default
 must test ! -e "$data/marker" -a "$(cksum < "$data/file")" = "$sum"
+is_undone
 
 step "a lost directory waits for a restore"
 must k scale statefulset app --replicas=0
@@ -124,6 +147,8 @@ rm -r "$data"
 must k scale statefulset app --replicas=1
 eventually says 'its directory is missing' k get events
 must k volume restore data-app-0
+rm -r "$data"
+must not says undo k volume restore data-app-0 --overwrite
 running default
 must test "$(cksum < "$data/file")" = "$sum"
 
@@ -140,6 +165,9 @@ must says 'data-app-0 .*<none> .*opted out' k volume list -n quiet
 step "kept directories go under disk pressure, and when their time is over"
 must k delete namespace quiet
 eventually says _deleted ls "$T/a1/node/volumes/.kept"
+mkdir "$T/a1/node/volumes/pvc-stray"
+eventually says '^pvc-stray +a1 +no PersistentVolume' k volume list -A
+eventually says '^pvc-[-0-9a-f]+ +a1 +kept since' k volume list -A
 fill() { head -c 400M /dev/zero >> "$T/a1/node/volumes/filler" 2> /dev/null; }
 # The two replaced copies are the older ones, and each frees enough.
 for left in 2 1; do

@@ -86,6 +86,7 @@ running shop
 is_restored "$(directory_of shop)"
 must says later k exec -n shop app-0 -- cat /data/later
 eventually test ! -e "$original"
+must says 'nodeAffinity is not restored' k snapshot apply "$T/saved" "persistentvolumes/$(volume_of shop)" --dry-run
 must says 'only its node' as_agent "$route/own/keys"
 
 step "a copy of the cluster reads the original's backups, changes none, and does not reach its nodes"

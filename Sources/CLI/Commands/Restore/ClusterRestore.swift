@@ -5,7 +5,6 @@ internal import Primitives
 internal import ResourceModel
 internal import Restoring
 internal import StoreModel
-internal import VolumeProtocol
 
 /// A restore from the cluster's own history. The server writes an administrator's objects
 /// to the store, and a tenant's claims; the tenant's other objects go through the API from here.
@@ -15,7 +14,6 @@ final class ClusterRestore: RestoreDestination {
     let isExact: Bool
     var options: RestoreOptions
     var allowsDataLoss: Bool = false
-    /// The claims whose data is on its way after the last pass, or would be.
     private(set) var volumes: [JSON] = []
     private let session: Session
     private let selection: RestoreSelection
@@ -87,40 +85,16 @@ final class ClusterRestore: RestoreDestination {
         try await APIObjects(session).read(names).mapValues { $0?.encoded }
     }
 
-    /// Backs up the volumes that the plan overwrites, and then notes the present revision.
-    func complete(_ point: inout RestorePoint, isQuiet: Bool) throws {
-        for claim in volumes where claim["overwrites"] == true {
-            let name: ObjectName = Self.name(of: claim)
-            // Backups are chosen by the second, and this one must not count as the moment's.
-            if Standard.nowSeconds <= options.milliseconds / 1_000 { Standard.pause(.seconds(1)) }
-            do {
-                let volume: ClaimVolume = try ClaimVolume(
-                    session, name: name.name, namespace: name.namespace)
-                try volume.follow(
-                    try volume.post("/backup", ["isRestorePoint": true]), isQuiet: isQuiet)
-                point.volumes.append(name)
-            } catch {
-                let reason: String =
-                    "cannot back up \(name) before overwriting it: \(session.describe(error))"
-                guard allowsDataLoss else {
-                    throw CommandFailure(
-                        "nothing was changed: \(reason). Give --allow-data-loss to go on without an undo for it"
-                    )
-                }
-                session.warn(reason)
-            }
-        }
-        guard hasFilters else { return }
-        point.revision = try session.client.json(
-            ClusterClient.Request("GET", HistoryRequests.root))["revision"].integerValue.map {
-                Revision($0)
-            }
+    func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
+        try session.backUp(claim, isRestorePoint: isRestorePoint, isQuiet: true)
     }
 
-    private static func name(of claim: JSON) -> ObjectName {
-        ObjectName(
-            kind: ObjectName.claims, namespace: claim["namespace"].stringValue,
-            name: claim["name"].stringValue ?? "")
+    /// For a restore point; nil if the server is too old to undo a restore.
+    func presentRevision() throws -> Revision? {
+        guard hasFilters else { return nil }
+        return try session.client.json(ClusterClient.Request("GET", HistoryRequests.root))[
+            "revision"
+        ].integerValue.map { Revision($0) }
     }
 
     func pruning() throws -> RestorePruner {
@@ -141,15 +115,13 @@ final class ClusterRestore: RestoreDestination {
     /// The claims whose directories a node keeps after their deletion.
     /// - Parameter needsArchive: no backup has these claims yet, so only a continuous one will.
     func keptClaims(needsArchive: Bool) throws -> Set<ObjectName> {
-        let path: String =
-            VolumeKeys.route + "/claims" + (selection.namespace.map { "/" + $0 } ?? "")
-        let found: JSON = try ClaimVolume.plainly {
-            try session.client.json(ClusterClient.Request("GET", path))
-        }
+        let found: JSON = try ClaimVolume.list(session.client, in: selection.namespace)
         guard found["policy"]["keepsDeleted"] != false,
             !needsArchive || found["policy"]["isContinuous"] == true
         else { return [] }
-        return Set((found["items"].arrayValue ?? []).filter { $0["node"] != nil }.map(Self.name))
+        return Set(
+            (found["items"].arrayValue ?? []).filter { $0["node"] != nil }.map(
+                ObjectName.init(claim:)))
     }
 
     private func objects(at moment: Moment?) throws -> ObjectList {

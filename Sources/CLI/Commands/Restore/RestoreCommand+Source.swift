@@ -17,6 +17,8 @@ extension RestoreCommand {
         /// The one that is written to; nil for all.
         var namespace: String?
         var pruning: RestorePruner?
+        /// For an undo: the claims whose data goes back, with the seconds of their backups.
+        var volumes: [ObjectName: Int64?] = [:]
         /// What the plan ends with.
         var remarks: [String] = []
     }
@@ -27,8 +29,9 @@ extension RestoreCommand {
     ) async throws -> Source {
         var source: Source
         if let opened, let undo {
-            source = try await undoing(
-                try RestorePoint(opened.objects, path: undo), opened, session)
+            let point: RestorePoint = try RestorePoint(opened.objects, path: undo)
+            source = try await undoing(point, opened, session)
+            source.volumes = point.volumes.mapValues(Timestamp.seconds)
         } else if let opened {
             let restore: BackupRestore = try await BackupRestore(
                 opened, selection, toNamespace: toNamespace, session)
@@ -66,7 +69,7 @@ extension RestoreCommand {
         return source
     }
 
-    /// From the cluster's history while that has the point, since it keeps UIDs and volumes; otherwise from the file.
+    /// From the cluster's history while that has the point, since it keeps UIDs; otherwise from the file.
     private func undoing(_ point: RestorePoint, _ opened: OpenedBackup, _ session: Session)
         async throws -> Source
     {
@@ -83,31 +86,24 @@ extension RestoreCommand {
         }
         var selection: RestoreSelection = RestoreSelection()
         (selection.namespace, selection.addedKinds) = (point.namespace, ModelAPI.kinds)
-        selection.filter.names = Set(point.changed + point.volumes)
-        selection.filter.volumes = Set(point.volumes)
+        selection.filter.names = Set(point.changed)
         var pruning: RestorePruner = RestorePruner(
             point.created.reversed().filter { !$0.isNamespaceDefault }, through: session)
         let state: DatedRevision = DatedRevision(
             point.revision ?? .zero, milliseconds: point.milliseconds)
-        var history: ClusterRestore?
         do {
-            history = try point.revision.map {
+            // The names have to fit into one request.
+            if let history = try point.revision.map({
                 try ClusterRestore(to: .revision($0), selection, session)
+            }),
+                history.isExact, history.options.json.encoded.count < 2 << 20
+            {
+                pruning.recoverableClaims = try history.keptClaims(needsArchive: false)
+                return Source(
+                    destination: history, state: state, namespace: point.namespace, pruning: pruning
+                )
             }
-        } catch let failure as APIFailure where failure.code == 410 {}
-        // The names have to fit into one request.
-        if let history, history.isExact, history.options.json.encoded.count < 2 << 20 {
-            history.options.overwritesVolumes = !point.volumes.isEmpty
-            pruning.recoverableClaims = try history.keptClaims(needsArchive: false)
-            return Source(
-                destination: history, state: state, namespace: point.namespace, pruning: pruning)
-        }
-        for claim in point.volumes {
-            session.tell(
-                "error: the cluster's history no longer has the restore point. For the data of \(claim), run: "
-                    + "keelson volume restore \(claim.name) -n \(claim.namespace ?? "") --to-time \(state.time) --overwrite"
-            )
-        }
+        } catch let failure as APIFailure where [404, 410].contains(failure.code) {}
         let restore: BackupRestore = try await BackupRestore(
             opened, selection, toNamespace: nil, session)
         return Source(
@@ -208,7 +204,7 @@ extension RestoreCommand {
         guard !selection.filter.narrows || plan.contains(where: \.isSaved) else {
             throw CommandFailure("nothing to restore: no object of that moment matches the filters")
         }
-        // RestorePruner a whole namespace to before its time is more likely a wrong moment.
+        // Pruning a whole namespace to before its time is more likely a wrong moment.
         guard plan.contains(where: \.isSaved) || !objects.isEmpty else {
             throw CommandFailure(
                 "nothing to restore: namespace \(selection.namespace ?? "") did not exist at \(to ?? "the end of the backup")"

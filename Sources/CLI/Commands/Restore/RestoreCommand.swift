@@ -79,7 +79,12 @@ struct RestoreCommand: ClusterCommand {
         _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
         _ patience: Duration?, _ session: Session
     ) async throws {
-        var engine: RestoreEngine = RestoreEngine(source.destination, pruning: source.pruning)
+        let destination: VolumeDestination = VolumeDestination(source.volumes, session)
+        (destination.objects, destination.isExact, destination.isQuiet) = (
+            source.destination, true, output != nil
+        )
+        var engine: RestoreEngine = RestoreEngine(destination, pruning: source.pruning)
+        (engine.allowsDataLoss, engine.awaitsVolumes) = (allowDataLoss, !noWait)
         let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none || !yes)
         if undo == nil { try requireObjects(in: plan, selection) }
         var document: JSON = [
@@ -99,9 +104,9 @@ struct RestoreCommand: ClusterCommand {
             let wait: RestoreWait = RestoreWait(
                 session: session, waiting: Waiting(session, timeout: patience),
                 isQuiet: output != nil)
-            session.attempt { try wait.run(records, volumes: history?.volumes ?? []) }
+            session.attempt { try wait.run(records, volumes: destination.volumes) }
         }
-        guard plan.contains(where: \.writes) || history?.volumes.isEmpty == false else {
+        guard plan.contains(where: \.writes) || !destination.volumes.isEmpty else {
             for warning in plan.compactMap(\.warning) where overwriteVolumes {
                 session.tell(PlainText.line("error: " + warning))
             }
@@ -115,7 +120,7 @@ struct RestoreCommand: ClusterCommand {
         { saved in
             var point: RestorePoint = saved
             point.namespace = source.namespace
-            try history?.complete(&point, isQuiet: output != nil)
+            point.revision = try history?.presentRevision()
             let command: String = try await session.save(
                 point, beside: opened.flatMap(restorePointLocation),
                 keys: try opened?.keys ?? BackupKeys(file: nil), keyFile: backup.encryptionKeyFile,

@@ -8,6 +8,7 @@ internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
+internal import VolumeProtocol
 
 /// The requests block. That holds up nothing: the restore is the command's only task.
 extension Session: RestoreAPI {
@@ -52,6 +53,29 @@ extension Session {
         try await APIObjects(self).findIfPermitted(
             ObjectName(kind: "namespaces", name: "kube-system")
         ).map { Resource($0).uid }
+    }
+
+    /// As `RestoreDestination.backUp`.
+    func backUp(_ claim: ObjectName, isRestorePoint: Bool, isQuiet: Bool) throws -> String? {
+        do {
+            let volume: ClaimVolume = try ClaimVolume(self, claim)
+            let row: JSON = try volume.get()
+            if row["action"] == "restore" {
+                // A node repeats a failed restore only while the volume lacks its data.
+                if row["outcome"]["id"] == row["request"] { return nil }
+                // That of an interrupted run, whose failure leaves the volume as it was.
+                try? volume.follow(row, isQuiet: isQuiet)
+            }
+            try volume.follow(
+                try volume.post("/backup", ["isRestorePoint": .bool(isRestorePoint)]),
+                isQuiet: isQuiet)
+            return try volume.get()["lastBackup"].stringValue
+        } catch {
+            guard describe(error).hasPrefix(VolumeKeys.noDirectory) else {
+                throw BackupError(description: describe(error))
+            }
+            return nil
+        }
     }
 
     /// - Returns: the command that undoes the restore.

@@ -1,3 +1,4 @@
+internal import Backups
 internal import ClusterAccess
 internal import ResourceModel
 internal import VolumeProtocol
@@ -6,6 +7,7 @@ internal import VolumeProtocol
 struct ClaimVolume {
     private static let serverPatience: Duration = .seconds(60)
 
+    let claim: ObjectName
     let label: String
     private let client: ClusterClient
     private let path: String
@@ -19,15 +21,24 @@ struct ClaimVolume {
         where !NameRule.dns1123Subdomain.allows(text) {
             throw CommandFailure("\(GoText.quoted(text)) is not the name of a claim or a namespace")
         }
+        claim = ObjectName(
+            kind: ObjectName.claims, namespace: namespace ?? session.namespace, name: name)
         label = "persistentvolumeclaim/" + name
         client = session.client
         path = "\(VolumeKeys.route)/claims/\(namespace ?? session.namespace)/\(name)"
     }
 
-    static func rows(_ client: ClusterClient, in namespace: String?) throws -> [JSON] {
+    init(_ session: Session, _ claim: ObjectName) throws {
+        try self.init(session, name: claim.name, namespace: claim.namespace)
+    }
+
+    static func list(_ client: ClusterClient, in namespace: String?) throws -> JSON {
         let path: String = VolumeKeys.route + "/claims" + (namespace.map { "/" + $0 } ?? "")
-        return try plainly { try client.json(ClusterClient.Request("GET", path)) }["items"]
-            .arrayValue ?? []
+        return try plainly { try client.json(ClusterClient.Request("GET", path)) }
+    }
+
+    static func rows(_ client: ClusterClient, in namespace: String?) throws -> [JSON] {
+        try list(client, in: namespace)["items"].arrayValue ?? []
     }
 
     /// The rows of all claims; none where the server is older, or the user may not list claims.

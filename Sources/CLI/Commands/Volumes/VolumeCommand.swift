@@ -1,8 +1,11 @@
 internal import ArgumentParser
+internal import BackupArchive
+internal import Backups
 internal import ClusterAccess
 internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
+internal import Restoring
 internal import VolumeProtocol
 
 /// `keelson volume`: the contents of claims.
@@ -43,9 +46,10 @@ struct VolumeListCommand: ClusterCommand {
 
     private func listClaims(_ session: Session) throws {
         let skipped: Int = allNamespaces ? 0 : 1
-        let rows: [[String]] = try ClaimVolume.rows(
-            session.client, in: allNamespaces ? nil : session.namespace
-        ).map { row in
+        let list: JSON = try ClaimVolume.list(
+            session.client, in: allNamespaces ? nil : session.namespace)
+        defer { showUnclaimed(list["unclaimed"].arrayValue ?? []) }
+        let rows: [[String]] = (list["items"].arrayValue ?? []).map { row in
             let state: JSON? = row["activity"] ?? row["problem"] ?? row["exemption"]
             return [
                 row["namespace"].stringValue ?? "", row["name"].stringValue ?? "",
@@ -56,6 +60,17 @@ struct VolumeListCommand: ClusterCommand {
         guard !rows.isEmpty else { return Standard.complain("No claims found.") }
         let names: [String] = ["NAMESPACE", "CLAIM", "NODE", "LAST BACKUP", "SIZE", "STATE"]
         Standard.say(PrintedTable(names: Array(names.dropFirst(skipped)), rows: rows).lines)
+    }
+
+    private func showUnclaimed(_ directories: [JSON]) {
+        guard !directories.isEmpty else { return }
+        let rows: [[String]] = directories.map { row in
+            ["volume", "node", "state"].map { PlainText.line(row[$0].stringValue ?? "") }
+        }
+        Standard.say(
+            [""]
+                + PrintedTable(names: ["VOLUME WITHOUT A CLAIM", "NODE", "STATE"], rows: rows).lines
+        )
     }
 }
 
@@ -77,7 +92,8 @@ struct VolumeRestoreCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "restore", abstract: "Restore a claim's volume from a backup.",
         discussion: """
-            With --overwrite, the backup is downloaded first. Then the pods that use the claim are \
+            With --overwrite, the present data is backed up, the command that undoes the run is printed, \
+            and the backup is downloaded. Then the pods that use the claim are \
             deleted, and their controllers recreate them on the restored data.
 
             keelson volume restore data-db-0 --to-time 2h --overwrite
@@ -91,18 +107,44 @@ struct VolumeRestoreCommand: ClusterCommand {
     var toTime: String?
     @Flag(help: "Replace the volume's data. The node keeps it like a deleted claim's.")
     var overwrite: Bool = false
+    @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
+    var allowDataLoss: Bool = false
     @Option(help: "Unless none, only print the backup that would be restored.")
     var dryRun: DryRun = .none
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
-        var wish: JSON = ["overwrite": .bool(overwrite), "dryRun": .bool(dryRun != .none)]
-        wish["seconds"] = try toTime.map { .integer(try Self.seconds($0)) }
-        let accepted: JSON = try volume.post("/restore", wish)
-        guard dryRun != .none else { return try volume.follow(accepted) }
-        let backup: VolumeBackup? = VolumeBackup(name: accepted["backup"].stringValue ?? "")
-        Standard.say("\(volume.label) would be restored from \(backup?.summary ?? "a backup")")
+        guard overwrite || !allowDataLoss else {
+            throw CommandFailure("--allow-data-loss needs --overwrite")
+        }
+        let destination: VolumeDestination = VolumeDestination(
+            [volume.claim: try toTime.map(Self.seconds)], session)
+        destination.overwrites = overwrite
+        try session.perform {
+            var engine: RestoreEngine = RestoreEngine(destination)
+            engine.allowsDataLoss = allowDataLoss
+            _ = try await engine.plan(validatesAll: true)
+            guard dryRun == .none else {
+                return Standard.say(
+                    destination.backups.values.map {
+                        "\(volume.label) would be restored from \($0.summary)"
+                    })
+            }
+            let findings: [RestoreEngine.Finding] = try await engine.execute { saved in
+                var point: RestorePoint = saved
+                point.namespace = volume.claim.namespace
+                let undo: String = try await session.save(
+                    point, beside: nil, keys: try BackupKeys(file: nil), keyFile: nil, cluster)
+                Standard.say("To undo this, run: " + undo)
+            } report: { _ in
+            } settle: { _ in
+                for request in destination.volumes {
+                    try volume.follow(["request": request["id"] ?? ""])
+                }
+            }.findings
+            session.show(findings)
+        }
     }
 
     private static func seconds(_ text: String) throws -> Int64 {

@@ -167,15 +167,7 @@ struct BackupOpener {
                     "\(text) is a single snapshot: --to-revision, --to-time and --cluster need a"
                         + " backup directory or bucket prefix")
             }
-            // A file that cannot be read is reported below.
-            guard
-                PosixDisk.writtenSeconds(of: text) == nil
-                    || (try? store.start(of: name))?.starts(with: [0x1F, 0x8B]) != true
-            else {
-                throw CommandFailure(
-                    message: "\(text) is compressed with gzip: unpack it with gunzip first")
-            }
-            local = try fetch(name, store)
+            local = try fetch(name, store).gunzipped().convertedFromEtcd()
             local.milliseconds =
                 BytePath(name).segments.last.flatMap(SnapshotName.init)?.milliseconds
         }

@@ -66,11 +66,14 @@ package enum EtcdSources {
         var hasFailed: Bool = false
         for place in 2..<arguments.count {
             let before: String = arguments[place - 1]
-            guard !before.hasPrefix("-") || before.contains("=") || switches.contains(before),
-                EtcdSnapshot.isEtcd(arguments[place], disk: PosixDisk())
+            guard !before.hasPrefix("-") || before.contains("=") || switches.contains(before)
             else { continue }
             do {
-                result[place] = try convert(arguments[place], check, number: place - 1)
+                let local: LocalSnapshot = try LocalSnapshot(
+                    path: arguments[place], disk: PosixDisk()
+                ).gunzipped()
+                guard EtcdSnapshot.isEtcd(local.path, disk: local.disk) else { continue }
+                result[place] = try convert(local, check, number: place - 1)
             } catch {
                 complain(error: CommandFailure(any: error).message)
                 hasFailed = true
@@ -87,15 +90,15 @@ package enum EtcdSources {
     }
 
     private static func convert(
-        _ source: String, _ check: EtcdSnapshot.HashCheck, number: Int
+        _ source: LocalSnapshot, _ check: EtcdSnapshot.HashCheck, number: Int
     ) throws -> String {
         let disk: PosixDisk = PosixDisk()
         try disk.createDirectory("\(directory)/\(number)")
-        let path: String = "\(directory)/\(number)/\(BytePath(source).components.last ?? "db")"
+        let path: String = "\(directory)/\(number)/\(BytePath(source.path).components.last ?? "db")"
         let file: any DiskFile = try disk.open(path.hasSuffix(".") ? path + "db" : path, .new)
         defer { file.close() }
         var offset: Int = 0
-        try EtcdSnapshot.convert(source, disk: disk, hash: check) { bytes in
+        try EtcdSnapshot.convert(source.path, disk: source.disk, hash: check) { bytes in
             try file.write(bytes, at: offset)
             offset += bytes.count
         }

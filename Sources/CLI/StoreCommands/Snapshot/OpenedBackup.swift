@@ -144,16 +144,10 @@ package struct OpenedBackup: Sendable {
                     "\(text) is a single snapshot, which has no times: give no moment, or a revision such as r4711"
             )
         }
-        let local: LocalSnapshot
-        if isEtcd {
-            let file: ScratchFile = try ScratchFile(calling: text)
-            try EtcdSnapshot.convert(text, disk: PosixDisk(), hash: .ifPresent) {
-                try file.append($0)
-            }
-            local = LocalSnapshot(file)
-        } else {
-            local = try opener.snapshot(text)
-        }
+        let local: LocalSnapshot =
+            try isEtcd
+            ? LocalSnapshot(path: text, disk: PosixDisk()).convertedFromEtcd()
+            : opener.snapshot(text)
         var image: BackupImage = try opener.image(of: local)
         var state: DatedRevision = DatedRevision(
             image.revision,

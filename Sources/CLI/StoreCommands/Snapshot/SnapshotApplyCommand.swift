@@ -33,6 +33,8 @@ struct SnapshotApplyCommand: ParsableCommand {
     @Flag(help: "Also objects that have an owner, Events and Leases.") var includeOwned = false
     @Flag(help: "Replace the data of volumes that exist with their backups.")
     var overwriteVolumes = false
+    @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
+    var allowDataLoss: Bool = false
     @Flag(help: "Print the changes without making them.") var dryRun = false
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
@@ -49,6 +51,9 @@ struct SnapshotApplyCommand: ParsableCommand {
         }
         guard !all || (namespace == nil && objects.isEmpty) else {
             throw CommandFailure.badArguments("--all cannot be combined with names or --namespace")
+        }
+        guard overwriteVolumes || !allowDataLoss else {
+            throw CommandFailure.badArguments("--allow-data-loss needs --overwrite-volumes")
         }
         if let toNamespace {
             guard namespace != nil else {
@@ -124,6 +129,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             let destination = StoreDestination(
                 image, selection, store: stockStore ?? client, overwritesVolumes: overwriteVolumes)
             var engine = RestoreEngine(destination)
+            engine.allowsDataLoss = allowDataLoss
             let plan = try await engine.plan(validatesAll: false)
             guard !plan.isEmpty else {
                 throw CommandFailure(
@@ -137,18 +143,23 @@ struct SnapshotApplyCommand: ParsableCommand {
             let identity: Bytes = try await destination.read([system])[system].flatMap(\.self) ?? []
             var failures: [String] = []
             let (records, findings) = try await engine.execute { saved in
-                guard !saved.isEmpty else { return }
                 var point: RestorePoint = saved
                 // A store without an API server has no such namespace.
                 point.clusterUID = (try? JSON(parsing: identity))["metadata"]["uid"].stringValue
+                point.namespace = selection.namespace
+                // A restore from the cluster's history has no Events and Leases.
+                if !isStock, !includeOwned {
+                    let probe = RangeRequest(KeyRange(key: Bytes(system.key.utf8)))
+                    point.revision = try await client.range(probe, isSerializable: false).revision
+                }
                 let undo: String = RestorePoint.undoCommand(
                     try point.save(beside: nil, keys: opener.keys), flags: ["--encryption-key-file": key.encryptionKeyFile])
-                complain((overwriteVolumes ? "To undo the changes of objects, but not of volumes, run: " : "To undo this, run: ") + undo)
+                complain("To undo this, run: " + undo)
             } report: {
                 show($0)
             } settle: { records in
                 summarize(records)
-                failures = try await destination.volumes?.wait { print($0) } ?? []
+                failures = try await destination.restores?.wait { print($0) } ?? []
             }
             for failure in failures { complain(error: "\(failure)") }
             for line in findings.flatMap(\.lines) { complain(line) }

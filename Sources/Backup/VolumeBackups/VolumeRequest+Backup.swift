@@ -1,0 +1,73 @@
+internal import BackupPolicies
+internal import Objects
+internal import Primitives
+internal import ResourceModel
+package import StoreModel
+internal import VolumeProtocol
+
+extension VolumeRequest {
+    /// A node asks for its orders every half minute, unless no API server runs.
+    private static let startTimeout: Duration = .seconds(60)
+    private static let progressTimeout: Duration = .seconds(600)
+
+    /// Has a claim's node take a backup, for a command that reaches only the store.
+    /// - Returns: the time of the backup; nil if the volume has no data.
+    package static func backUp(
+        claimAt key: String, isRestorePoint: Bool, in store: any KeyValueClient
+    )
+        async throws -> String?
+    {
+        guard let claim = try await store.document(key).value,
+            let identity = ClaimIdentity(claim["metadata"])
+        else {
+            throw VolumeError("the claim is gone: restore it without --overwrite-volumes first")
+        }
+        guard
+            try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)?.backsUpVolumes
+                == true
+        else { throw VolumeError(ClaimRoutes.disabled) }
+        guard
+            VolumeRequest(try await store.document(Self.key(identity)).value)?.action ?? .backup
+                == .backup
+        else { throw VolumeError(ClaimRoutes.busy) }
+        var request: VolumeRequest = VolumeRequest(.backup)
+        request.isRestorePoint = isRestorePoint
+        try await request.save(for: identity, in: store)
+        let place: String = VolumeService.key(
+            ofVolume: PersistentVolumeClaim(claim).spec.volumeName)
+        try await request.announce(onVolumeAt: place, in: store)
+        var (activity, changedAt): (String?, ContinuousClock.Instant) = (nil, .now)
+        while changedAt.duration(to: .now) < (activity == nil ? startTimeout : progressTimeout) {
+            try await Task.sleep(for: .milliseconds(250))
+            let volume: JSON? = try await store.document(place).value
+            let outcome: JSON? = try VolumeKeys.annotation(VolumeKeys.outcome, of: volume).map {
+                try JSON(parsing: Bytes($0.utf8))
+            }
+            if outcome["id"].stringValue == request.id {
+                guard let error = outcome["error"].stringValue else {
+                    return VolumeKeys.annotation(VolumeKeys.lastBackup, of: volume)
+                }
+                guard error.hasPrefix(VolumeKeys.noDirectory) else { throw VolumeError(error) }
+                return nil
+            }
+            if let node = VolumeSituation.node(of: volume),
+                try await !VolumeService.isReady(node, in: store)
+            {
+                break
+            }
+            let now: String? = VolumeKeys.annotation(VolumeKeys.activity, of: volume)
+            if now != activity { (activity, changedAt) = (now, .now) }
+        }
+        try await remove(request.id, of: identity, in: store)
+        throw VolumeError("its node does not respond")
+    }
+
+    /// Wakes the volume's node, which otherwise asks within half a minute.
+    func announce(onVolumeAt key: String, in store: any KeyValueClient) async throws {
+        var volume: StoredDocument = try await store.document(key)
+        guard var json = volume.value else { return }
+        VolumeRestores.annotate(&json, VolumeKeys.request, id)
+        volume.value = json
+        _ = try await store.save([volume])
+    }
+}
