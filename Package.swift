@@ -571,6 +571,7 @@ let backup: [Module] = [
 ]
 
 let models: [Module] = [
+    module(.models, "CPythonServer", .c, exclude: ["keelson_serve"]),
     module(.models, "ModelKinds", .pure, "Kinds Objects Primitives ResourceModel", release: "-Osize"),
     module(
         .models, "ModelRouting", .pure,
@@ -606,8 +607,8 @@ let models: [Module] = [
     module(
         .models, "ModelControllers", .library,
         """
-        APIClient HTTPClient KServe Logging ModelKinds ModelPlanning ModelSources ModelStorage
-        NetworkAgent Planning Primitives Reconciliation ResourceModel
+        APIClient CPythonServer HTTPClient KServe Logging ModelKinds ModelPlanning ModelSources
+        ModelStorage NetworkAgent Planning Primitives Reconciliation ResourceModel
         """,
         release: "-Osize"),
     module(
@@ -621,8 +622,8 @@ let models: [Module] = [
         .models, "ModelContainers", .library,
         """
         APIClient ClusterConnection ControllerHost Gateway GatewayModel HealthPages HostSystem
-        KeelsonOperatorWebhooks Logging ModelGateway ModelKinds ModelPlanning ModelRouting ModelStorage
-        NIOCore NetworkAgent Planning Primitives Reconciliation ResourceModel StockServing
+        KeelsonOperatorWebhooks Logging ModelControllers ModelGateway ModelKinds ModelPlanning ModelRouting
+        ModelStorage NIOCore NetworkAgent Planning Primitives Reconciliation ResourceModel StockServing
         """,
         release: "-Onone"),
     module(
@@ -702,7 +703,7 @@ let cli: [Module] = [
         ClusterAccess ClusterHost Console Containerd DashboardServer Describing Drafting EtcdAPI
         EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork HostSystem KServe Kinds
         Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
-        ModelSources NIOCore NIOPosix ObjectHistory Objects Patching Planning Primitives Printing
+        ModelSources ModelStorage NIOCore NIOPosix ObjectHistory ObjectStorage Objects Patching Planning Primitives Printing
         Reconciliation Recording ResourceModel Restoring Runtimes ServiceModel ServiceRules StockServing StoreCommands
         StoreModel Transport VolumeProtocol Wire
         """,

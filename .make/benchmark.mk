@@ -91,8 +91,15 @@ benchmark-gateway: benchmark-tools $(if $(KEELSON),,keelson) ## Measures the mod
 benchmark-llm: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures prefix routing and API keys on llama.cpp; as root (ONLY=part)
 	bash $(BENCHMARKS)/Models/llm_routing.sh '$(PROGRAM)' $(ONLY)
 
-benchmark-serve: benchmark-tools $(if $(KEELSON),,keelson) ## Measures `model serve` of 1 GiB, and the judge's reading of answers; as root (ONLY=part)
+benchmark-serve: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures `model serve`, the Python server and the judge; as root (ONLY=python|upload|answers PREVIOUS=)
+ifneq ($(filter python,$(or $(ONLY),python)),)
+	@$(MAKE) --no-print-directory '$(PREVIOUS)'
+	@$(TRAIN) $(RELEASED_SERVER)
+	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process $(BENCHMARKS)/Models/python_server '$(abspath $(PREVIOUS))'
+endif
+ifneq ($(ONLY),python)
 	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process $(BENCHMARKS)/Models/model_serve $(ONLY)
+endif
 
 benchmark-stock-models: tools $(if $(KEELSON),,keelson) ## Measures memory and waking from zero on a stock Kubernetes; as root
 	bash Tests/Scenarios/Models/stock.sh '$(PROGRAM)' $(BENCHMARKS)/Models/stock

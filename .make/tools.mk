@@ -48,6 +48,9 @@ PLAYWRIGHT := 'playwright~=1.66.0' 'axe-playwright-python~=0.1.8'
 TEST_PACKAGES += strace
 
 MACHINE := /usr/bin/python3 -B Tests/Scenarios/Machine
+TRAIN := /usr/bin/python3 -B Tests/Scenarios/Models/releases.py
+# What the last release's built-in runtime installs.
+RELEASED_SERVER := mlserver==1.7.1 mlserver-sklearn==1.7.1
 
 deps: ## Installs the system packages that are missing (apt, with sudo unless root)
 	@$(call install,$(if $(KEELSON),,--swift '$(SWIFT)') $(PACKAGES))
@@ -70,6 +73,8 @@ tools: test-deps clients ## Fetches etcd, Kubernetes and their clients for the e
 	@$(call conda,kubernetes,$(KUBERNETES))
 	@$(call conda,prometheus,prometheus)
 	@$(call conda,helm,kubernetes-helm)
+	@[ -d $(TOOLS)/uv ] || $(PIP) --no-deps --target $(TOOLS)/uv 'uv~=0.13.0'
+	@$(TRAIN) sklearn-1 xgboost-3
 	@[ -x $(TOOLS)/promtool/usr/bin/promtool ] || (cd $(TOOLS) \
 	    && { apt-get download promtool 2> /dev/null || apt-get download prometheus; } \
 	    && dpkg-deb -x prom*.deb promtool && rm prom*.deb)
@@ -104,12 +109,12 @@ application-tools: tools ## Fetches nginx, Redis, PostgreSQL and Patroni for the
 	@[ -d $(TOOLS)/nginx ] || (cd $(TOOLS) && apt-get download nginx && dpkg-deb -x nginx_*.deb nginx && rm nginx_*.deb)
 
 SMOLLM := https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/main
-model-servers: test-deps seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
+model-servers: tools seaweedfs ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...
 	@$(call venv,mlserver,'mlserver~=1.7' mlserver-sklearn mlserver-mlflow)
 	@$(call venv,kserve,kserve '$(PYTHON_CLIENT)' scikit-learn joblib)
 	@$(call venv,mlflow,mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
-	@$(call venv,built-in,$(foreach kind,sklearn xgboost lightgbm,mlserver-$(kind)==1.7.1) onnxruntime skl2onnx)
+	@$(TRAIN) && $(TRAIN) lightgbm-3 onnx-3 mlflow-3 sklearn-3 torch-2
 	@$(call conda,llama,'llama.cpp=*=cpu*')
 	@[ -f $(TOOLS)/smollm/smollm.gguf ] || (mkdir -p $(TOOLS)/smollm && cd $(TOOLS)/smollm \
 	    && curl -fsSL --remote-name-all '$(SMOLLM)/{config.json,tokenizer.json,tokenizer_config.json,model.safetensors}' \

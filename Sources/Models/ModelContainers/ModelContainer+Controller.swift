@@ -4,6 +4,7 @@ internal import ControllerHost
 internal import HealthPages
 internal import KeelsonOperatorWebhooks
 internal import Logging
+internal import ModelControllers
 internal import ModelKinds
 internal import ModelPlanning
 internal import ModelRouting
@@ -20,10 +21,16 @@ extension ModelContainer {
         let transport: ClusterTransport = try ClusterTransport { log.warning("\($0)") }
         let client: ObjectClient = ObjectClient(transport, manager: name)
         let admission: ModelAdmission = ModelAdmission()
+        let installation = Installation(settings)
         let webhooks: WebhookServer = try WebhookServer(
             WebhookSet([]), name: name, address: "\(anyAddress):\(Installation.webhookPort)",
             target: "\(name)/\(name)", secretNamespace: name, watching: ""
         ) { request, path in
+            if let refusal = installation.refusal(
+                ofNamespace: request["namespace"].stringValue ?? "")
+            {
+                return ModelAdmission.refusal(APIFailure(403, .forbidden, refusal))
+            }
             if path == "/validate", let refusal = await Self.refusal(ofAuthor: request, client) {
                 return ModelAdmission.refusal(refusal)
             }
@@ -41,7 +48,17 @@ extension ModelContainer {
                 name: name, identity: podName)
             lease.namespace = name
             await LeaderElection(lease, client: client, clockwork: .ofMachine, log: log)
-                .run(until: stopping) { await lead(through: transport, $0) }
+                .run(until: stopping) { leadership in
+                    await withDiscardingTaskGroup { group in
+                        for namespace in installation.namespaces.isEmpty
+                            ? [""] : installation.namespaces
+                        {
+                            group.addTask {
+                                await lead(in: namespace, through: transport, leadership)
+                            }
+                        }
+                    }
+                }
             // The API server may not know yet that this replica is leaving.
             try await Task.sleep(for: .seconds(3))
         } _: {
@@ -94,22 +111,29 @@ extension ModelContainer {
         }
     }
 
-    private func lead(through transport: ClusterTransport, _ leadership: Leadership) async {
+    /// - Parameter namespace: empty for all.
+    private func lead(
+        in namespace: String, through transport: ClusterTransport, _ leadership: Leadership
+    ) async {
         let installation: Installation = Installation(settings)
-        let gateways: GatewayPlanner = GatewayPlanner(
+        var gateways = GatewayPlanner(
             image: installation.image, replicas: installation.gatewayReplicas)
         var serving: ServingSettings = ServingSettings()
-        serving.delivery = InitContainerDelivery(image: installation.image)
+        gateways.pullSecret = installation.pullSecret
+        serving.pythonModules = PythonServer.modules
+        serving.delivery = InitContainerDelivery(
+            image: installation.image, pullSecret: installation.pullSecret)
         serving.gateways = gateways
-        var scoped: ScopedTransport = ScopedTransport(base: transport)
+        var scoped: ScopedTransport = ScopedTransport(base: transport, namespace: namespace)
         for resource in [
             "pods", "deployments", "leases", "serviceaccounts", "roles", "rolebindings",
             "poddisruptionbudgets", "persistentvolumeclaims",
         ] {
             scoped.selectors[resource] = ScopedTransport.labels(PodRole.label)
         }
-        scoped.selectors["controllerrevisions"] = ScopedTransport.labels(
-            GatewayContract.deploymentLabel)
+        for resource in ["controllerrevisions", "configmaps"] {
+            scoped.selectors[resource] = ScopedTransport.labels(GatewayContract.deploymentLabel)
+        }
         scoped.selectors["secrets"] =
             "fieldSelector=" + ObjectClient.escaped("type=" + APIKey.secretType)
         let client: ObjectClient = ObjectClient(scoped, manager: Installation.name).knowing(
@@ -119,11 +143,14 @@ extension ModelContainer {
             [
                 ModelDeploymentPlanner(serving), WithoutNodes(base: ModelPlanner(serving)),
                 gateways,
-                UploadPlanner(image: installation.image),
+                UploadPlanner(image: installation.image, pullSecret: installation.pullSecret),
             ], watching: [.coreNamespace], client: client, instance: podName, clockwork: .ofMachine,
             log: log, mayWrite: { leadership.isHeld })
         await loop.dropManagedFields()
+        let recorder = LockRecorder(scoped, clockwork: .ofMachine, log: log)
+        async let recording: Void = recorder.run { leadership.isHeld }
         await loop.run()
+        await recording
     }
 }
 

@@ -1,10 +1,15 @@
 internal import APIClient
+internal import Primitives
 internal import ResourceModel
 
 /// Narrows what informers list and watch, which keeps their caches and their roles small.
 struct ScopedTransport: APITransport {
+    private static let clusterScoped: [String] = [
+        "/namespaces", "/clusterservingruntimes", "/runtimeclasses",
+    ]
+
     let base: any APITransport
-    /// Empty for all. It applies to the core group.
+    /// Empty for all.
     var namespace: String = ""
     /// By resource, as in `pods`: a query parameter.
     var selectors: [String: String] = [:]
@@ -23,9 +28,11 @@ struct ScopedTransport: APITransport {
         if let selector = selectors.first(where: { path.hasSuffix("/" + $0.key) }) {
             request.target += "&" + selector.value
         }
-        if !namespace.isEmpty {
-            request.target.replace(
-                "/api/v1/", with: "/api/v1/namespaces/\(namespace)/", maxReplacements: 1)
+        if !namespace.isEmpty, !Self.clusterScoped.contains(where: path.hasSuffix) {
+            let collection = BytePath(path)
+            request.target =
+                "\(collection.parent ?? "")/namespaces/\(namespace)/\(collection.name)"
+                + request.target.dropFirst(path.count)
         }
         return try await base.send(request)
     }

@@ -1,6 +1,7 @@
 internal import Gateway
 internal import GatewayModel
 internal import JSONModel
+internal import ModelRouting
 internal import NIOCore
 
 /// Sends `spec.rollout.checks` to a candidate, one after the other.
@@ -33,20 +34,34 @@ struct RolloutChecks {
         }
         SideRequest(route, to: choice) { response in
             guard response.isConnected else { return done(.postponed) }
-            guard let fault = Self.fault(in: response, check) else {
+            guard let fault = Self.fault(in: response, check, method, path.prefix { $0 != "?" })
+            else {
                 return run(checks.dropFirst())
             }
             done(.failed("check \(checks.startIndex + 1) (\(method) \(path)) failed: \(fault)"))
         }.send(head, body: body.map { [ByteBuffer(string: $0)] } ?? [], port: port)
     }
 
-    private static func fault(in response: SideRequest.Result, _ check: JSON) -> String? {
+    private static func fault(
+        in response: SideRequest.Result, _ check: JSON, _ method: String, _ path: Substring
+    ) -> String? {
         guard response.isComplete else { return "no complete response" }
         let start: String = JSON.string(String(decoding: response.body.prefix(200), as: UTF8.self))
             .encodedText
         let expected: Int64 = check["status"].integerValue ?? 200
         if response.status != expected {
             return "expected status \(expected), got \(response.status) with \(start)"
+        }
+        let answer = ModelAnswer(response.body, isWhole: response.response.isWhole)
+        if expected == 200, ModelAnswer.isKnown(method: method, path: path),
+            let defect = answer.defect(at: path)
+        {
+            return "got \(defect): \(start)"
+        }
+        if let wanted = check["response"].stringValue,
+            !answer.agrees(with: ModelAnswer(Array(wanted.utf8)))
+        {
+            return "expected the result of \(wanted.prefix(200)), got \(start)"
         }
         guard let text = check["contains"].stringValue, !text.isEmpty,
             response.body.firstRange(of: text.utf8) == nil

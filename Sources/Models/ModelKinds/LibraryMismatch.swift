@@ -32,7 +32,7 @@ package struct LibraryMismatch: Sendable, Equatable {
         message =
             "the model was saved with \(own), but its runtime has \(other)"
             + (defect.map { ", and predicts wrongly: " + $0 } ?? ", so its predictions may differ")
-            + ". Train it with \(other), or use a ServingRuntime that has \(own)"
+            + ". Use a runtime that has \(own); a built-in one installs it at keelson rollout restart"
     }
 
     /// What the status of a ModelDeployment says.

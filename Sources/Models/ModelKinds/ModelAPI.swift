@@ -10,6 +10,12 @@ package enum ModelAPI {
 
     /// On the pods of a ModelDeployment.
     package static let revisionLabel: String = "models.keelson.dev/revision"
+    /// On a Model that serves, or is a fallback.
+    package static let protectionFinalizer: String = "models.keelson.dev/model-protection"
+    /// On a ModelDeployment: a request that it answers.
+    package static let exampleAnnotation: String = "models.keelson.dev/example"
+    /// On a ModelDeployment, with the checks that `model serve` wrote. Any others are the user's.
+    package static let exampleChecksAnnotation: String = "models.keelson.dev/example-checks"
 
     package static let serverExtension: KindExtension = {
         var added: KindExtension = KindExtension()

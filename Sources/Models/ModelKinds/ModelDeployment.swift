@@ -18,6 +18,12 @@ extension KindDefinition {
                 Conditions(of: object)["Ready"]["status"].stringValue ?? "Unknown"
             },
             .shown("Model", "The model that is served.") { object in
+                let status: JSON? = object["status"]
+                if status["modelStatus"]["transitionStatus"] != "UpToDate",
+                    let serving = status["servingModel"].stringValue
+                {
+                    return serving
+                }
                 let model = object.value(at: "spec.model")
                 let name = model["name"].stringValue ?? ModelVolume.redacted(model["uri"].stringValue ?? "")
                 return model["version"].stringValue.map { "\(name):\($0)" }
@@ -101,6 +107,7 @@ extension Findings {
         range("spec.containerConcurrency", spec["containerConcurrency"], 0...1_000_000)
         modelRollout(spec)
         modelGateway(spec)
+        PythonServer.validate(example: spec["example"], &self)
         form("spec.model.version", model["version"], .labelValue)
         form("spec.runtime", spec["runtime"], .dns1123Subdomain)
         for name in ["replicas", "minReplicas", "maxReplicas", "timeoutSeconds"] {
@@ -189,6 +196,16 @@ extension ObjectSchema {
             Field(
                 21, "containerConcurrency", .int64,
                 "The most requests that one replica gets at a time; others wait in the gateway."),
+            Field(22, "example", .object(.modelExample), "Rows that a replica must answer to become ready."),
+            Field(23, "rollback", .object(.modelRollback), "Set by `rollout undo`."),
+        ])
+
+    private static let modelRollback = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelRollback",
+        "Keeps a revision on the runtime that it had, until the spec or the stored runtime changes.",
+        [
+            Field(1, "to", .text, "That revision.", isRequired: true),
+            Field(2, "from", .text, "The revision that was undone.", isRequired: true),
         ])
 
     static let modelDeploymentModel = ObjectSchema(

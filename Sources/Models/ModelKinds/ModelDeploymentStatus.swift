@@ -24,6 +24,9 @@ extension ObjectSchema {
             Field(40, "apiKeys", .object(.modelAPIKeysStatus), "Present while requests need a key."),
             Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
             Field(13, "fallback", .object(.modelFallbackStatus), "The rollback revision."),
+            Field(14, "servingModel", .text, "The model of the revision that was promoted last."),
+            Field(15, "locking", .list(.object(.modelLocking)), "Locks that are being recorded."),
+            Field(16, "deletedModels", .list(.text), "Models whose deletion waits for it."),
         ])
 
     static let modelCopiesStatus = ObjectSchema(

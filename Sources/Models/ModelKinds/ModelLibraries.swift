@@ -13,7 +13,7 @@ package struct ModelLibraries: Sendable, Equatable, CustomStringConvertible {
     package static let conditionType: String = "models.keelson.dev/ModelInspected"
     private static let treeMark: String = "tree-classifier"
 
-    /// What the built-in runtimes' images have. MLServer's are built from its poetry.lock.
+    /// What the images of release 7364003's runtimes have. MLServer's are built from its poetry.lock.
     private static let images: [String: String] = [
         "seldonio/mlserver:1.7.1": "scikit-learn==1.5.2 xgboost==2.1.2",
         "seldonio/mlserver:1.7.1-sklearn": "scikit-learn==1.5.2",

@@ -89,6 +89,9 @@ extension ObjectSchema {
             Field(4, "contentType", .text, "Of the body. Defaults to application/json."),
             Field(5, "status", .int32, "The expected status code. Defaults to 200."),
             Field(6, "contains", .text, "Text that the first MiB of the response must contain."),
+            Field(
+                7, "response", .text,
+                "A response with the expected result, compared as shadows are."),
         ])
 
     static let modelRollout: ObjectSchema = ObjectSchema(

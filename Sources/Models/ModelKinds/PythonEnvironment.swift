@@ -9,7 +9,7 @@ package enum PythonEnvironment {
     package static let variable: String = "KEELSON_PYTHON"
     /// The beginnings of the names of those variables.
     package static let pipVariables: [String] = [
-        "PIP_", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_", "REQUESTS_CA_BUNDLE",
+        "PIP_", "UV_", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_", "REQUESTS_CA_BUNDLE",
     ]
     private static let marker: String = "# Installs the runtime's pythonPackages.\n"
 
@@ -98,6 +98,11 @@ extension Findings {
             }
         }
         let containers: [JSON] = runtime["containers"].arrayValue ?? []
+        if containers.contains(where: { PythonServer.isUsed(by: $0) }) {
+            forbidden(
+                "spec.pythonPackages",
+                "this server installs each model's own: set the variable MODEL_REQUIREMENTS")
+        }
         if !containers.contains(where: { $0["image"] == nil && $0["command"][0] != nil }) {
             forbidden(
                 "spec.pythonPackages", "needs a container with a command and without an image")

@@ -13,8 +13,12 @@ package struct ModelDeploymentPlanner: Planner {
     package static let reads: [GroupVersionKind] = [
         .modelDeployment, .model, .servingRuntime, .deployment, .service, .pod, .leaseResource,
         .controllerRevision, .clusterServingRuntime, AccountCredentials.accountKind,
-        AccountCredentials.secretKind, APIKeySecret.kind,
+        AccountCredentials.secretKind, APIKeySecret.kind, configMapKind, runtimeClassKind,
     ]
+    package static let configMapKind = GroupVersionKind(group: "", version: "v1", kind: "ConfigMap")
+    static let runtimeClassKind = GroupVersionKind(group: "node.k8s.io", version: "v1", kind: "RuntimeClass")
+    /// On a ControllerRevision: the `spec.rollout.checks` that the revision had last.
+    package static let checksAnnotation: String = "models.keelson.dev/checks"
     /// On a ModelDeployment, with `status.rollout.id` as the value: end that rollout now.
     package static let promoteAnnotation: String = "models.keelson.dev/promote"
     package static let abortAnnotation: String = "models.keelson.dev/abort"
@@ -25,7 +29,7 @@ package struct ModelDeploymentPlanner: Planner {
     /// The fields of the spec whose change makes a new revision.
     package static let revisionFields: [String] = [
         "model", "runtime", "resources", "env", "args", "nodeSelector", "tolerations",
-        "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt", "template",
+        "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt", "template", "example",
     ]
 
     private let settings: ServingSettings
@@ -41,7 +45,7 @@ package struct ModelDeploymentPlanner: Planner {
         case .model:
             let name = ModelResolution.sharedName(of: object)
             return deployments.inNamespace(object.namespace).filter {
-                $0.json.value(at: "spec.model.name").stringValue == name
+                $0.json.value(at: "spec.model.name").stringValue == name || object.isTerminating
             }.map(\.reference)
         case .servingRuntime: return deployments.inNamespace(object.namespace).map(\.reference)
         case .clusterServingRuntime: return deployments.all.map(\.reference)
@@ -74,6 +78,19 @@ package struct ModelDeploymentPlanner: Planner {
             of: ModelDeployment(object.json), in: observed, at: now, settings: settings)
         rollout.step()
         return rollout.plan
+    }
+
+    /// The pods that a ModelDeployment would get among these runtimes, or why it would get none.
+    package static func preview(_ deployment: JSON, in observed: Observed)
+        -> (pod: JSON?, isBuiltIn: Bool, problem: String?)
+    {
+        do throws(ModelResolution.Failure) {
+            let revision: ModelRevision = try .resolve(
+                ModelDeployment(deployment), version: nil, existing: [:], in: observed, runsImages: true)
+            return (revision.template["spec"], revision.runtimeRecord["builtIn"] == true, nil)
+        } catch {
+            return (nil, false, error.message)
+        }
     }
 
     static let refusalCondition: String = "Reconciled"

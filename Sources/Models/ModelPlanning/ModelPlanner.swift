@@ -9,7 +9,7 @@ package struct ModelPlanner: Planner {
     package static let name = "model-controller"
     /// What it looks at.
     package static let reads: [GroupVersionKind] = [
-        .model, .modelDeployment, .pod, .node, .servingRuntime, .clusterServingRuntime,
+        .model, .modelDeployment, .pod, .node, .servingRuntime, .clusterServingRuntime, .deployment,
     ]
 
     private let settings: ServingSettings
@@ -26,10 +26,12 @@ package struct ModelPlanner: Planner {
         if object.kind == .pod, object.labels[ModelPrefetch.label] != nil {
             return observed[.model].owners(of: object, kind: .model)
         }
+        let held: [ObjectReference] = object.kind != .modelDeployment ? []
+            : ModelDeployment(object.json).modelsInUse(in: observed).map { ObjectReference(.model, object.namespace, $0) }
         if object.kind == .modelDeployment, let pin = RegistryPin(of: object) {
-            return [ObjectReference(.model, object.namespace, pin.model)]
+            return [ObjectReference(.model, object.namespace, pin.model)] + held
         }
-        if object.kind == .pod {
+        if object.kind == .pod || object.kind == .deployment {
             let version = object.annotation(ModelRevision.modelAnnotation)
             return version.map { [ObjectReference(.model, object.namespace, $0)] } ?? []
         }
@@ -40,7 +42,7 @@ package struct ModelPlanner: Planner {
         let versions = observed[.model].inNamespace(object.namespace).filter {
             ModelResolution.sharedName(of: $0) == name
         }
-        return versions.map(\.reference)
+        return versions.map(\.reference) + held
     }
 
     /// The status of a version.
@@ -48,7 +50,9 @@ package struct ModelPlanner: Planner {
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
         var plan = Plan()
-        guard let model = observed.object(reference), !model.isTerminating else { return plan }
+        guard let model = observed.object(reference) else { return plan }
+        if let change = protection(of: model, in: observed) { plan.append(change) }
+        guard plan.isSettled, !model.isTerminating else { return plan }
         let users = observed[.modelDeployment].inNamespace(model.namespace)
             .map { ModelDeployment($0.json) }
             .filter { ModelResolution.model(of: $0, in: observed)?.uid == model.uid }
@@ -74,6 +78,21 @@ package struct ModelPlanner: Planner {
         }
         plan.updateStatus(of: model, to: status)
         return plan
+    }
+
+    /// Adds or removes the finalizer that keeps a Model in use, and with it its upload.
+    private func protection(of model: Resource, in observed: Observed) -> Action? {
+        let finalizer: String = ModelAPI.protectionFinalizer
+        let isInUse: Bool = observed[.modelDeployment].inNamespace(model.namespace).contains {
+            !$0.isTerminating && ModelDeployment($0.json).modelsInUse(in: observed).contains(model.name)
+        }
+        guard isInUse != model.finalizers.contains(finalizer), !(isInUse && model.isTerminating)
+        else { return nil }
+        let wanted: [String] = model.finalizers.filter { $0 != finalizer } + (isInUse ? [finalizer] : [])
+        let metadata: JSON = [
+            "resourceVersion": .string(model.resourceVersion), "finalizers": .array(wanted.map(JSON.string)),
+        ]
+        return .patch(model.reference, ["metadata": metadata])
     }
 
     /// What a node has fetched for a pod that serves it; nil if none has.

@@ -24,6 +24,8 @@ struct ModelResolution {
     /// The serving runtime, with the deployment's template merged over it. It has no name if the
     /// template is all there is.
     let runtime: Resource
+    /// Its name and spec before that, which the revision records. Nil if the template is all there is.
+    let runtimeRecord: JSON?
     let mountPath: String?
     /// The Model's spec, or the deployment's `spec.model`: both have the fields of a source.
     private var source: JSON?
@@ -32,9 +34,10 @@ struct ModelResolution {
     /// - Parameters:
     ///   - pinned: a version to take instead of the one that the spec selects.
     ///   - runsImages: false for a cluster on the process runtime.
+    ///   - recorded: a runtime to take instead of the one that the spec selects.
     init(
         _ deployment: ModelDeployment, version pinned: String?, in observed: Observed,
-        runsImages: Bool = true
+        runsImages: Bool = true, runtimeRecord recorded: JSON? = nil
     ) throws(Failure) {
         let wanted = deployment.json.value(at: "spec.model")
         let format: JSON?
@@ -76,16 +79,27 @@ struct ModelResolution {
             source["secretName"] = .string(secret)
         }
         let named: String? = deployment.json.value(at: "spec.runtime").stringValue
-        var merged: JSON =
-            format == nil && named == nil
-            ? .emptyObject
-            : try Self.runtime(
-                named, for: format, in: deployment.namespace, observed, runsImages: runsImages
-            ).json
+        if recorded != nil || format == nil && named == nil {
+            runtimeRecord = recorded
+        } else {
+            let chosen: Resource = try Self.runtime(
+                named, for: format, in: deployment.namespace, observed, runsImages: runsImages,
+                spec: deployment.json["spec"])
+            runtimeRecord = [
+                "metadata": ["name": .string(chosen.name)], "spec": chosen.json["spec"] ?? .emptyObject,
+                "builtIn": .bool(chosen.uid.isEmpty), "runsImages": .bool(runsImages),
+            ]
+        }
+        var merged: JSON = runtimeRecord ?? .emptyObject
         if let pod = deployment.json.value(at: "spec.template.spec") {
             merged["spec"] = ModelPodTemplate.merge(merged["spec"], pod)
         }
         runtime = Resource(merged)
+        guard deployment.json["spec"]["example"] == nil || usesPythonServer else {
+            throw Failure(
+                reason: "InvalidPredictorSpec",
+                message: "spec.example needs a built-in Python runtime; use spec.rollout.checks")
+        }
         guard !isFetched, sha256?.isEmpty == false else { return }
         throw Failure(
             reason: "InvalidPredictorSpec",
@@ -93,12 +107,14 @@ struct ModelResolution {
                 + "downloads the model itself; remove sha256, or use a source that the node downloads")
     }
 
+    var usesPythonServer: Bool { PythonServer.isUsed(by: runtime.json["spec"]["containers"][0]) }
+
     /// Whether the node downloads it; otherwise the runtime gets the URI and does. Runtimes that
     /// were written to fetch `s3://` themselves never ask for the model's path; those for `oci://`
     /// may also ask for its URI.
     var isFetched: Bool {
         guard uri.hasPrefix("s3:") || uri.hasPrefix("oci:"), source["secretName"] == nil,
-            mountPath == nil
+            mountPath == nil, !usesPythonServer
         else { return ModelVolume.isFetched(uri) }
         let whole: String = runtime.json["spec"]["containers"]?.encodedText ?? ""
         if uri.hasPrefix("oci:"),
@@ -189,6 +205,8 @@ struct ModelResolution {
         }
         let isOrdered: Bool = VersionOrder.canOrder(candidates.map(label))
         let newest = candidates.max { left, right in
+            // One that is being deleted serves only until another can take its place.
+            if left.isTerminating != right.isTerminating { return left.isTerminating }
             if isOrdered, VersionOrder.precedes(label(left), label(right)) { return true }
             if isOrdered, VersionOrder.precedes(label(right), label(left)) { return false }
             return (left.creation, left.name) < (right.creation, right.name)
@@ -208,7 +226,7 @@ struct ModelResolution {
     /// hides later ones of the same name.
     private static func runtime(
         _ name: String?, for format: JSON?, in namespace: String, _ observed: Observed,
-        runsImages: Bool = true
+        runsImages: Bool = true, spec: JSON? = nil
     ) throws(Failure) -> Resource {
         let own: [Resource] = observed[.servingRuntime].inNamespace(namespace)
         if let found = try? runtime(name, for: format, own) { return found }
@@ -217,7 +235,7 @@ struct ModelResolution {
         }
         let stored: [Resource] = own + shared
         if let found = try? runtime(name, for: format, stored) { return found }
-        let builtIn: [Resource] = BuiltInRuntimes.all(runsImages: runsImages).map { Resource($0) }
+        let builtIn: [Resource] = BuiltInRuntimes.all(runsImages: runsImages, for: spec).map { Resource($0) }
             .filter { other in !stored.contains { $0.name == other.name } }
         return try runtime(name, for: format, stored + builtIn)
     }

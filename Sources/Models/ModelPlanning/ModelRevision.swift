@@ -18,17 +18,20 @@ struct ModelRevision {
 
     let owner: ModelDeployment
     /// The name of the revision and of its Deployment.
-    let name: String
+    private(set) var name: String
     /// The fields of the spec that make this revision, with the version that was resolved.
     let pinnedSpec: JSON
     /// Whether its source has not been pinned yet.
     let awaitsPin: Bool
-    private let template: JSON
+    private(set) var template: JSON
+    /// Nil without a runtime.
+    let runtimeRecord: JSON?
     private let mergesResources: Bool
 
     /// - Parameter existing: the Deployments of the revisions that have one, by name.
     init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: [String: JSON]) {
         owner = deployment
+        runtimeRecord = resolution.runtimeRecord
         awaitsPin = resolution.isFetched && resolution.pin?.isPending == true
         var template = Self.template(of: deployment, resolution)
         Self.applyTemplate(to: &template, of: deployment, resolution)
@@ -40,6 +43,12 @@ struct ModelRevision {
         Self.complete(&template, resolution)
         Self.completeLifecycle(&template, of: deployment, resolution)
         Self.completePlacement(&template, of: deployment, resolution)
+        if resolution.usesPythonServer {
+            let source: JSON = ["configMapRef": ["name": .string(name)]]
+            template["spec"]["containers"]?.withItems {
+                $0[0]["envFrom"] = .array(($0[0]["envFrom"].arrayValue ?? []) + [source])
+            }
+        }
         self.template = template
         var spec: JSON = .emptyObject
         for field in ModelDeploymentPlanner.revisionFields {
@@ -49,6 +58,21 @@ struct ModelRevision {
         if resolution.object != nil { spec["model"]["version"] = .string(resolution.version) }
         if spec["model"]["uri"] != nil { spec["model"]["uri"] = .string(resolution.uri) }
         pinnedSpec = spec
+    }
+
+    /// Becomes the revision that this Deployment runs.
+    mutating func adopt(_ existing: JSON) {
+        (name, template) = (Resource(existing).name, existing["spec"]["template"] ?? template)
+    }
+
+    /// Not part of the name. A built-in runtime's pods with GPUs get NVIDIA's class where the cluster has it.
+    mutating func chooseRuntimeClass(in observed: Observed) {
+        let server: JSON? = template["spec"]["containers"][0]
+        guard runtimeRecord["builtIn"] == true, GPURequest(server["resources"]) != nil,
+            server["image"] != "host", template["spec"]["runtimeClassName"] == nil,
+            observed[ModelDeploymentPlanner.runtimeClassKind][ObjectKey("", GPURequest.runtimeClass)] != nil
+        else { return }
+        template["spec"]["runtimeClassName"] = .string(GPURequest.runtimeClass)
     }
 
     static func name(of template: JSON, _ deployment: ModelDeployment, _ existing: [String: JSON])
@@ -207,6 +231,9 @@ struct ModelRevision {
         }
         annotations[modelAnnotation] = resolution.object.map(JSON.string)
         annotations["kubectl.kubernetes.io/restartedAt"] = spec["restartedAt"]
+        annotations["models.keelson.dev/example-hash"] = spec["example"].map {
+            .string(ChildNames.hash($0, collisions: 0))
+        }
         if resolution.isFetched {
             var added: [JSON] = [resolution.volume.json]
             // Not mounted: it brings the pod to the node that has the claim's volume.

@@ -20,6 +20,9 @@ extension ModelRollout {
             trouble.pod = pod.name
             return note(trouble, of: revision)
         }
+        if let problem = environment(of: revision)?.annotation(PythonServer.problemAnnotation) {
+            return note(Trouble(message: problem), of: revision)
+        }
         let refusal: JSON? = revisions[revision].flatMap { Conditions($0.resource)["ReplicaFailure"] }
         if refusal["status"] == "True", let message = refusal["message"].stringValue {
             return note(Trouble(reason: "Unschedulable", message: message), of: revision)

@@ -19,12 +19,27 @@ extension ModelRollout {
         status["rollout"] = progress?.json
         status["fallback"] = fallback?.json
         status["scaling"] = scaling.status
+        status["locking"] = locking
+        status["servingModel"] = servingModel.map(JSON.string)
+        let deleted: [String] = deployment.modelsInUse(in: observed).filter {
+            observed[.model][ObjectKey(deployment.namespace, $0)]?.isTerminating == true
+        }
+        status["deletedModels"] = deleted.isEmpty ? nil : .array(deleted.map(JSON.string))
         status["apiKeys"] = apiKeys?.status
         status["latestReadyRevision"] = stable.map(JSON.string)
         status["latestCreatedRevision"] =
             targetName.map(JSON.string) ?? deployment.json.value(at: "status.latestCreatedRevision")
         tellOfInvalidSpec()
         plan.updateStatus(of: deployment, to: status)
+    }
+
+    private var servingModel: String? {
+        guard let stable,
+            let entry = observed[.controllerRevision][ObjectKey(deployment.namespace, stable)]
+        else { return nil }
+        let model: JSON? = entry.json["data"]["spec"]["model"]
+        return (model["name"].stringValue ?? ModelVolume(uri: model["uri"].stringValue ?? "").shortURI)
+            + (model["version"].stringValue.map { ":" + $0 } ?? "")
     }
 
     /// Says so once, when it begins.

@@ -8,11 +8,12 @@ struct ModelRollout {
     /// The Deployment of a revision.
     struct Revision {
         let json: JSON
+        let awaitsLock: Bool
         var resource: Resource { Resource(json) }
         var replicas: Int { resource.integer("spec.replicas") ?? 1 }
         var total: Int { resource.integer("status.replicas") ?? 0 }
         var ready: Int { resource.integer("status.readyReplicas") ?? 0 }
-        var available: Int { resource.integer("status.availableReplicas") ?? 0 }
+        var available: Int { awaitsLock ? 0 : resource.integer("status.availableReplicas") ?? 0 }
         var version: String? { resource.annotation(ModelRevision.versionAnnotation) }
 
         var isReady: Bool {
@@ -69,7 +70,11 @@ struct ModelRollout {
             uniqueKeysWithValues: owned.filter {
                 !$0.isTerminating && !GatewayContract.isShared($0)
             }
-            .map { ($0.name, Revision(json: $0.json)) })
+            .map {
+                let awaitsLock: Bool = Self.awaitsLock(
+                    $0.name, $0.json["spec"]["template"], of: deployment, in: observed)
+                return ($0.name, Revision(json: $0.json, awaitsLock: awaitsLock))
+            })
         self.revisions = revisions
         stable = deployment.latestReadyRevision.flatMap { revisions[$0] == nil ? nil : $0 }
         let status: JSON? = deployment.json["status"]
@@ -97,11 +102,10 @@ struct ModelRollout {
         in observed: Observed, _ runsImages: Bool
     ) -> Result<ModelRevision, ModelResolution.Failure> {
         do throws(ModelResolution.Failure) {
-            let resolution: ModelResolution = try ModelResolution(
-                deployment, version: version, in: observed, runsImages: runsImages)
-            try ModelRevision.checkSize(of: deployment, resolution)
             return .success(
-                ModelRevision(of: deployment, resolution, existing: known.mapValues(\.json)))
+                try ModelRevision.resolve(
+                    deployment, version: version, existing: known.mapValues(\.json), in: observed,
+                    runsImages: runsImages))
         } catch {
             return .failure(error)
         }
@@ -136,6 +140,7 @@ struct ModelRollout {
                 failure = nil
                 isBlocked = false
             }
+            prepareEnvironment(of: revision)
             if let stable, stable != revision.name {
                 roll(from: stable, to: revision)
             } else if stable == nil, let trouble = refusal(of: revision.name) {
@@ -193,13 +198,17 @@ struct ModelRollout {
 
     mutating func create(_ revision: ModelRevision, replicas: Int) {
         guard !revision.awaitsPin || !settings.pinsSources else { return }
-        let object: JSON = revision.deployment(replicas: replicas)
+        let awaitsLock: Bool = Self.awaitsLock(
+            revision.name, revision.template, of: deployment, in: observed)
+        let object: JSON = revision.deployment(replicas: awaitsLock ? min(1, replicas) : replicas)
         plan.append(.create(settings.delivery?.adapt(object, in: observed) ?? object))
         tell(.normal, "RevisionCreated", "Created revision \(revision.name)")
     }
 
-    mutating func scale(_ name: String, to count: Int) {
-        guard let revision = revisions[name], revision.replicas != count else { return }
+    mutating func scale(_ name: String, to wanted: Int) {
+        guard let revision = revisions[name] else { return }
+        let count: Int = revision.awaitsLock ? min(wanted, max(1, revision.replicas)) : wanted
+        guard revision.replicas != count else { return }
         plan.append(
             .scale(
                 revision.resource.reference, from: revision.replicas, to: count,

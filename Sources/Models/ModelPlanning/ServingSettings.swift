@@ -11,6 +11,8 @@ package struct ServingSettings: Sendable {
     package var delivery: (any FileDelivery)?
     /// Nil where each node has a gateway.
     package var gateways: (any GatewayPlacement)?
+    /// The source of `PythonServer`, which new revisions get.
+    package var pythonModules: [String: String] = [:]
 
     package init(runsImages: Bool = true, pinsSources: Bool = false) {
         (self.runsImages, self.pinsSources) = (runsImages, pinsSources)

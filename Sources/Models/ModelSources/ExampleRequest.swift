@@ -1,9 +1,12 @@
+internal import ModelKinds
 package import ResourceModel
 
 /// A request that a model answers. `model serve` keeps it on the deployment, for `model call` and as the
 /// check of the next version.
 package struct ExampleRequest: Sendable, Equatable {
-    package static let annotation: String = "models.keelson.dev/example"
+    package static let annotation: String = ModelAPI.exampleAnnotation
+    /// It is kept in annotations, three times over.
+    package static let bodyBytesMax: Int = 48 << 10
     /// The values of one example; an image of 224 by 224 has more.
     private static let valuesMax: Int64 = 16_384
 
@@ -26,14 +29,16 @@ package struct ExampleRequest: Sendable, Equatable {
     package var json: JSON { ["path": .string(path), "body": .string(body)] }
 
     package static func speaksOpenAI(_ format: String) -> Bool {
-        ["gguf", "huggingface", "onnx-embeddings"].contains(format)
+        ["gguf", "huggingface", "onnx-embeddings", "embeddings"].contains(format)
     }
 
     /// Where a built-in runtime takes requests.
     package static func path(format: String, model: String) -> String {
         format == "mlflow"
             ? "/invocations"
-            : speaksOpenAI(format) ? "/v1/chat/completions" : "/v2/models/\(model)/infer"
+            : format.hasSuffix("embeddings")
+                ? "/v1/embeddings"
+                : speaksOpenAI(format) ? "/v1/chat/completions" : "/v2/models/\(model)/infer"
     }
 
     package static func chat(_ prompt: String, model: String) -> JSON {

@@ -12,20 +12,37 @@ package enum FormatDetection {
         ("gguf", [".gguf"]), ("onnx", [".onnx"]), ("sklearn", [".joblib", ".pkl", ".pickle"]),
         ("xgboost", [".ubj", ".bst"]), ("lightgbm", [".lgb"]),
     ]
+    private static let compressions: [String] = [".gz", ".xz", ".bz2", ".lzma", ".z", ".lz4"]
+    /// zlib, gzip, xz, lzma, bzip2 and LZ4, which joblib writes.
+    private static let compressedStarts: [Bytes] = [
+        [0x78], [0x1F, 0x8B], [0xFD, 0x37], [0x5D, 0], [0x42, 0x5A], [0x04, 0x22],
+    ]
 
     /// Nil if the name says nothing.
     package static func format(named name: String) -> String? {
-        let lower: String = name.lowercased()
+        var lower: String = name.lowercased()
+        if let suffix = compressions.first(where: lower.hasSuffix) {
+            lower.removeLast(suffix.count)
+            return format(named: lower) == "sklearn" ? "sklearn" : nil
+        }
         return suffixes.first { $0.suffixes.contains(where: lower.hasSuffix) }?.format
     }
 
     /// The header counts, whatever the name says.
     package static func format(ofFile name: String, head: Bytes) throws(ModelFailure) -> String {
         if let format = try format(ofHead: head, name) { return format }
+        if name.hasSuffix(".py") {
+            guard BytePath(name).name != "predict.py" else { return "python" }
+            throw .invalid(
+                "\(name) is Python code: name it predict.py, and give it `def predict(rows)`")
+        }
         let named: String? = format(named: name)
-        // joblib compresses with zlib or gzip, and XGBoost's oldest format has no signature.
-        let isCompressed: Bool = head.first == 0x78 || head.starts(with: [0x1F, 0x8B])
-        if let named, named == "sklearn" && isCompressed || name.hasSuffix(".bst") { return named }
+        let isCompressed: Bool = compressedStarts.contains { head.starts(with: $0) }
+        let isBare: Bool =
+            named == nil && compressions.contains(where: name.hasSuffix) && !name.contains(".tar.")
+        if isCompressed && (named == "sklearn" || isBare) { return "sklearn" }
+        // XGBoost's oldest format has no signature.
+        if name.hasSuffix(".bst") { return "xgboost" }
         if let named {
             throw .invalid(
                 "\(name) does not begin like a file of format \(named); if it is one, \(remedy)")
@@ -34,7 +51,8 @@ package enum FormatDetection {
             throw .invalid(
                 "\(name) has only weights: serve its directory, with config.json and the tokenizer")
         }
-        throw .invalid("cannot tell the format of \(name): \(remedy)")
+        throw .invalid(
+            "cannot tell the format of \(name): \(remedy), or serve a predict.py that loads it")
     }
 
     private static func format(ofHead head: Bytes, _ name: String) throws(ModelFailure) -> String? {
@@ -54,7 +72,8 @@ package enum FormatDetection {
         {
             return "onnx"
         }
-        let isPickle: Bool = head[0] == 0x80 && (2...5).contains(head[1])
+        let isPickle: Bool =
+            head[0] == 0x80 && (2...5).contains(head[1]) || head.starts(with: "ccopy_reg\n".utf8)
         // A pipeline of scikit-learn needs the package of the booster inside it.
         if isPickle, let found = ["xgboost", "lightgbm", "sklearn"].first(where: { has($0 + ".") })
         {
@@ -63,7 +82,8 @@ package enum FormatDetection {
         if isPickle && has("torch") || head.starts(with: "PK".utf8) && has("data.pkl", within: 512)
         {
             throw .invalid(
-                "\(name) is a PyTorch checkpoint, which needs its code: export it to ONNX")
+                "\(name) is a PyTorch checkpoint, which needs its code: serve a predict.py that loads it, or export it to ONNX"
+            )
         }
         return isPickle ? format(named: name) : nil
     }
@@ -73,10 +93,26 @@ package enum FormatDetection {
         -> String
     {
         if names.contains("MLmodel") { return "mlflow" }
+        if names.contains("predict.py"), let code = try head("predict.py"),
+            ["def predict", "predict =", "import predict"].contains(where: {
+                code.firstRange(of: $0.utf8) != nil
+            })
+        {
+            return "python"
+        }
         let hasWeights: Bool = names.contains {
             $0.hasSuffix(".safetensors") || $0.hasPrefix("pytorch_model") && $0.hasSuffix(".bin")
         }
-        if hasWeights, names.contains("config.json") { return "huggingface" }
+        if hasWeights, names.contains("config.json") {
+            // What is no JSON names no architecture.
+            let config: JSON? = try head("config.json").flatMap { try? JSON(parsing: $0) }
+            let architecture: String = config["architectures"][0].stringValue ?? ""
+            let isEncoder: Bool =
+                ["Model", "ForMaskedLM", "ForPreTraining"].contains(where: architecture.hasSuffix)
+                && !architecture.contains("LMHead") && !architecture.hasPrefix("ChatGLM")
+                && config["auto_map"] == nil
+            return isEncoder || names.contains("modules.json") ? "embeddings" : "huggingface"
+        }
         // The parts of a split GGUF are one model, and a projector is none.
         var models: [String] = names.filter { name in
             format(named: name) != nil && !BytePath(name).name.hasPrefix("mmproj")
@@ -86,14 +122,20 @@ package enum FormatDetection {
         if models.isEmpty {
             models = names.filter { ["model.json", "model.txt"].contains(BytePath($0).name) }
         }
+        if models.isEmpty {
+            models = try names.prefix(100).filter { name in
+                try (name.hasSuffix(".json") || name.hasSuffix(".txt"))
+                    && format(ofHead: head(name) ?? [], name) != nil
+            }
+        }
         guard let name = models.first else {
             throw ModelFailure.invalid(
-                "found no MLmodel, no config.json with weights, and no file of a known format: \(remedy)"
+                "found no MLmodel, no predict.py with `def predict(rows)`, no config.json with weights, and no file of a known format: \(remedy)"
             )
         }
         guard models.count == 1 else {
             throw ModelFailure.invalid(
-                "it has \(models.count) models; choose one with --include: "
+                "it has \(models.count) models; combine them in a predict.py, or choose one with --include: "
                     + models.prefix(20).joined(separator: ", "))
         }
         if let start = try head(name) { return try format(ofFile: name, head: start) }
@@ -107,6 +149,7 @@ package enum FormatDetection {
     package static func format(ofURI uri: String) throws(ModelFailure) -> String {
         if uri.hasPrefix("models:") || uri.hasPrefix("runs:") { return "mlflow" }
         if uri.hasPrefix("oci://registry.ollama.ai/") { return "gguf" }
+        if ModelPlace.fileName(of: uri) == "predict.py" { return "python" }
         guard let named = format(named: ModelPlace.fileName(of: uri)) else {
             throw .invalid("cannot tell the format from the URI: \(remedy)")
         }
@@ -121,7 +164,9 @@ package enum FormatDetection {
             }) ?? ""
         var stem: Substring = last.lowercased().prefix { $0 != ":" }
         let known: [String] =
-            suffixes.flatMap(\.suffixes) + [".json", ".txt", ".gz", ".tar", ".tgz", ".zip"]
+            suffixes.flatMap(\.suffixes) + compressions + [
+                ".py", ".json", ".txt", ".tar", ".tgz", ".zip",
+            ]
         while let suffix = known.first(where: stem.hasSuffix) { stem = stem.dropLast(suffix.count) }
         let words: [Substring] = stem.prefix(40).split {
             !($0.isASCII && ($0.isLetter || $0.isNumber))

@@ -85,19 +85,23 @@ extension ModelDownload {
 
     private static func bare(_ etag: String?) -> String? { etag?.filter { $0 != "\"" } }
 
-    /// From the Secret alone. The server's own AWS settings may open its backups, so they are
+    /// From the Secret, or the pod's own role. The server's own AWS settings may open its backups, so they are
     /// never lent to a model.
     private func configuration() throws -> S3Configuration {
         var settings: S3Configuration = try S3Configuration.resolve(variables: { name in
             name == "AWS_CA_BUNDLE" || name == "AWS_PROFILE" ? nil : access[name]
         })
+        if settings.credentials == nil, !access.podVariables.isEmpty {
+            settings = try S3Configuration.resolve(
+                assumesRoles: true, variables: { access[$0] ?? access.podVariables[$0] })
+        }
         if settings.endpoint == nil, let host = access["S3_ENDPOINT"] {
             let scheme: String = access["S3_USE_HTTPS"] == "0" ? "http://" : "https://"
             settings.endpoint = host.contains("://") ? host : scheme + host
         }
         guard
             volume.secretName.isEmpty || settings.credentials != nil || settings.endpoint != nil
-                || !volume.uri.hasPrefix("s3:")
+                || settings.role != nil || !volume.uri.hasPrefix("s3:")
         else {
             throw ModelFailure.unavailable(
                 "Secret \(volume.secretName) has no AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")

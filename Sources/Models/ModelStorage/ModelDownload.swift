@@ -20,6 +20,8 @@ package struct ModelAccess: Sendable {
     package var serviceAddresses: [String: String] = [:]
     /// The way to the servers, which have the uploads.
     package var api: (any APITransport)?
+    /// The variables of the pod that downloads, which may name its role. Never those of a node.
+    package var podVariables: [String: String] = [:]
 
     package init() {}
 

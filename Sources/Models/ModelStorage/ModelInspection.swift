@@ -44,8 +44,13 @@ package enum ModelInspection {
             .flatMap { files(at: path + "/" + $0) }
     }
 
-    private static func read(_ path: String, into take: (ArraySlice<UInt8>) -> Void) throws {
-        let file: Descriptor = try HostFiles.open(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW)
+    /// A file's content, decompressed.
+    /// - Parameter isTrusted: the user's own file, which may be a link and of any format.
+    package static func read(
+        _ path: String, isTrusted: Bool = false, into take: (ArraySlice<UInt8>) -> Void
+    ) throws {
+        let file: Descriptor = try HostFiles.open(
+            path, O_RDONLY | O_NONBLOCK | (isTrusted ? 0 : O_NOFOLLOW))
         defer { withExtendedLifetime(file) {} }
         var next: () throws -> Bytes = {
             try HostFiles.read(from: file.number, path: path, bytesMax: pieceBytes)
@@ -59,7 +64,7 @@ package enum ModelInspection {
             _ = try archive.next()
             next = { try archive.read() }
             piece = try next()
-        } else if !firstBytes.contains(piece.first ?? 0), !path.hasSuffix("/MLmodel") {
+        } else if !isTrusted, !firstBytes.contains(piece.first ?? 0), !path.hasSuffix("/MLmodel") {
             return
         }
         var total: Int = 0

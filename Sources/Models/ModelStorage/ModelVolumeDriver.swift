@@ -1,5 +1,6 @@
 package import APIClient
 internal import FoundationEssentials
+internal import HostSystem
 package import ModelKinds
 internal import ModelSources
 package import NetworkAgent
@@ -20,6 +21,8 @@ package actor ModelVolumeDriver: VolumeDriver {
         var told: [ModelVolume: String] = [:]
         /// Nil until the first model has been inspected.
         var libraries: ModelLibraries?
+        /// Where a pod of the Python server keeps environments.
+        var environments: String?
     }
 
     private let cache: ModelCache
@@ -28,9 +31,11 @@ package actor ModelVolumeDriver: VolumeDriver {
     private let network: ServiceAgent
     private let node: String
     /// The value of `PythonEnvironment.variable`.
-    private let python: String
+    private let python: JSON
+    private let environments: EnvironmentCaches
     /// By UID.
     private var pods: [String: PodModels] = [:]
+    private var unprepared: Set<String> = []
 
     /// - Parameter environments: the directory for runtimes' Python packages.
     package init(
@@ -42,7 +47,7 @@ package actor ModelVolumeDriver: VolumeDriver {
         where PythonEnvironment.pipVariables.contains(where: name.uppercased().hasPrefix) {
             settings["variables"][name] = .string(value)
         }
-        python = settings.encodedText
+        (python, self.environments) = (settings, EnvironmentCaches(root: environments))
         (self.cache, self.network, self.node) = (cache, network, node)
         self.transport = transport
         client = ObjectClient(transport, manager: "kubelet")
@@ -54,16 +59,43 @@ package actor ModelVolumeDriver: VolumeDriver {
 
     package func run() async {
         async let labelling: Void = cache.label(node: node, client)
+        async let evicting: Void = evictEnvironments()
         await cache.run()
         await labelling
+        await evicting
+    }
+
+    /// What fails is tried again in the next round.
+    private func evictEnvironments() async {
+        while (try? await Task.sleep(for: .seconds(60))) != nil {
+            // After a restart, a pod's directory is unknown until the pod has been prepared.
+            guard unprepared.isEmpty else { continue }
+            try? environments.evict(
+                sparing: Set(pods.values.compactMap(\.environments)),
+                nowSeconds: Int(Date().timeIntervalSince1970))
+            try? await offPoolUntilCancelled { [environments] in try HostFiles.removeTree(environments.trash) }
+        }
+    }
+
+    private static func runsPythonServer(_ pod: JSON) -> Bool {
+        (pod["spec"]["containers"].arrayValue ?? []).contains { PythonServer.isUsed(by: $0) }
+    }
+
+    private func prepareEnvironments(in name: String) async throws -> String {
+        let namespace: JSON = try await client.getCached(ObjectClient.Address(.coreNamespace, name: name))
+        return try environments.prepare(for: Self.uid(of: namespace))
     }
 
     package func retain(for pod: JSON) async {
+        if Self.runsPythonServer(pod), !ModelVolume.all(of: pod).isEmpty, pods[Self.uid(of: pod)]?.environments == nil {
+            unprepared.insert(Self.uid(of: pod))
+        }
         await cache.use(ModelVolume.all(of: pod).map(\.volume), by: Self.uid(of: pod))
     }
 
     package func release(_ uid: String) async {
         pods[uid] = nil
+        unprepared.remove(uid)
         await cache.release(uid)
     }
 
@@ -77,6 +109,16 @@ package actor ModelVolumeDriver: VolumeDriver {
         defer { pods[uid] = own }
         // The cache keeps a grant only for its users.
         await retain(for: pod)
+        if own.environments == nil, Self.runsPythonServer(pod) {
+            do {
+                own.environments = try await prepareEnvironments(in: wanted[0].volume.namespace)
+                unprepared.remove(uid)
+            } catch {
+                var result = DrivenVolumes(.failed("cannot prepare the cache of Python environments: \(error)"))
+                result.recheck = Self.progressInterval
+                return result
+            }
+        }
         let wasFetched: Bool = ModelReport(of: pod)?.isFetched == true
         for (name, volume) in wanted where own.directories[name] == nil {
             if case .fetched(let digest, _) = ModelReport(of: pod) {
@@ -124,6 +166,8 @@ package actor ModelVolumeDriver: VolumeDriver {
             }
         }
         own.directories = result.directories
+        let given: JSON? = pod["spec"]["volumes"].arrayValue?.first { $0["name"].stringValue == PythonServer.cacheVolume }
+        if given == nil || given["emptyDir"] == .emptyObject { result.caches[PythonServer.cacheVolume] = own.environments }
         if own.libraries == nil, let directory = result.directories[wanted[0].name] {
             own.libraries = await Self.inspect(directory + "/" + ModelVolume.fileName, for: pod)
         }
@@ -151,7 +195,13 @@ package actor ModelVolumeDriver: VolumeDriver {
         var all: [String: String] = [
             "MODEL_PATH": ModelVolume.path(in: container, volume: name, folder: directory)
         ]
-        if PythonEnvironment.isUsed(by: container) { all[PythonEnvironment.variable] = python }
+        if PythonEnvironment.isUsed(by: container) {
+            all[PythonEnvironment.variable] = python.encodedText
+        } else if container["image"] == "host", PythonServer.isUsed(by: container) {
+            var settings: JSON = python
+            settings["directory"] = volumes.caches[PythonServer.cacheVolume].map(JSON.string)
+            all[PythonEnvironment.variable] = settings.encodedText
+        }
         return all
     }
 

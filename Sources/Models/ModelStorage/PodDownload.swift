@@ -1,4 +1,5 @@
 package import APIClient
+internal import FoundationEssentials
 internal import Glibc
 internal import HTTPClient
 internal import HostSystem
@@ -102,6 +103,9 @@ package struct PodDownload: Sendable {
         }
         var access: ModelAccess = ModelAccess()
         access.read(secret)
+        access.podVariables = ProcessInfo.processInfo.environment.filter {
+            $0.key.hasPrefix("AWS_")
+        }
         (access.claimDirectory, access.api) = (claimDirectory, uploads)
         return access
     }

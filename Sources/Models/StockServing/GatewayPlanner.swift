@@ -13,6 +13,7 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
     private static let firstPort: Int = 20_000
 
     private let image: String
+    package var pullSecret: String?
     private let replicas: Int
 
     package init(image: String, replicas: Int) { (self.image, self.replicas) = (image, replicas) }
@@ -112,6 +113,7 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
             "terminationGracePeriodSeconds": 600,
         ]
         pod["imagePullSecrets"] = owner.json["spec"]["template"]["spec"]["imagePullSecrets"]
-        return PodRole.deploymentSpec(selector(of: owner), replicas: replicas, pod: pod)
+        return PodRole.deploymentSpec(
+            selector(of: owner), replicas: replicas, pullSecret: pullSecret, pod: pod)
     }
 }

@@ -15,8 +15,11 @@ package struct InitContainerDelivery: FileDelivery {
     private static let directory: String = "/mnt/models"
 
     private let image: String
+    private let pullSecret: String?
 
-    package init(image: String) { self.image = image }
+    package init(image: String, pullSecret: String? = nil) {
+        (self.image, self.pullSecret) = (image, pullSecret)
+    }
 
     package func adapt(_ given: JSON, in observed: Observed) -> JSON {
         var deployment: JSON = given
@@ -24,6 +27,9 @@ package struct InitContainerDelivery: FileDelivery {
         let namespace: String = Resource(deployment).namespace
         addDownload(to: &pod, in: namespace, observed)
         addDrain(to: &pod)
+        var spec: JSON = pod["spec"] ?? .emptyObject
+        PodRole.add(pullSecret: pullSecret, to: &spec)
+        pod["spec"] = spec
         PodSecurity("enforce", namespace: observed[.coreNamespace][ObjectKey("", namespace)]?.json)
             .setDefaults(in: &pod)
         pod["metadata"]["labels"][PodRole.label] = .string(PodRole.replica)
@@ -111,6 +117,10 @@ package struct InitContainerDelivery: FileDelivery {
         let variables: [JSON] = container["env"].arrayValue ?? []
         if !variables.contains(where: { $0["name"] == "MODEL_PATH" }) {
             container["env"] = .array([["name": "MODEL_PATH", "value": .string(path)]] + variables)
+        }
+        for index in mounts.indices
+        where part != nil && mounts[index]["name"].stringValue == PythonServer.cacheVolume {
+            (mounts[index]["name"], mounts[index]["subPath"]) = (.string(volume), "python")
         }
         for index in mounts.indices where mounts[index]["name"].stringValue == ModelVolume.name {
             (mounts[index]["name"], mounts[index]["readOnly"]) = (.string(volume), true)

@@ -13,8 +13,12 @@ package struct Installation: Sendable {
     ]
     private static let group: String = GroupVersionKind.model.group
 
-    package let image: String
-    package let gatewayReplicas: Int
+    package var image: String
+    package var gatewayReplicas: Int
+    /// Where models are served; empty for everywhere.
+    package var namespaces: [String] = []
+    /// A Secret of this name pulls the image, in each namespace that has one.
+    package var pullSecret: String?
 
     package init(image: String, gatewayReplicas: Int) {
         (self.image, self.gatewayReplicas) = (image, gatewayReplicas)
@@ -25,13 +29,40 @@ package struct Installation: Sendable {
         self.init(
             image: settings["image"].stringValue ?? "",
             gatewayReplicas: Resource(settings).integer("gatewayReplicas") ?? 2)
+        namespaces = (settings["namespaces"].arrayValue ?? []).compactMap(\.stringValue)
+        pullSecret = settings["pullSecret"].stringValue
+    }
+
+    /// What the controller's Deployment was installed with.
+    package init?(controller: JSON?) {
+        let text: String? = controller["spec"]["template"]["spec"]["containers"][0]["args"][2]
+            .stringValue
+        // Settings that were damaged are as good as none.
+        guard let settings = text.flatMap({ try? JSON(parsing: $0) }) else { return nil }
+        self.init(settings)
+    }
+
+    private var settings: JSON {
+        var settings: JSON = [
+            "image": .string(image), "gatewayReplicas": JSON(count: gatewayReplicas),
+        ]
+        if !namespaces.isEmpty { settings["namespaces"] = .array(namespaces.map(JSON.string)) }
+        settings["pullSecret"] = pullSecret.map(JSON.string)
+        return settings
+    }
+
+    /// Why an object of a namespace would not be served; nil if it would.
+    package func refusal(ofNamespace name: String) -> String? {
+        guard !name.isEmpty, !namespaces.isEmpty, !namespaces.contains(name) else { return nil }
+        return
+            "models are not served in namespace \(name); an administrator adds it with keelson model install --namespaces"
     }
 
     /// In the order in which they are applied: no kind is served before its webhooks guard it.
     package var objects: [JSON] {
         let name: String = Self.name
         let labels: JSON = ["labels": ["pod-security.kubernetes.io/enforce": "restricted"]]
-        return [GroupVersionKind.coreNamespace.object(name, ["metadata": labels])] + Self.access
+        return [GroupVersionKind.coreNamespace.object(name, ["metadata": labels])] + access
             + Self.webhooks.map(Self.configuration) + Self.endpointPolicy
             + ModelAPI.kinds.map(ModelDefinitions.definition) + controller
     }
@@ -40,16 +71,20 @@ package struct Installation: Sendable {
         GroupVersionKind(group: "admissionregistration.k8s.io", version: "v1", kind: kind)
     }
 
-    private static var access: [JSON] {
+    private var access: [JSON] {
+        let (name, group): (String, String) = (Self.name, Self.group)
         let namespaced: String = "models modeldeployments servingruntimes"
-        let everywhere: JSON = [
-            Access.rule("get list watch", namespaced + " clusterservingruntimes", in: group),
+        let served: [JSON] = [
+            Access.rule("get list watch", namespaced, in: group),
+            Access.rule("patch", "models", in: group),
             Access.rule(
                 "update",
                 "models/status modeldeployments/status models/finalizers modeldeployments/finalizers",
                 in: group),
             // Of Secrets it lists only API keys, but RBAC cannot select by type.
-            Access.rule("list watch", "namespaces pods secrets"),
+            Access.rule("list watch", "pods secrets"),
+            Access.rule("get", "pods/log"),
+            Access.rule("get list watch create patch delete", "configmaps"),
             Access.rule(
                 "list watch create patch", "services serviceaccounts persistentvolumeclaims"),
             Access.rule("create patch", "events"),
@@ -60,6 +95,11 @@ package struct Installation: Sendable {
             // Without `bind` and `escalate`, it can grant only what it has.
             Access.rule(
                 "list watch create patch", "roles rolebindings", in: "rbac.authorization.k8s.io"),
+        ]
+        let everywhere: [JSON] = [
+            Access.rule("get list watch", "clusterservingruntimes", in: group),
+            Access.rule("list watch", "namespaces"),
+            Access.rule("list watch", "runtimeclasses", in: "node.k8s.io"),
             Access.rule("create", "subjectaccessreviews", in: "authorization.k8s.io"),
             Access.rule(
                 "get patch", "mutatingwebhookconfigurations validatingwebhookconfigurations",
@@ -67,14 +107,29 @@ package struct Installation: Sendable {
         ]
         let own: JSON = [
             Access.rule("get create", "secrets"),
+            Access.rule("create", "leases", in: "coordination.k8s.io"),
             Access.rule("get update", "leases", in: "coordination.k8s.io", named: name),
         ]
         let users: [(role: String, verbs: String)] = [
             ("view", "get list watch"), ("edit", "create update patch delete deletecollection"),
         ]
-        return [
+        var binding: JSON = Access.binding("ClusterRole", name, in: name)
+        binding["roleRef"]["name"] = .string(name + "-namespace")
+        let limited: [JSON] =
+            namespaces.isEmpty
+            ? []
+            : [
+                GroupVersionKind.rbac("ClusterRole").object(
+                    name + "-namespace", ["rules": .array(served)])
+            ]
+                + namespaces.map {
+                    GroupVersionKind.rbac("RoleBinding").object(
+                        name + "-namespace", in: $0, binding)
+                }
+        let rules: [JSON] = everywhere + (namespaces.isEmpty ? served : [])
+        return limited + [
             GroupVersionKind.serviceAccount.object(name, in: name),
-            GroupVersionKind.rbac("ClusterRole").object(name, ["rules": everywhere]),
+            GroupVersionKind.rbac("ClusterRole").object(name, ["rules": .array(rules)]),
             GroupVersionKind.rbac("ClusterRoleBinding")
                 .object(name, Access.binding("ClusterRole", name, in: name)),
             GroupVersionKind.rbac("Role").object(name, in: name, ["rules": own]),
@@ -150,7 +205,7 @@ package struct Installation: Sendable {
         let labels: JSON = [PodRole.label: .string(PodRole.controller.rawValue)]
         var container: JSON = PodRole.controller.container(
             "controller", image: image,
-            ["image": .string(image), "gatewayReplicas": JSON(count: gatewayReplicas)],
+            settings,
             resources: PodRole.resources(memoryLimit: "1Gi"))
         container["readinessProbe"] = PodRole.probe("/readyz")
         container["volumeMounts"] = [["name": "scratch", "mountPath": "/tmp"]]
@@ -167,7 +222,11 @@ package struct Installation: Sendable {
             GroupVersionKind.service.object(name, in: name, ["spec": service]),
             GroupVersionKind.disruptionBudget.object(name, in: name, ["spec": budget]),
             GroupVersionKind.deployment.object(
-                name, in: name, ["spec": PodRole.deploymentSpec(labels, replicas: 2, pod: pod)]),
+                name, in: name,
+                [
+                    "spec": PodRole.deploymentSpec(
+                        labels, replicas: 2, pullSecret: pullSecret, pod: pod)
+                ]),
         ]
     }
 }

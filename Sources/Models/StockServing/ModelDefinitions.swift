@@ -58,7 +58,7 @@ enum ModelDefinitions {
     }
 
     private static func column(_ column: Column, of kind: KindDefinition) -> JSON {
-        let model: String = kind.scale == nil ? ".spec.modelName" : ".spec.model['name','uri']"
+        let model: String = kind.scale == nil ? ".spec.modelName" : ".status.servingModel"
         return [
             "name": .string(column.name),
             "type": .string(column.name == "Age" ? "date" : column.type),

@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import ResourceModel
 
 /// What a container of Keelson's image does for models on a stock Kubernetes
@@ -45,6 +46,12 @@ package enum PodRole: String, Sendable {
         ]
     }
 
+    /// - Parameter pod: a pod's spec.
+    static func add(pullSecret name: String?, to pod: inout JSON) {
+        guard let name else { return }
+        pod = ModelPodTemplate.merge(pod, ["imagePullSecrets": [["name": .string(name)]]])
+    }
+
     /// With all four amounts, since a ResourceQuota may demand each.
     static func resources(memoryLimit: JSON) -> JSON {
         [
@@ -61,8 +68,11 @@ package enum PodRole: String, Sendable {
     }
 
     /// The spec of a Deployment whose pods have these labels, and spread over nodes.
-    static func deploymentSpec(_ labels: JSON, replicas: Int, pod given: JSON) -> JSON {
+    static func deploymentSpec(_ labels: JSON, replicas: Int, pullSecret: String?, pod given: JSON)
+        -> JSON
+    {
         var pod: JSON = given
+        add(pullSecret: pullSecret, to: &pod)
         pod["enableServiceLinks"] = false
         pod["topologySpreadConstraints"] = [
             [

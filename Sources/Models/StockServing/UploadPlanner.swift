@@ -14,8 +14,11 @@ package struct UploadPlanner: Planner {
     private static let label: String = "models.keelson.dev/upload"
 
     private let image: String
+    private let pullSecret: String?
 
-    package init(image: String) { self.image = image }
+    package init(image: String, pullSecret: String? = nil) {
+        (self.image, self.pullSecret) = (image, pullSecret)
+    }
 
     /// Of the claim, the Deployment and the Service.
     package static func name(of model: Resource) -> String {
@@ -43,7 +46,8 @@ package struct UploadPlanner: Planner {
     package func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan
     {
         var plan: Plan = Plan()
-        guard let model = observed.object(reference), !model.isTerminating,
+        guard let model = observed.object(reference),
+            !model.isTerminating || model.finalizers == [ModelAPI.protectionFinalizer],
             let upload = ModelUpload(model.json)
         else { return plan }
         let name: String = Self.name(of: model)
@@ -108,7 +112,7 @@ package struct UploadPlanner: Planner {
         container["volumeMounts"] = [["name": "upload", "mountPath": .string(Self.directory)]]
         container["readinessProbe"] = PodRole.probe("/readyz", port: PodRole.uploadPort)
         var spec: JSON = PodRole.deploymentSpec(
-            labels, replicas: 1,
+            labels, replicas: 1, pullSecret: pullSecret,
             pod: [
                 "containers": [container], "automountServiceAccountToken": false,
                 "securityContext": [

@@ -137,7 +137,9 @@ import Testing
 
     @Test(arguments: ["numpy", "numpy>=2", "--index-url==x", "a==1 b==2", "a @ file:///x==1"])
     func `a Python package has a name and one version`(package: String) {
-        var runtime = BuiltInRuntimes.all(runsImages: false)[0]
+        var runtime =
+            BuiltInRuntimes.all(runsImages: false).first { $0["spec"]["pythonPackages"] != nil }
+            ?? .null
         runtime["spec"]["pythonPackages"] = [.string(package)]
         #expect(errors(kind("ServingRuntime"), runtime).count == 1)
     }

@@ -35,11 +35,10 @@ import Testing
 
     @Test func `a format needs no stored runtime, on either container runtime`() throws {
         let container = pod(try loop(source("sklearn")))["containers"][0]
-        #expect(container["image"] == "docker.io/seldonio/mlserver:1.7.1-sklearn")
+        #expect(container["image"].stringValue?.hasPrefix("ghcr.io/astral-sh/uv:") == true)
         let process = pod(try loop(source("sklearn"), ServingSettings(runsImages: false)))[
             "containers"][0]
-        #expect(PythonEnvironment.isUsed(by: process ?? .null))
-        #expect(process["command"][3].stringValue?.contains("mlserver==1.7.1") == true)
+        #expect(PythonServer.isUsed(by: process) && process["image"] == "host")
     }
 
     @Test func `a stored runtime comes first, and one of the same name can switch it off`() throws {

@@ -30,17 +30,29 @@ import Testing
     }
 
     /// The pods of a URI with "bad" in it do not become ready.
-    private func loop(_ format: String = "xgboost", uri: JSON, runsImages: Bool = true) throws
+    private func loop(uri: JSON) throws
         -> ControlLoop
     {
         var loop = ControlLoop([
-            ModelDeploymentPlanner(ServingSettings(runsImages: runsImages)), DeploymentPlanner(),
+            ModelDeploymentPlanner(), DeploymentPlanner(),
             ReplicaSetPlanner(), GarbageCollector(),
         ])
         try loop.cluster.create([
             "apiVersion": "models.keelson.dev/v1alpha1", "kind": "ModelDeployment",
             "metadata": ["name": "m", "namespace": "a"],
-            "spec": ["model": ["uri": uri, "format": ["name": .string(format)]]],
+            "spec": [
+                "model": ["uri": uri],
+                "template": [
+                    "spec": [
+                        "containers": [
+                            [
+                                "name": "server",
+                                "image": "docker.io/seldonio/mlserver:1.7.1-xgboost",
+                            ]
+                        ]
+                    ]
+                ],
+            ],
         ])
         #expect(loop.run() != nil)
         return loop
@@ -67,13 +79,6 @@ import Testing
             }
         }
         #expect(loop.run() != nil)
-    }
-
-    @Test(arguments: ["sklearn", "xgboost", "lightgbm", "mlflow"], [true, false])
-    func `the versions of each built-in runtime are known`(format: String, runsImages: Bool) throws
-    {
-        let pod = try loop(format, uri: "data:,x", runsImages: runsImages).cluster.all(.pod).first
-        #expect(ModelLibraries(runtimeOf: pod?.json) != ModelLibraries())
     }
 
     @Test(arguments: [false, true])

@@ -46,7 +46,10 @@ import Testing
 
     @Test func `an init container downloads, and no volume needs a Keelson node`() throws {
         let pod = replica(try loop(["model": source]))["spec"]
-        #expect(pod["volumes"] == [["name": "model", "emptyDir": [:]]])
+        #expect(
+            pod["volumes"] == [
+                ["name": "python-cache", "emptyDir": [:]], ["name": "model", "emptyDir": [:]],
+            ])
         #expect(
             pod["containers"][0]["env"][0] == ["name": "MODEL_PATH", "value": "/mnt/models/model"])
         let settings = try #require(pod["initContainers"][0]["args"][2].stringValue)

@@ -13,6 +13,8 @@ import sysconfig
 import tarfile
 import tempfile
 
+import releases
+
 PYTHON, PACKAGES = os.path.realpath(sys.executable), sysconfig.get_path("purelib")
 
 
@@ -71,3 +73,14 @@ def write(path, tags, files, config):
                 "architecture": subprocess.getoutput("dpkg --print-architecture"), "os": "linux", "config": config,
                 "rootfs": {"type": "layers", "diff_ids": ["sha256:" + digest]}}).encode())
             add(image, "manifest.json", json.dumps([{"Config": "config.json", "RepoTags": tags, "Layers": ["layer.tar"]}]).encode())
+
+
+def write_python(path, images):
+    """A stand-in for uv's image among those, with the system libraries that wheels may rely on."""
+    files = {**python_files(), "usr/bin/python3": PYTHON, "usr/bin/uv": str(releases.UV), "bin/sh": "/bin/dash", "bin/sync": "/bin/sync"}
+    for name in "stdc++.so.6 gcc_s.so.1 gomp.so.1 rt.so.1 dl.so.2 pthread.so.0 util.so.1".split():
+        files.update({found: found for found in glob.glob("/lib/*-linux-gnu/lib" + name)})
+    files["etc/ssl/certs/ca-certificates.crt"] = "/etc/ssl/certs/ca-certificates.crt"
+    del files["etc/passwd"]
+    write(path, list({image for image in images if "/uv:" in image}), files, {"Env": ["PATH=/usr/bin:/bin"], "Cmd": ["/usr/bin/uv"]})
+    return path

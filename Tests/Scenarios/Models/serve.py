@@ -10,23 +10,10 @@ import pickle
 import subprocess
 import zlib
 
-from serving import ROOT, SCRATCH, apply, at, attempt, get, k, patch, run, runtime, same, thing, until
+from serving import ROOT, SCRATCH, apply, at, attempt, fails, get, k, patch, run, runtime, same, thing, until, write
 
 UPLOADS = os.environ["DATA"] + "/uploads"
 ROW = '{"inputs": [{"shape": [1, 2], "data": [4.7, 1.4]}]}'
-
-
-def write(name, content):
-    os.makedirs(os.path.dirname(f"{SCRATCH}/{name}"), exist_ok=True)
-    with open(f"{SCRATCH}/{name}", "wb") as file:
-        file.write(content if isinstance(content, bytes) else content.encode())
-    return file.name
-
-
-def fails(expected, *words):
-    code, text = attempt(*words)
-    assert code != 0 and expected in text, (code, text)
-    return text
 
 
 def weights(name, **changes):
@@ -67,6 +54,8 @@ def versions_are_checked_and_rolled_back():
     same(json.loads(k("model", "call", "iris"))["model_version"], "1")
     assert "keelson model call iris -d" in k(*serve, weights("4.json", bias=-5))
     same(json.loads(k("model", "call", "iris"))["model_version"], "4")
+    wrong = write("wrong.json", json.dumps({"request": json.loads(ROW), "response": {"outputs": [{"data": ["setosa"]}]}}))
+    fails("expected the result of", *serve, weights("5.json", bias=-4), "--example", wrong)
     key = k("create", "apikey", "reader", "--model", "iris").split()[-1]
     until(lambda: fails("got status 401", "model", "call", "iris"))
     assert "versicolor" in k("model", "call", "iris", "--api-key", key)
@@ -116,7 +105,7 @@ def uploads_count_against_the_quota():
 def a_first_version_that_fails_shows_its_last_lines():
     fails("the weights are corrupt", "model", "serve", write("bad", "corrupt"), "--format", "stub")
     fails("no runtime serves", "model", "serve", write("odd", "odd"), "--format", "odd")
-    k("delete", "modeldeployment", "bad", "odd")
+    k("delete", "modeldeployment", "bad")
 
 
 def files_of_other_library_versions_draw_a_warning_or_are_refused():

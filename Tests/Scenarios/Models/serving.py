@@ -39,6 +39,19 @@ def k(*words, given=None):
     return text
 
 
+def write(name, content):
+    os.makedirs(os.path.dirname(f"{SCRATCH}/{name}"), exist_ok=True)
+    with open(f"{SCRATCH}/{name}", "wb") as file:
+        file.write(content if isinstance(content, bytes) else content.encode())
+    return file.name
+
+
+def fails(expected, *words):
+    code, text = attempt(*words)
+    assert code != 0 and expected in text, (code, text)
+    return text
+
+
 def get(*words):
     return json.loads(k("get", *words, "-o", "json"))
 
@@ -75,6 +88,15 @@ def apply(*objects):
 
 def patch(what, change, *flags):
     k("patch", what, "--type=merge", "-p", json.dumps(change), *flags)
+
+
+def volume(name):
+    """One that any claim of the default class binds on a stock Kubernetes."""
+    path = f"{SCRATCH}/volume-{name}"
+    os.mkdir(path)
+    os.chmod(path, 0o777)
+    apply(thing("PersistentVolume", name, {"capacity": {"storage": "2Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": path}}, "v1"))
+    return path
 
 
 def node():

@@ -10,7 +10,7 @@ import subprocess
 import threading
 
 import clouds
-from serving import IMAGE, KEELSON, ROOT, SCRATCH, Load, Served, apply, at, attempt, get, k, listed, run, runtime, same, thing, until
+from serving import IMAGE, KEELSON, ROOT, SCRATCH, Load, Served, apply, at, attempt, get, k, listed, run, runtime, same, thing, until, volume
 
 NAMESPACE, WEB, ASKED = "stock-install", SCRATCH + "/web", []
 STUB = {"uri": "data:,one", "format": {"name": "stub"}}
@@ -19,6 +19,13 @@ STUB = {"uri": "data:,one", "format": {"name": "stub"}}
 class Files(http.server.SimpleHTTPRequestHandler):
     def log_request(self, *_):
         ASKED.append((self.path, self.headers["Authorization"]))
+
+    def do_POST(self):
+        """As STS."""
+        assert b"WebIdentityToken=ey" in self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(b"<AccessKeyId>of-the-role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>2099-01-01T00:00:00Z</Expiration>")
 
 
 def publish(path, content):
@@ -32,15 +39,6 @@ def refused(expected, *words, given=None):
     code, text = attempt(*words, given=given)
     assert code != 0 and expected in text, text
     return True
-
-
-def volume(name):
-    """One that any claim of the default class binds."""
-    path = f"{SCRATCH}/volume-{name}"
-    os.mkdir(path)
-    os.chmod(path, 0o777)
-    apply(thing("PersistentVolume", name, {"capacity": {"storage": "2Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": path}}, "v1"))
-    return path
 
 
 def claim(name):
@@ -160,6 +158,21 @@ def the_hub_a_bucket_and_a_claim_are_sources():
         k("delete", model.what)
 
 
+def a_download_assumes_the_role_of_its_pod():
+    publish("private/weights", b"one")
+    model = Served("role", "data:,one").ready()
+    # What the webhook of EKS adds to each container.
+    pod = model.pods()[0]["spec"]
+    download = pod["initContainers"][0]
+    download["args"][2] = download["args"][2].replace("data:,one", "s3://private/weights")
+    download["env"] += [{"name": "AWS_" + name, "value": value} for name, value in {
+        "ROLE_ARN": "arn:aws:iam::1:role/m", "ENDPOINT_URL": SITE, "WEB_IDENTITY_TOKEN_FILE": "/var/run/secrets/kubernetes.io/serviceaccount/token"}.items()]
+    apply(thing("Pod", "with-role", pod, "v1"))
+    k("wait", "--for=condition=Ready", "pod/with-role", "--timeout=180s")
+    assert any(path == "/private/weights" and "Credential=of-the-role/" in token for path, token in ASKED)
+    k("delete", "pod/with-role", model.what)
+
+
 def google_storage_a_registry_and_mlflow_are_sources():
     entries = {"key.json": clouds.google_key(), "STORAGE_EMULATOR_HOST": clouds.URL, "username": "jane", "password": "s3cr3t",
                "MLFLOW_TRACKING_URI": clouds.URL, "MLFLOW_TRACKING_TOKEN": "s3cr3t-token", "ca.crt": open(clouds.CERTIFICATE).read()}
@@ -203,6 +216,26 @@ def local_files_are_uploaded_served_and_rolled_back():
     until(lambda: refused("not found", "get", "pvc/local-1-upload"))
 
 
+def settings_outlive_an_upgrade_and_namespaces_limit_the_controller():
+    def may(*right):
+        return attempt("auth", "can-i", *right, "--as=system:serviceaccount:keelson-models:keelson-models")[0] == 0
+
+    Served("kept", "one", replicas=0)
+    refused("would lose its controller", "model", "install", "--namespaces=default")
+    refused("does not exist", "model", "install", "--namespaces=absent")
+    k("model", "install", f"--namespaces=default,{NAMESPACE}", "--gateway-replicas=1", "--image-pull-secret=registry")
+    assert may("list", "secrets", "-n", "default")
+    k("model", "install", "--namespaces=" + NAMESPACE)
+    before = get("-n", "keelson-models", "deployment/keelson-models")["spec"]
+    k("model", "install")
+    same(get("-n", "keelson-models", "deployment/keelson-models")["spec"], before)
+    for right in ("list secrets", "watch secrets", "get secrets", "create deployments", "create rolebindings"):
+        assert not any(may(*right.split(), *place) for place in (["-A"], ["-n", "default"], ["-n", "kube-system"])), right
+    until(lambda: refused("not served in namespace default", "create", "modeldeployment", "no", "--uri=data:,x", "--format=stub", "-n", "default", "--dry-run=server"))
+    model = Served("limited", "one").ready()
+    same([pod["spec"]["imagePullSecrets"] for pod in model.pods() + model.gateways()], [[{"name": "registry"}]] * 2)
+
+
 def it_is_removed_without_loss_and_leaves_kserve_alone():
     apply(thing("CustomResourceDefinition", "servingruntimes.serving.kserve.io", {
         "group": "serving.kserve.io", "scope": "Namespaced", "names": {"plural": "servingruntimes", "kind": "ServingRuntime"},
@@ -230,6 +263,7 @@ SITE = f"http://192.0.2.2:{site.server_address[1]}"
 apply(runtime("stub"))
 run([defaults_and_errors_are_those_of_keelson, what_needs_keelsons_nodes_is_refused, nobody_gains_a_right,
      a_quota_that_keeps_the_gateways_out_shows, downloads_have_their_secret_their_digest_and_their_cache,
-     the_hub_a_bucket_and_a_claim_are_sources], [google_storage_a_registry_and_mlflow_are_sources, local_files_are_uploaded_served_and_rolled_back],
-    [a_new_image_replaces_the_gateways_and_no_replica],
+     the_hub_a_bucket_and_a_claim_are_sources], [google_storage_a_registry_and_mlflow_are_sources, local_files_are_uploaded_served_and_rolled_back,
+     a_download_assumes_the_role_of_its_pod],
+    [a_new_image_replaces_the_gateways_and_no_replica], [settings_outlive_an_upgrade_and_namespaces_limit_the_controller],
     [it_is_removed_without_loss_and_leaves_kserve_alone])

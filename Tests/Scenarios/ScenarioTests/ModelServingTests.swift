@@ -35,6 +35,10 @@ struct ModelServingTests {
         try Scenario.run("Models/run", "process", "serve")
     }
 
+    @Test func `Python models get their own packages, inputs and examples`() throws {
+        try Scenario.run("Models/run", "process", "environments")
+    }
+
     @Test func `a server on all addresses does not answer for its successor`() throws {
         try Scenario.run("Models/run", "process", "cases", "all_addresses")
     }
@@ -88,14 +92,22 @@ struct FullModelServingTests {
 
     @Test func `a tenant serves models on two nodes`() throws { try Scenario.run("Models/tenant") }
 
-    @Test(.enabled(if: areInstalled("built-in", "llama"), "needs `make model-servers`"))
+    @Test(.enabled(if: areInstalled("llama"), "needs `make model-servers`"))
     func `a tenant's files run on the built-in runtimes, and outlive all disks`() throws {
         try Scenario.run("Models/serve-tenant")
     }
 
-    @Test(.enabled(if: areInstalled("built-in", "mlflow"), "needs `make model-servers`"))
-    func `the guide works as it stands, and a node installs each runtime's packages`() throws {
-        try Scenario.run("Models/guide")
+    @Test func `the guide works as it stands`() throws {
+        try Scenario.run("Models/online", "guide")
+    }
+
+    @Test func `models of three releases of each library answer as in training`() throws {
+        try Scenario.run("Models/online", "predictions")
+    }
+
+    @Test func `Python models work alike on containerd and on a stock Kubernetes`() throws {
+        try Scenario.run("Models/run", "containerd", "environments")
+        try Scenario.run("Models/stock", "environments")
     }
 
     @Test func `the LLM gateway works on the pod network too`() throws {

@@ -41,12 +41,17 @@ struct CallCommand: ClusterCommand {
         served.apiKey = apiKey ?? served.apiKey
         let deployment: JSON = try session.get(served.place)
         let (model, format): (String, String) = try ServedModel.identify(deployment, session)
-        let example: ExampleRequest? = ExampleRequest(of: deployment)
+        var example = ExampleRequest(of: deployment)
+        if example == nil, data == nil, prompt == nil, path == nil {
+            example = try served.serverExample()?.request
+        }
         var body: Bytes? = try data.map {
             $0.hasPrefix("@") ? try Standard.read(String($0.dropFirst())) : Bytes($0.utf8)
         }
         let speaksOpenAI: Bool =
-            prompt != nil || deployment["spec"]["openAI"] != nil && example == nil
+            prompt != nil
+            || deployment["spec"]["openAI"] != nil && example == nil
+                && !format.hasSuffix("embeddings")
         let target: String =
             path
             ?? (speaksOpenAI
@@ -120,8 +125,7 @@ struct RuntimesCommand: ParsableCommand {
         guard let name else {
             let rows: [[String]] = all.map { runtime in
                 let spec: JSON? = runtime["spec"]
-                let packages: [String] = (spec["pythonPackages"].arrayValue ?? []).compactMap(
-                    \.stringValue)
+                let packages: [String] = BuiltInRuntimes.packages(of: runtime)
                 return [
                     runtime.objectName, spec["supportedModelFormats"][0]["name"].stringValue ?? "",
                     spec["containers"][0]["image"].stringValue

@@ -10,7 +10,8 @@ struct InstallModelsCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "install", abstract: "Serve models on a stock Kubernetes.",
         discussion: """
-            Applies the CRDs, the controller and its roles, and waits. Run it again to upgrade.
+            Applies the CRDs, the controller and its roles, and waits. Run it again to upgrade: what no flag
+            names stays as it is installed.
 
             keelson model install --image registry.example.org/keelson:VERSION
             keelson model install --image registry.example.org/keelson:VERSION --dry-run -o yaml
@@ -19,7 +20,14 @@ struct InstallModelsCommand: ClusterCommand {
     @Option(
         help: "Keelson's image, where the nodes can pull it (default: localhost/keelson:VERSION).")
     var image: String?
-    @Option(help: "Gateway pods that each new ModelDeployment gets.") var gatewayReplicas: Int = 2
+    @Option(help: "Gateway pods that each new ModelDeployment gets (default: 2).")
+    var gatewayReplicas: Int?
+    @Option(help: "Serve models only in these namespaces, with commas between them; '' for all.")
+    var namespaces: String?
+    @Option(
+        help:
+            "Secret that pulls the image, in keelson-models and each model's namespace; '' for none."
+    ) var imagePullSecret: String?
     @Option(help: "How long to wait for the controller; 0 does not wait.")
     var timeout: String = "5m"
     @OptionGroup var change: ChangeOptions
@@ -33,20 +41,16 @@ struct InstallModelsCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let patience: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
-        let image: String = image ?? "localhost/keelson:" + ServerVersion.keelson
-        guard (1...100).contains(gatewayReplicas) else {
-            throw CommandFailure("--gateway-replicas must be from 1 to 100")
-        }
-        guard !image.isEmpty, image.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
-            throw CommandFailure("--image must be an image reference")
-        }
         guard change.dryRun != .server else {
             throw CommandFailure(
                 "--dry-run=server would fail on the namespace, which does not exist yet: use --dry-run"
             )
         }
-        let objects: [JSON] = Installation(image: image, gatewayReplicas: gatewayReplicas).objects
         if change.dryRun == .none { try session.refuseKeelson() }
+        let before: Installation? = change.dryRun == .none ? try session.modelInstallation() : nil
+        let installation: Installation = try settings(over: before)
+        if change.dryRun == .none { try checkNamespaces(of: installation, session) }
+        let objects: [JSON] = installation.objects
         let places: [ObjectPlace] = try objects.map(session.place)
         for (object, place) in zip(objects, places) {
             if change.dryRun == .none {
@@ -54,19 +58,75 @@ struct InstallModelsCommand: ClusterCommand {
             }
             try change.say("applied", place, object, session)
         }
+        let kept = Set(objects.map { Resource($0).reference })
+        try session.remove(
+            (before?.objects ?? []).filter { !kept.contains(Resource($0).reference) },
+            isSaid: change.output == nil)
         guard change.dryRun == .none, patience > .zero, let controller = places.last else { return }
-        try wait(for: controller, patience, session)
+        try wait(
+            for: controller, in: installation.namespaces.first ?? Installation.name, patience,
+            session)
+    }
+
+    private func settings(over before: Installation?) throws -> Installation {
+        var result: Installation =
+            before ?? Installation(image: "localhost/keelson:0.0", gatewayReplicas: 2)
+        // A tag that is a version follows this program's.
+        let tag: Substring = result.image.split(separator: ":").dropFirst().last ?? ""
+        if tag.contains("."), tag.allSatisfy({ $0.isNumber || $0 == "." }) {
+            result.image = result.image.dropLast(tag.count) + ServerVersion.keelson
+        }
+        result.image = image ?? result.image
+        result.gatewayReplicas = gatewayReplicas ?? result.gatewayReplicas
+        if let namespaces {
+            result.namespaces = Set(namespaces.split { $0 == "," || $0 == " " }.map(String.init))
+                .sorted()
+        }
+        if let imagePullSecret {
+            result.pullSecret = imagePullSecret.isEmpty ? nil : imagePullSecret
+        }
+        guard (1...100).contains(result.gatewayReplicas) else {
+            throw CommandFailure("--gateway-replicas must be from 1 to 100")
+        }
+        guard !result.image.isEmpty, result.image.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        else {
+            throw CommandFailure("--image must be an image reference")
+        }
+        for name in result.namespaces + [result.pullSecret].compactMap({ $0 })
+        where !NameRule.dns1123Subdomain.allows(name) {
+            throw CommandFailure(
+                "\(GoText.quoted(name)) is not the name of a namespace or a Secret")
+        }
+        return result
+    }
+
+    private func checkNamespaces(of installation: Installation, _ session: Session) throws {
+        for name in installation.namespaces
+        where try session.find(
+            ObjectPlace(try session.directory.kind(named: "namespaces"), namespace: "", name: name))
+            == nil
+        {
+            throw CommandFailure(
+                "namespace \(name) does not exist: create it, or leave it out of --namespaces")
+        }
+        for deployment in try session.modelObjects(of: .modelDeployment)
+        where installation.refusal(ofNamespace: deployment.namespace) != nil {
+            throw CommandFailure(
+                "ModelDeployment \(deployment.key) would lose its controller: add its namespace, or delete it first"
+            )
+        }
     }
 
     /// Until the API server reaches the webhooks, which is later than the pods are ready.
-    private func wait(for controller: ObjectPlace, _ patience: Duration, _ session: Session) throws
-    {
+    private func wait(
+        for controller: ObjectPlace, in namespace: String, _ patience: Duration, _ session: Session
+    ) throws {
         let waiting: Waiting = Waiting(session, timeout: patience)
         var probe: ClusterClient.Request = ClusterClient.Request(
-            "POST", "/apis/models.keelson.dev/v1alpha1/namespaces/\(Installation.name)/models")
+            "POST", "/apis/models.keelson.dev/v1alpha1/namespaces/\(namespace)/models")
         let model: JSON = [
             "apiVersion": "models.keelson.dev/v1alpha1", "kind": "Model",
-            "metadata": ["name": "probe"],
+            "metadata": ["generateName": "probe-"],
             "spec": ["format": ["name": "probe"], "version": "1", "uri": "data:,probe"],
         ]
         (probe.query, probe.body) = ([("dryRun", "All")], model.encoded)
@@ -116,25 +176,58 @@ struct UninstallModelsCommand: ClusterCommand {
     func run(_ session: Session) throws {
         try session.refuseKeelson()
         for definition in force ? [] : ModelAPI.kinds {
-            guard
-                let kind = try session.directory.kind(
-                    apiVersion: definition.apiVersion, kind: definition.kind),
-                let first = try session.list(kind, namespace: "").items.first.map(Resource.init)
-            else { continue }
+            guard let first = try session.modelObjects(of: definition).first else { continue }
             throw CommandFailure(
                 "\(definition.kind) \(first.key) would be deleted: delete all "
                     + "\(definition.resource).\(definition.group) first, or add --force")
         }
-        for object in Installation(image: "", gatewayReplicas: 1).objects.reversed() {
-            let place: ObjectPlace = try session.place(of: object)
-            guard try session.find(place) != nil else { continue }
+        let installation: Installation =
+            try session.modelInstallation() ?? Installation(image: "", gatewayReplicas: 1)
+        // No controller will be left to release the Models in use.
+        for model in try session.modelObjects(of: .model)
+        where model.finalizers.contains(ModelAPI.protectionFinalizer) {
+            let place: ObjectPlace = try session.place(of: model.json)
+            let others: [JSON] = model.finalizers.filter { $0 != ModelAPI.protectionFinalizer }.map(
+                JSON.string)
             try session.delete(place)
-            Standard.say("\(place.printed) deleted")
+            _ = try session.patch(
+                place, ["metadata": ["finalizers": .array(others)]], type: .merge,
+                manager: "keelson-uninstall")
         }
+        try session.remove(installation.objects, isSaid: true)
     }
 }
 
 extension Session {
+    fileprivate func modelInstallation() throws -> Installation? {
+        let place = ObjectPlace(
+            try directory.kind(named: "deployments.apps"), namespace: Installation.name,
+            name: Installation.name)
+        return Installation(controller: try find(place))
+    }
+
+    /// Of all namespaces; none if the kind is not served.
+    fileprivate func modelObjects(of definition: KindDefinition) throws -> [Resource] {
+        guard
+            let kind = try directory.kind(apiVersion: definition.apiVersion, kind: definition.kind)
+        else { return [] }
+        do {
+            return try list(kind, namespace: "").items.map(Resource.init)
+        } catch let failure as APIFailure where failure.code == 404 {
+            return []
+        }
+    }
+
+    /// In reverse order.
+    fileprivate func remove(_ objects: [JSON], isSaid: Bool) throws {
+        for object in objects.reversed() {
+            let place: ObjectPlace = try place(of: object)
+            guard try find(place) != nil else { continue }
+            try delete(place)
+            if isSaid { Standard.say("\(place.printed) deleted") }
+        }
+    }
+
     /// False for a stock Kubernetes.
     func isKeelson() throws -> Bool {
         try client.json(ClusterClient.Request("GET", "/version"))["gitVersion"].stringValue?

@@ -38,6 +38,15 @@ struct LocalModel {
         try Self.list(path, "", into: &found)
         let chosen: [String] = try ModelFiles.select(found, by: include) { $0 }
         names = chosen
+        try addArchive(of: chosen)
+    }
+
+    init(_ files: CompanionFiles) throws {
+        (path, names) = (files.directory, files.names.sorted())
+        try addArchive(of: files.names.sorted())
+    }
+
+    private mutating func addArchive(of chosen: [String]) throws {
         for name in chosen {
             let size: Int64 = try Self.size(of: path + "/" + name)
             add(TarFormat.header(name, sizeBytes: size))
@@ -64,15 +73,18 @@ struct LocalModel {
         return Int64(status.st_size)
     }
 
-    /// Follows links, as in the hub's cache, and leaves out `.git` and other hidden names.
-    private static func list(_ root: String, _ prefix: String, into found: inout [String]) throws {
+    /// Follows links, as in the hub's cache, and leaves out hidden names, bytecode and virtual environments.
+    static func list(_ root: String, _ prefix: String, into found: inout [String]) throws {
         guard BytePath(prefix).components.count < 32, found.count <= ModelFiles.countMax else {
             throw CommandFailure("\(root) has too many files or levels, or a loop of links")
         }
         _ = try HostFiles.open(root + "/" + prefix, O_RDONLY)
         for name in HostFiles.names(in: root + "/" + prefix)
-        where name.utf8.first != UInt8(ascii: ".") {
+        where name.utf8.first != UInt8(ascii: ".") || name == ".python-version" {
             if HostFiles.isFolder("\(root)/\(prefix)\(name)") {
+                guard name != "__pycache__",
+                    HostFiles.status("\(root)/\(prefix)\(name)/pyvenv.cfg") == nil
+                else { continue }
                 try list(root, prefix + name + "/", into: &found)
             } else {
                 found.append(prefix + name)

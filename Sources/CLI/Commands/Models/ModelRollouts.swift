@@ -105,17 +105,44 @@ enum ModelRollouts {
                     ? "no earlier revision of \(place.printed) has served"
                     : "unable to find specified revision \(number) in history")
         }
+        let model: JSON? = wanted["data"]["spec"]["model"]
+        if let name = model["name"].stringValue,
+            !(try ServedModel.versions(of: name, in: place.namespace, session)).contains(where: {
+                $0["spec"]["version"] == model["version"]
+            })
+        {
+            throw CommandFailure(
+                "revision \(wanted.objectName) needs version \(model["version"].stringValue ?? "") of model \(name), "
+                    + "which has been deleted: restore its Model, or serve its file again")
+        }
         var spec: JSON = object["spec"] ?? .emptyObject
         for field in ModelDeploymentPlanner.revisionFields {
             spec[field] = wanted["data"]["spec"][field]
         }
         spec["canaryTrafficPercent"] = nil
+        // An earlier release has recorded neither runtimes nor checks.
+        if wanted["data"]["runtime"] != nil {
+            let latest: JSON? = status["latestCreatedRevision"]
+            // After a rollback, the revision that was undone still stands for the stored runtime.
+            let undone: JSON? = spec["rollback"]["to"] == latest ? spec["rollback"]["from"] : latest
+            spec["rollback"] = undone.map { ["to": .string(wanted.objectName), "from": $0] }
+        }
+        var annotations: JSON = object["metadata"]["annotations"] ?? .emptyObject
+        if let text = Resource(wanted).annotation(ModelDeploymentPlanner.checksAnnotation) {
+            let checks = try JSON(parsing: text)
+            spec["rollout"]["checks"] =
+                checks == [] || spec["rollout"]["strategy"] == "Recreate" ? nil : checks
+            for key in [ModelAPI.exampleAnnotation, ModelAPI.exampleChecksAnnotation] {
+                annotations[key] = wanted["metadata"]["annotations"][key]
+            }
+        }
         let steps: JSON = [
             [
                 "op": "test", "path": "/metadata/generation",
                 "value": .integer(Resource(object).generation),
             ],
             ["op": "replace", "path": "/spec", "value": spec],
+            ["op": "add", "path": "/metadata/annotations", "value": annotations],
         ]
         let outcome: JSON = try change.patch(place, steps, type: .json, verb: "rollout", session)
         try change.say("rolled back", place, outcome, session)

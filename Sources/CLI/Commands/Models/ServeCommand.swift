@@ -6,8 +6,6 @@ internal import ModelSources
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import StockServing
-internal import VolumeProtocol
 
 struct ServeCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
@@ -17,13 +15,13 @@ struct ServeCommand: ClusterCommand {
             is served already, it rolls out a new version and shows the verdict.
 
             keelson model serve iris.joblib
-            keelson model serve iris-2.joblib --name iris
+            keelson model serve retrained.joblib --name iris --example rows.csv --max-changed 10
             keelson model serve hf://Qwen/Qwen3-0.6B-GGUF --name chat --memory 4Gi -- --ctx-size 4096
             keelson model serve s3://models/fraud --format mlflow --secret s3 --dry-run -o yaml
             """)
-    private static let apiVersion: JSON = "models.keelson.dev/v1alpha1"
-    /// On a deployment, with the checks that this command wrote. Any others are the user's.
-    private static let checksAnnotation: String = "models.keelson.dev/example-checks"
+    static let apiVersion: JSON = "models.keelson.dev/v1alpha1"
+    /// On a deployment: the highest version that it has had, so that a deleted one's number is not used again.
+    private static let versionAnnotation: String = "models.keelson.dev/last-version"
 
     @Argument(
         help: "A file, a directory, or a URI such as hf://, s3://, oci:// or https://.",
@@ -37,9 +35,9 @@ struct ServeCommand: ClusterCommand {
     @Option(help: "Pattern of the files to take; can be repeated.") var include: [String] = []
     @Option(help: "Number of replicas.") var replicas: Int64?
     @Option(help: "Memory request and limit of each replica, such as 4Gi.") var memory: String?
-    @Option(help: "NVIDIA GPUs of each replica.") var gpus: Int64?
-    @Flag(help: "Do not require a new version to answer the present one's example request.")
-    var noCheck: Bool = false
+    @Option(help: "NVIDIA GPUs of each replica: a number, or a MIG profile such as 1g.10gb.")
+    var gpus: String?
+    @OptionGroup var examples: ExampleOptions
     @Option(help: "How long to wait for the rollout; 0 does not wait.") var timeout: String = "1h"
     @OptionGroup var change: ChangeOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
@@ -56,15 +54,26 @@ struct ServeCommand: ClusterCommand {
                 "invalid name \(GoText.quoted(name)): expected at most 63 lower-case letters, digits, '-' and '.'"
             )
         }
-        let found: ServeSource = try ServeSource(source, format: format, include: include.apart)
+        guard gpus == nil || gpuRequest != nil else {
+            throw CommandFailure("--gpus must be a number, or a MIG profile such as 1g.10gb")
+        }
+        let exampleText: String? = try examples.read()
+        var found: ServeSource = try ServeSource(source, format: format, include: include.apart)
         guard found.local == nil || secret == nil else {
             throw CommandFailure("--secret applies only to a URI")
         }
         let place: ObjectPlace = try ServedModel.place("ModelDeployment", name, session)
         let present: JSON? = try session.find(place)
+        let usesPythonServer: Bool = try prepare(
+            &found, name, over: present, waits: patience > .zero, session)
+        let check: JSON? =
+            usesPythonServer
+            ? nil : try examples.check(from: exampleText, format: found.format, model: name)
         let line: LiveLine = LiveLine(isSaidOnPipes: false)
         let version: (model: JSON, isNew: Bool)? = try found.local.map {
-            try self.version(of: $0, name, found.format, session, change.output == nil ? line : nil)
+            try self.version(
+                of: $0, name, found.format, after: Self.lastVersion(of: present), session,
+                change.output == nil ? line : nil)
         }
         var wanted: JSON = ["uri": .string(source), "format": ["name": .string(found.format)]]
         wanted["secretName"] = secret.map(JSON.string)
@@ -72,8 +81,17 @@ struct ServeCommand: ClusterCommand {
         if let version {
             wanted = ["name": .string(name), "version": version.model["spec"]["version"] ?? ""]
         }
-        let draft: (JSON?) throws -> JSON = {
-            try deployment(name, wanted, found.format, over: $0, session)
+        let served = ServedModel(place, session)
+        let isSameModel: Bool = ["name", "version", "uri", "include"].allSatisfy {
+            wanted[$0] == present["spec"]["model"][$0]
+        }
+        let example: JSON? =
+            usesPythonServer
+            ? try examples.spec(from: exampleText, over: present, isSameModel: isSameModel, served)
+            : nil
+        let draft: (JSON?) throws -> JSON = { [found] in
+            try deployment(
+                name, wanted, found.format, example: example, check: check, over: $0, session)
         }
         // What the server would refuse is said before the upload.
         if change.dryRun == .none { _ = try write(draft, place, .server, session) }
@@ -86,106 +104,83 @@ struct ServeCommand: ClusterCommand {
             ? "created" : present["spec"] == written["spec"] ? "unchanged" : "configured"
         try change.say(verb, place, written, session)
         guard change.dryRun == .none, patience > .zero else { return }
-        let served: ServedModel = ServedModel(place, session)
         try served.awaitVerdict(within: patience, isSaid: change.output == nil)
-        try served.introduce(trying: found.local?.examples ?? [], isSaid: change.output == nil)
+        let given: ExampleRequest? = check.map {
+            ExampleRequest(path: $0["path"].stringValue ?? "", body: $0["body"].stringValue ?? "")
+        }
+        try served.introduce(
+            trying: [given, ExampleRequest(of: written)].compactMap { $0 }
+                + (found.local?.examples ?? []),
+            asksServer: usesPythonServer, isSaid: change.output == nil)
     }
 
-    /// The Model that has these bytes already, or else the next version.
-    private func version(
-        of local: LocalModel, _ name: String, _ format: String, _ session: Session,
-        _ line: LiveLine?
-    ) throws -> (model: JSON, isNew: Bool) {
-        let digest: String = try local.digest(line)
-        line?.show("")
-        let all: [JSON] = try session.list(
-            try ServedModel.place("Model", name, session).kind, namespace: session.namespace
-        ).items
-        let versions: [JSON] = all.filter {
-            $0["spec"]["modelName"].stringValue ?? $0.objectName == name
-        }
-        if let same = versions.last(where: {
-            ModelUpload($0)?.sha256 == digest && $0["spec"]["format"]["name"].stringValue == format
-        }) {
-            return (same, false)
-        }
-        var number: Int64 =
-            versions.compactMap { $0["spec"]["version"].stringValue.flatMap { Int32($0) } }
-            .map(Int64.init).max() ?? 0
-        repeat { number += 1 } while all.contains { $0.objectName == "\(name)-\(number)" }
-        var spec: JSON = [
-            "modelName": .string(name), "version": .string(String(number)),
-            "format": ["name": .string(format)],
-            "uri": .string("\(ModelUpload.scheme)://\(name)-\(number)/\(local.fileName)"),
-            "sha256": .string(digest), "sizeBytes": .integer(local.sizeBytes),
-        ]
-        if local.names != nil { spec["unpack"] = true }
-        let metadata: JSON = ["name": .string("\(name)-\(number)")]
-        return (
-            ["apiVersion": Self.apiVersion, "kind": "Model", "metadata": metadata, "spec": spec],
-            true
-        )
-    }
+    private var gpuRequest: GPURequest? { gpus.flatMap(GPURequest.init(flag:)) }
 
-    private func store(
-        _ model: JSON, isNew: Bool, _ local: LocalModel, _ session: Session, _ line: LiveLine
-    ) throws {
-        let place: ObjectPlace = try ServedModel.place("Model", model.objectName, session)
-        var object: JSON = change.dryRun == .client ? Self.manifest(of: model) : model
-        if isNew, change.dryRun != .client {
-            object = try Creation.create(
-                model, place, manager: change.manager("serve"), validation: .strict,
-                dryRun: change.dryRun, session)
-        }
-        var verb: String = isNew ? "created" : "unchanged"
-        if change.dryRun == .none {
-            defer { line.show("") }
-            let route: String = ModelUpload.route(namespace: place.namespace, name: place.name)
-            let hasSent: Bool =
-                try session.isKeelson()
-                ? try local.upload(to: route, session, line)
-                : try upload(local, toPodOf: Resource(object), place, route, session, line)
-            if hasSent {
-                verb =
-                    "uploaded (\(object["spec"]["format"]["name"].stringValue ?? ""), \(VolumeKeys.size(local.sizeBytes)))"
-            }
-        }
-        try change.say(verb, place, object, session)
-    }
-
-    /// On a stock Kubernetes the controller starts a pod for it.
-    private func upload(
-        _ local: LocalModel, toPodOf model: Resource, _ place: ObjectPlace, _ route: String,
-        _ session: Session, _ line: LiveLine
+    /// Refuses what cannot run, and adds the files that a single one needs.
+    /// - Returns: whether the Python server will serve it.
+    private func prepare(
+        _ found: inout ServeSource, _ name: String, over present: JSON?, waits: Bool,
+        _ session: Session
     ) throws -> Bool {
-        guard ModelUpload(model.json)?.phase == nil else { return false }
-        let (name, path): (String, String) = (
-            UploadPlanner.name(of: model), UploadPlanner.proxyPath(of: model) + route
-        )
-        let waiting: Waiting = Waiting(session, timeout: .seconds(300))
-        while true {
-            do {
-                _ = try session.client.json(ClusterClient.Request("GET", path))
-                break
-            } catch let failure as APIFailure where [404, 500, 502, 503].contains(failure.code) {
-                guard !waiting.isOver else {
-                    throw CommandFailure(
-                        "the pod that takes the upload does not run. It needs a default StorageClass; "
-                            + "see: kubectl describe deployment,pvc \(name)")
-                }
-                line.show("Waiting for Deployment \(name) and its claim")
-                Standard.pause(.milliseconds(500))
+        func preflight(_ format: String) throws -> ServePreflight {
+            try ServePreflight(
+                try deployment(name, .emptyObject, format, over: present, session), format: format,
+                session)
+        }
+        // An encoder stays with vLLM, or a stored runtime, where that is what the user has or asks for.
+        if format == nil, found.format == "embeddings" {
+            let before: String? = try present.map { try ServedModel.identify($0, session).format }
+            let other: ServePreflight = try preflight("huggingface")
+            if before == "huggingface"
+                || before != "embeddings"
+                    && (gpuRequest?.count ?? 0 > 0 || !arguments.isEmpty
+                        || !other.isBuiltIn && other.problem == nil)
+            {
+                found.format = "huggingface"
             }
         }
-        let hasSent: Bool = try local.upload(to: path, session, line)
-        guard
-            try Waiting(session, timeout: .seconds(300)).follow(
-                place, until: { $0["status"]["upload"] != nil })
-        else { throw CommandFailure.timedOut(place) }
-        return hasSent
+        let result: ServePreflight = try preflight(found.format)
+        if let problem = result.problem {
+            guard !waits || change.dryRun == .client else {
+                throw CommandFailure(problem + ". To create it anyway, add --timeout 0")
+            }
+            Standard.complain("Warning: " + problem)
+        }
+        if result.isBuiltIn, gpuRequest?.count ?? 0 > 0,
+            BuiltInRuntimes.cpuFormats.contains(found.format)
+        {
+            Standard.complain(
+                "Warning: \(found.format) models run on the CPU, so the GPUs are reserved and not used; a predict.py can use them"
+            )
+        }
+        guard result.usesPythonServer else { return false }
+        guard arguments.isEmpty else {
+            throw CommandFailure("the server of \(found.format) models takes no arguments")
+        }
+        if let local = found.local, local.names == nil {
+            let files = try CompanionFiles(of: local.path, format: found.format)
+            if files.names.count > 1 {
+                found.local = try LocalModel(files)
+                let more: String =
+                    files.names.count > 11 ? " and \(files.names.count - 11) more" : ""
+                Standard.complain(
+                    PlainText.line(
+                        "Also sending " + files.names.dropFirst().prefix(10).joined(separator: ", ")
+                            + more))
+            }
+        }
+        return true
     }
 
-    private static func manifest(of object: JSON) -> JSON {
+    private static func lastVersion(of deployment: JSON?) -> Int64 {
+        [
+            deployment["metadata"]["annotations"][versionAnnotation],
+            deployment["spec"]["model"]["version"],
+        ]
+        .compactMap { $0.stringValue.flatMap { Int32($0) } }.map(Int64.init).max() ?? 0
+    }
+
+    static func manifest(of object: JSON) -> JSON {
         [
             "apiVersion": apiVersion, "kind": object["kind"] ?? "",
             "metadata": ["name": .string(object.objectName)],
@@ -223,7 +218,8 @@ struct ServeCommand: ClusterCommand {
 
     /// What no flag names stays as it is.
     private func deployment(
-        _ name: String, _ model: JSON, _ format: String, over present: JSON?, _ session: Session
+        _ name: String, _ model: JSON, _ format: String, example: JSON? = nil, check: JSON? = nil,
+        over present: JSON?, _ session: Session
     )
         throws -> JSON
     {
@@ -238,7 +234,11 @@ struct ServeCommand: ClusterCommand {
         }
         var source: JSON = model
         for field in ["mountPath", "credentials"] { source[field] = spec["model"][field] }
-        spec["model"] = source
+        (spec["model"], spec["example"]) = (source, example)
+        let last: Int64 = max(Self.lastVersion(of: present), Self.lastVersion(of: ["spec": spec]))
+        if last > 0 {
+            object["metadata"]["annotations"][Self.versionAnnotation] = .string(String(last))
+        }
         if before?.format != format {
             (spec["runtime"], spec["args"]) = (nil, nil)
             spec["openAI"] =
@@ -249,28 +249,46 @@ struct ServeCommand: ClusterCommand {
         if !arguments.isEmpty { spec["args"] = .array(arguments.map(JSON.string)) }
         for field in ["requests", "limits"] {
             if let memory { spec["resources"][field]["memory"] = .string(memory) }
-            if let gpus { spec["resources"][field]["nvidia.com/gpu"] = .string(String(gpus)) }
+            guard let gpus = gpuRequest else { continue }
+            for old in spec["resources"][field].objectValue?.members ?? []
+            where old.name.hasPrefix(GPURequest.prefix) {
+                spec["resources"][field][old.name] = nil
+            }
+            spec["resources"][field][gpus.resource] = .string(String(gpus.count))
         }
         let isSame: Bool = ModelDeploymentPlanner.revisionFields.allSatisfy {
             spec[$0] == present["spec"][$0]
         }
+        if !isSame { spec["rollback"] = nil }
         if isSame, present["status"]["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad" {
             spec["restartedAt"] = .string(Timestamp.text(seconds: Standard.nowSeconds))
         }
         let checks: JSON? = spec["rollout"]["checks"]
-        let written: String? = present["metadata"]["annotations"][Self.checksAnnotation].stringValue
+        let written: String? = present["metadata"]["annotations"][ModelAPI.exampleChecksAnnotation]
+            .stringValue
         // An annotation that is no JSON matches no checks.
         if checks == nil || checks == written.flatMap({ try? JSON(parsing: $0) }) {
             let applies: Bool =
-                !noCheck && before?.format == format && before?.model == name
+                !examples.noCheck && before?.format == format && before?.model == name
                 && spec["rollout"]["strategy"] != "Recreate"
-            let wanted: JSON? = applies ? ExampleRequest(of: present).map { [$0.json] } : nil
+            let all: [JSON] = [applies ? ExampleRequest(of: present)?.json : nil, check].compactMap
+            { $0 }
+            let isSettled: Bool =
+                isSame && check == nil && !examples.noCheck
+                && present["status"]["modelStatus"]["transitionStatus"] == "UpToDate"
+            let wanted: JSON? = isSettled ? checks : all.isEmpty ? nil : .array(all)
             if wanted != checks {
                 spec["rollout"]["checks"] = wanted
-                object["metadata"]["annotations"][Self.checksAnnotation] = wanted.map {
+                object["metadata"]["annotations"][ModelAPI.exampleChecksAnnotation] = wanted.map {
                     .string($0.encodedText)
                 }
             }
+        } else if let check, checks.arrayValue?.contains(check) != true {
+            spec["rollout"]["checks"] = .array((checks.arrayValue ?? []) + [check])
+        }
+        // Only a new revision is checked.
+        if isSame, let check, checks.arrayValue?.contains(check) != true {
+            spec["restartedAt"] = .string(Timestamp.text(seconds: Standard.nowSeconds))
         }
         object["spec"] = spec
         return object

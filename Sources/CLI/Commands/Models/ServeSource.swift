@@ -8,19 +8,31 @@ internal import ResourceModel
 
 /// What the SOURCE of `model serve` turns out to be.
 struct ServeSource {
-    let format: String
+    var format: String
     /// Nil for a URI.
-    let local: LocalModel?
+    var local: LocalModel?
 
     init(_ text: String, format given: String?, include: [String]) throws {
         guard HostFiles.status(text) != nil || !ModelVolume.isFetched(text) else {
             local = nil
             switch try ModelPlace(ModelVolume(uri: text)) {
             case .hub(let repository, let revision) where given == nil:
-                let names: [String] = try ModelFiles.select(
-                    try Self.files(of: repository, at: revision), by: include
-                ) { $0 }
-                format = try FormatDetection.format(ofDirectory: names) { _ in nil }
+                let path: String = BytePath(repository).components.map(ObjectClient.escaped).joined(
+                    separator: "/")
+                let commit: String = ObjectClient.escaped(revision)
+                let listing: Bytes = try Self.askHub(
+                    "api/models/\(path)/revision/\(commit)", about: repository)
+                // What is no JSON lists no files.
+                let all: [String] = ((try? JSON(parsing: listing))["siblings"].arrayValue ?? [])
+                    .compactMap { $0["rfilename"].stringValue }
+                format = try FormatDetection.format(
+                    ofDirectory: try ModelFiles.select(all, by: include) { $0 }
+                ) {
+                    // A gated repository lists its files to all, and the token may be in the cluster alone.
+                    $0 == "config.json"
+                        ? try? Self.askHub(
+                            "\(path)/resolve/\(commit)/config.json", about: repository) : nil
+                }
             default:
                 format =
                     try given ?? include.lazy.compactMap(FormatDetection.format(named:)).first
@@ -38,12 +50,10 @@ struct ServeSource {
     }
 
     /// Asks the hub as its own client would, with this machine's HF_ENDPOINT and HF_TOKEN.
-    private static func files(of repository: String, at revision: String) throws -> [String] {
+    private static func askHub(_ path: String, about repository: String) throws -> Bytes {
         let hub: String = Standard.variable("HF_ENDPOINT") ?? "https://huggingface.co"
-        let path: String = BytePath(repository).components.map(ObjectClient.escaped).joined(
-            separator: "/")
         let request: HTTPRequest = HTTPRequest(
-            "GET", "\(hub)/api/models/\(path)/revision/\(ObjectClient.escaped(revision))",
+            "GET", "\(hub)/\(path)",
             headers: Standard.variable("HF_TOKEN").map { [.bearer($0)] } ?? [], redirectsMax: 5,
             timeout: .seconds(30))
         var (status, body): (Int, Bytes) = (0, [])
@@ -58,12 +68,11 @@ struct ServeSource {
         } catch {
             problem = "\(error)"
         }
-        // What is no JSON lists no files.
-        guard status == 200, let files = (try? JSON(parsing: body))["siblings"].arrayValue else {
+        guard status == 200 else {
             throw CommandFailure(
                 "cannot list the files of \(repository): \(problem ?? ModelFailure.answer(status: status).description). "
                     + "Check its name, set HF_TOKEN, or give --format")
         }
-        return files.compactMap { $0["rfilename"].stringValue }
+        return body
     }
 }

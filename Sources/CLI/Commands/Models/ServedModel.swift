@@ -10,7 +10,7 @@ internal import ResourceModel
 /// A ModelDeployment as `model serve` and `model call` use it.
 struct ServedModel {
     /// How long a failure other than a crash may last, such as a full node or a download that is retried.
-    private static let graceTime: Duration = .seconds(20)
+    static let graceTime: Duration = .seconds(20)
 
     let place: ObjectPlace
     let session: Session
@@ -36,13 +36,17 @@ struct ServedModel {
         guard let name = source["name"].stringValue else {
             return (deployment.objectName, source["format"]["name"].stringValue ?? "")
         }
-        let versions: [JSON] = try session.list(
-            try place("Model", name, session).kind, namespace: session.namespace
-        )
-        .items.filter { $0["spec"]["modelName"].stringValue ?? $0.objectName == name }
+        let versions: [JSON] = try versions(of: name, in: session.namespace, session)
         let chosen: JSON? =
             versions.first { $0["spec"]["version"] == source["version"] } ?? versions.last
         return (name, chosen["spec"]["format"]["name"].stringValue ?? "")
+    }
+
+    /// The Models that share a name.
+    static func versions(of name: String, in namespace: String, _ session: Session) throws -> [JSON]
+    {
+        try session.list(try place("Model", name, session).kind, namespace: namespace)
+            .items.filter { $0["spec"]["modelName"].stringValue ?? $0.objectName == name }
     }
 
     /// Sends a request through the API server and its node's gateway.
@@ -50,6 +54,12 @@ struct ServedModel {
     func send(
         _ path: String, body: Bytes?, revision: String? = nil, onPiece: @escaping (Bytes) -> Void
     ) throws {
+        if body?.count ?? 0 > 3 << 20, try session.isKeelson() {
+            throw APIFailure(
+                413, .unknown,
+                "the API server passes on bodies of up to 3 MiB. Send fewer rows, or use: keelson port-forward service/"
+                    + GatewayContract.serviceName(of: place.name) + " 8080:80")
+        }
         let service: String = GatewayContract.serviceName(of: place.name)
         var request: ClusterClient.Request = ClusterClient.Request(
             body == nil ? "GET" : "POST",
@@ -62,8 +72,6 @@ struct ServedModel {
             return true
         }
     }
-
-    // MARK: The rollout
 
     /// Returns once the requested revision serves, or waits as a canary. One that fails is given up.
     func awaitVerdict(within patience: Duration, isSaid: Bool) throws {
@@ -162,104 +170,5 @@ struct ServedModel {
                 "It is retried until you run: keelson delete modeldeployment \(place.name)")
         }
         return CommandFailure(lines.joined(separator: "\n"))
-    }
-
-    // MARK: The example
-
-    /// Finds a request that the model answers, keeps it on the deployment, and says how to send it.
-    func introduce(trying given: [ExampleRequest], isSaid: Bool) throws {
-        let object: JSON = try session.get(place)
-        let (model, format): (String, String) = try Self.identify(object, session)
-        let known: ExampleRequest? = ExampleRequest(of: object)
-        var (example, problem): (ExampleRequest?, String?) = (nil, nil)
-        // A canary's example is that of the stable version, and a sleeping model stays asleep.
-        let isOwn: Bool =
-            object["status"]["rollout"] == nil
-            && object["status"]["readyReplicas"].integerValue ?? 0 > 0
-        if isOwn {
-            do {
-                example = try findExample((known.map { [$0] } ?? []) + given, model, format)
-            } catch let failure as APIFailure where failure.code == 401 {
-                (example, problem) = (known, "It needs an API key: set KEELSON_API_KEY.")
-            } catch let failure as APIFailure {
-                // The model itself has not seen it.
-                if [403, 429, 503].contains(failure.code) { example = known }
-                problem =
-                    "A test request got status \(failure.code): \(PlainText.line(String(failure.message.prefix(300))))"
-            }
-            if example != known {
-                let note: JSON = example.map { .string($0.json.encodedText) } ?? .null
-                _ = try session.patch(
-                    place, ["metadata": ["annotations": [ExampleRequest.annotation: note]]],
-                    type: .merge,
-                    manager: "kubectl-serve")
-            }
-        }
-        guard isSaid else { return }
-        let shown: ExampleRequest? = isOwn ? example : known
-        let url: String =
-            (object["status"]["url"].stringValue ?? "")
-            + (shown?.path ?? ExampleRequest.path(format: format, model: model))
-        var command: String = "keelson model call \(place.name)"
-        if session.namespaceIsGiven { command += " -n \(place.namespace)" }
-        if let shown {
-            if shown.body.utf8.count <= 400 {
-                command += " -d '\(shown.body.replacing("'", with: "'\\''"))'"
-            }
-        } else {
-            command += " -d @request.json"
-        }
-        Standard.say(
-            ["URL in the cluster: " + url] + (problem.map { [$0] } ?? []) + [
-                "Try it:", "  " + command,
-            ])
-    }
-
-    /// - Throws: the last refusal, if there is something to try and nothing works.
-    private func findExample(_ given: [ExampleRequest], _ model: String, _ format: String) throws
-        -> ExampleRequest?
-    {
-        var candidates: [ExampleRequest] = given
-        if ExampleRequest.speaksOpenAI(format) {
-            candidates += ExampleRequest.openAI(model: model)
-        } else if format != "mlflow" {
-            var metadata: JSON?
-            do {
-                metadata = try JSON(parsing: ask("/v2/models/\(model)", body: nil))
-            } catch {
-                // A server of another protocol has no such page.
-                if [401, 403, 503].contains((error as? APIFailure)?.code) { throw error }
-            }
-            if let example = metadata.flatMap({ ExampleRequest(metadata: $0, model: model) }) {
-                candidates.append(example)
-            }
-        }
-        var refusal: APIFailure?
-        for example in candidates {
-            do {
-                _ = try ask(example.path, body: Bytes(example.body.utf8))
-                return example
-            } catch let failure as APIFailure {
-                refusal = failure
-            }
-        }
-        if let refusal { throw refusal }
-        return nil
-    }
-
-    /// A gateway hears of a ready replica a moment after the controller does.
-    private func ask(_ path: String, body: Bytes?) throws -> Bytes {
-        let deadline: ContinuousClock.Instant = .now + Self.graceTime
-        while true {
-            var response: Bytes = []
-            do {
-                try send(path, body: body) { if response.count < 1 << 20 { response += $0 } }
-                return response
-            } catch let failure as APIFailure
-                where failure.code == 503 && ContinuousClock.now < deadline
-            {
-                Standard.pause(.milliseconds(200))
-            }
-        }
     }
 }

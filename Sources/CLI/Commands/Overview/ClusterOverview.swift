@@ -58,7 +58,8 @@ struct ClusterOverview {
             let copies = ObjectState.copies(model) ?? (desired: 0, ready: 0)
             return [
                 model.objectNamespace, model.objectName, ObjectState.text(model),
-                (spec["name"].stringValue ?? ModelVolume(uri: spec["uri"].stringValue ?? "").shortURI)
+                model["status"]["servingModel"].stringValue
+                    ?? (spec["name"].stringValue ?? ModelVolume(uri: spec["uri"].stringValue ?? "").shortURI)
                     + version,
                 "\(copies.ready)/\(copies.desired)", model["status"]["url"].stringValue ?? "",
             ]
@@ -123,7 +124,13 @@ struct ClusterOverview {
             guard let mismatch = LibraryMismatch(of: model), mismatch.predictsWrongly else { return nil }
             return "\(Self.place(model)): \(mismatch.message)"
         }
-        return lost + machines + wrong + short + missed + failing + empty
+        let deleted: [String] = models.flatMap { model in
+            (model["status"]["deletedModels"].arrayValue ?? []).compactMap(\.stringValue).map {
+                "\(Self.place(model)): Model \($0) is being deleted, and stays while it serves or is the fallback. "
+                    + "Serve another version, with spec.rollout.fallbackSeconds: 0, or delete the deployment"
+            }
+        }
+        return lost + machines + wrong + deleted + short + missed + failing + empty
     }
 
     private static func shortages(of node: JSON) -> [String] {

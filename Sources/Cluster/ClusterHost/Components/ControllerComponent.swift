@@ -32,8 +32,9 @@ final class ControllerComponent: ComponentWork {
             api, instance: instance, cluster: cluster,
             isAlone: { [context] in context.fact("isAlone") == true }, clockwork: clockwork,
             log: log)
-        let serving: ServingSettings = ServingSettings(
+        var serving = ServingSettings(
             runsImages: network.network.mode == .pod, pinsSources: true)
+        serving.pythonModules = PythonServer.modules
         controllers.addedPlanners = [ModelDeploymentPlanner(serving), ModelPlanner(serving)]
         controllers.addedKinds = ModelAPI.kinds
         controllers.onLoop = { new in
@@ -51,9 +52,12 @@ final class ControllerComponent: ComponentWork {
             async let kserve: Void = KServeController(
                 api, instance: instance, clockwork: clockwork, log: log
             ).run(mayWrite: mayWrite)
+            async let locks: Void = LockRecorder(api, clockwork: clockwork, log: log).run(
+                mayWrite: mayWrite)
             await RegistryFollower(outbound, instance: instance, clockwork: clockwork, log: log)
                 .run(mayWrite: mayWrite)
             await kserve
+            await locks
         }
         await controllers.run(until: stop)
     }

@@ -77,7 +77,8 @@ package struct NodePower: Sendable {
             name: "payload-sink", power: "the gateway sends payloads as the node",
             safeguard: "as for a download; the node checks the sink every 5 s"),
         NodePower(
-            name: "model-cache", power: "one cache holds the models of all namespaces",
+            name: "model-cache",
+            power: "one cache holds the models and Python environments of all namespaces",
             safeguard: "[a namespace gets what it has fetched](#the-model-cache)",
             covers: [
                 .modelScheme("data"), .volumeSource("csi"), .volumeDriver("ModelVolumeDriver"),

@@ -52,10 +52,11 @@ extension ContainerFactory {
         }
         // Measuring does not throw.
         var usage: EphemeralStorage =
-            (try? await offPool { [folder, logFolder] in
+            (try? await offPool { [folder, logFolder, driven] in
                 var usage: EphemeralStorage = EphemeralStorage()
                 for name in volumes {
-                    usage.volumeBytes[name] = VolumeTree.usedBytes("\(folder)/volumes/\(name)")
+                    usage.volumeBytes[name] = VolumeTree.usedBytes(
+                        driven?.caches[name] ?? "\(folder)/volumes/\(name)")
                 }
                 for name in containers {
                     usage.containerBytes[name] = VolumeTree.usedBytes("\(logFolder)/\(name)")

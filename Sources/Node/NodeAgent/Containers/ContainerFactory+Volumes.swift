@@ -167,7 +167,7 @@ extension ContainerFactory {
         var paths: [String: String] = [:]
         for volume in podWithVolumes.value(at: "spec.volumes").arrayValue ?? [] {
             let name: String = volume["name"].stringValue ?? ""
-            if let folder = drivenDirectories[name] ?? foreign[name]?.path {
+            if let folder = drivenDirectories[name] ?? driven?.caches[name] ?? foreign[name]?.path {
                 paths[name] = folder
                 continue
             }

@@ -141,6 +141,8 @@ package struct DrivenVolumes: Sendable {
     package var waitingReason: String?
     /// By volume name. Containers cannot write to them.
     package var directories: [String: String] = [:]
+    /// By volume name: writable directories that outlive the pod, in place of its emptyDirs.
+    package var caches: [String: String] = [:]
     package var notes: [PodNote] = []
     package var recheck: Duration?
     /// A second condition, which is true: what the driver has found in the volumes.

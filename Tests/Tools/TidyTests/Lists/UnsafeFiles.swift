@@ -84,6 +84,7 @@ let unsafeFiles: [String] = [
     "Sources/Cluster/Quarantine/Quarantine.swift",
     "Sources/Dashboard/DashboardServer/PageCommand.swift",
     "Sources/Dashboard/DashboardServer/PageFile.swift",
+    "Sources/Models/ModelControllers/PythonServer+Modules.swift",
     "Sources/Models/ModelRouting/ByteSearch.swift",
     "Sources/Models/ModelStorage/ModelDownload+S3.swift",
     "Sources/Models/ModelStorage/ModelDraft.swift",

@@ -1,0 +1,38 @@
+"""Errors whose message is meant for the user, without a traceback."""
+
+from __future__ import annotations
+
+import contextlib
+import sys
+from collections.abc import Iterable
+from typing import NoReturn
+
+# The server's exit code when other package versions might load the model.
+LOAD_FAILED = 3
+
+
+class Refusal(Exception):
+    """The model cannot be served. The message has the remedy."""
+
+
+class BadInput(Exception):
+    """The client's fault: status 400."""
+
+
+def shown(value: object) -> str:
+    text = repr(value)
+    return text if len(text) <= 80 else text[:77] + "..."
+
+
+def listed(values: Iterable[object]) -> str:
+    texts = [shown(value) for value in values]
+    return ", ".join(texts[:20]) + (f" and {len(texts) - 20} more" if len(texts) > 20 else "")
+
+
+def fail(message: str, code: int = 1) -> NoReturn:
+    """The termination message becomes the deployment's status. Where there is no such file, the log's end does."""
+    print(message, file=sys.stderr, flush=True)
+    with contextlib.suppress(OSError), open("/dev/termination-log", "r+", errors="replace") as file:
+        file.write(message[:3000])
+        file.truncate()
+    sys.exit(code)
