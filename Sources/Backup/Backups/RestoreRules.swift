@@ -49,6 +49,21 @@ extension RestoreSelection {
             }
             result.history.formUnion(names.filter { objects.isEmpty || !wants($0) })
         }
+        // Keelson's own kinds keep in these what they cannot derive again, such as a lock of packages.
+        var wanted: Set<String> = []
+        for owner in addedKinds where owner.traits.rolloutHistory == .status && !includesOwned {
+            forEach(owner.resource + "." + owner.group, in: source) {
+                if result.wants($0) { wanted.insert($1.uid) }
+            }
+        }
+        for kind in ["controllerrevisions.apps", "configmaps"] where !wanted.isEmpty {
+            forEach(kind, in: source) { name, object in
+                guard wanted.contains(object.controller?.uid ?? ""), !filter.excludes(name),
+                    objects.isEmpty || !wants(name)
+                else { return }
+                result.history.insert(name)
+            }
+        }
         // A StatefulSet would create these pods from its new template.
         var updates: [ObjectName: String] = [:]
         forEach("statefulsets.apps", in: source) { name, set in

@@ -70,9 +70,11 @@ extension ModelRevision {
 }
 
 extension ModelDeployment {
-    /// Its ControllerRevisions, oldest first.
+    /// Its ControllerRevisions, oldest first. A restore gives them their owner a moment after it has created that.
     func history(in observed: Observed) -> [Resource] {
-        observed[.controllerRevision].owned(by: uid).filter { !$0.isTerminating }
+        let selector = LabelSelector([.init(ModelRevision.deploymentLabel, .equals, [name])])
+        return observed[.controllerRevision].matching(selector, in: namespace)
+            .filter { !$0.isTerminating && $0.controller?.uid ?? uid == uid }
             .sorted {
                 ($0.integer("revision") ?? 0, $0.name) < ($1.integer("revision") ?? 0, $1.name)
             }

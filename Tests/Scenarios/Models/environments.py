@@ -155,11 +155,15 @@ def a_lock_outlives_new_releases_and_its_index():
     k("rollout", "undo", "modeldeployment/fee")
     k("rollout", "status", "modeldeployment/fee")
     same((lock("fee"), call("fee", [10])["predictions"]), (first, [9]))
-    if not IS_STOCK:
-        moment = get("modeldeployment", "fee")["metadata"]["resourceVersion"]
-        k("delete", "modeldeployment", "fee", "--cascade=foreground")
-        k("restore", "modeldeployment/fee", "--to", moment, "--yes")
-        until(lambda: same((lock("fee"), call("fee", [10])["predictions"]), (first, [9])))
+    moment = ["--to", get("modeldeployment", "fee")["metadata"]["resourceVersion"]]
+    if IS_STOCK:
+        k("backup", "run", "--once", "--to", SCRATCH + "/saved")
+        moment = ["--from", SCRATCH + "/saved"]
+    k("delete", "modeldeployment", "fee")
+    until(lambda: not get("configmaps,controllerrevisions", "-l", "models.keelson.dev/deployment=fee")["items"])
+    k("restore", "modeldeployment/fee", *moment, "--yes")
+    k("rollout", "status", "modeldeployment/fee")
+    until(lambda: same((lock("fee"), call("fee", [10])["predictions"]), (first, [9])))
 
 
 if os.environ["RUNTIME"] != "process":
