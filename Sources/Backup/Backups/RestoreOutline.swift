@@ -20,10 +20,14 @@ package struct RestoreOutline {
     }
 
     /// Fits the outline to what a target has now.
-    /// - Parameter releases: the records in one of `helmStores`.
+    /// - Parameters:
+    ///   - read: the present objects.
+    ///   - releases: the records in one of `helmStores`.
+    ///   - replaces: whether the saved object takes the place of this one, with its own UID.
     package mutating func fit(
         read: Reader,
-        releases: (ObjectName) async throws -> [ObjectName: JSON]
+        releases: (ObjectName) async throws -> [ObjectName: JSON],
+        replaces: (ObjectName, JSON) async throws -> Bool = { _, _ in false }
     ) async throws {
         let dependencies: ClusterDependencies = ClusterDependencies(source, selection)
         for (name, present) in try await read(dependencies.required + dependencies.related) {
@@ -33,11 +37,13 @@ package struct RestoreOutline {
         for store in helmStores { records.merge(try await releases(store)) { $1 } }
         reconcileReleases(with: records)
         try await excludeSupersededJobs(read)
-        try await includeFinishedPods(read)
+        try await includeFinishedPods(read, replaces)
     }
 
-    /// Not under a Job that was recreated since, which has pods of its own.
-    private mutating func includeFinishedPods(_ read: Reader) async throws {
+    /// Not under a Job that was recreated since and stays, which has pods of its own.
+    private mutating func includeFinishedPods(
+        _ read: Reader, _ replaces: (ObjectName, JSON) async throws -> Bool
+    ) async throws {
         var uids: [ObjectName: String] = [:]
         selection.forEach("jobs.batch", in: source) { name, job in
             guard selection.wants(name), APIRestore.hasFinished(job.json, name),
@@ -45,10 +51,14 @@ package struct RestoreOutline {
             else { return }
             uids[name] = job.uid
         }
-        let owners: Set<String> = Set(
-            try await read(Array(uids.keys)).compactMap { name, present in
-                present == nil || present.map(Resource.init)?.uid == uids[name] ? uids[name] : nil
-            })
+        var owners: Set<String> = []
+        for (name, present) in try await read(Array(uids.keys)) {
+            guard let uid = uids[name] else { continue }
+            if let present, Resource(present).uid != uid, try await !replaces(name, present) {
+                continue
+            }
+            owners.insert(uid)
+        }
         guard !owners.isEmpty else { return }
         var pods: Set<ObjectName> = []
         selection.forEach("pods", in: source) { name, pod in

@@ -203,6 +203,8 @@ package struct RestorePlan {
                 records[name] = try? JSON(parsing: record.value)
             }
             return records
+        } replaces: { name, present in
+            try await needsReplacing(name, image.entry(name)?.value ?? [], over: present.encoded)
         }
         return outline
     }
