@@ -155,7 +155,7 @@ def a_lock_outlives_new_releases_and_its_index():
     k("rollout", "undo", "modeldeployment/fee")
     k("rollout", "status", "modeldeployment/fee")
     same((lock("fee"), call("fee", [10])["predictions"]), (first, [9]))
-    moment = ["--to", get("modeldeployment", "fee")["metadata"]["resourceVersion"]]
+    moment = ["--to", "r" + get("modeldeployment", "fee")["metadata"]["resourceVersion"]]
     if IS_STOCK:
         k("backup", "run", "--once", "--to", SCRATCH + "/saved")
         moment = ["--from", SCRATCH + "/saved"]
