@@ -146,3 +146,6 @@ CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndTo
 conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000 SEQUENCES=200)
 	$(CONFORMANCE)/conformance.py '$(PROGRAM)' $(if $(CORPUS),--corpus '$(CORPUS)') \
 	    $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT)) $(if $(SEQUENCES),--sequences $(SEQUENCES))
+
+conformance-controllers: tools $(if $(KEELSON),,keelson) ## Compares with Kubernetes' controllers and scheduler (SEED=1 SEQUENCES=100)
+	$(CONFORMANCE)/controllers.py '$(PROGRAM)' $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))

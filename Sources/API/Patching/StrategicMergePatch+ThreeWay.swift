@@ -24,7 +24,7 @@ extension StrategicMergePatch {
             let name = member.name
             let field = fieldSchema(name, of: schema)
             switch (member.value, live[name], field) {
-            case (.object, .object(let there)?, _):
+            case (.object, .object(let there)?, _) where !isReplaced(name, of: schema):
                 let inner = changes(
                     last[name], member.value, .object(there), field,
                     retainsKeys: self.retainsKeys(name, of: schema))

@@ -96,13 +96,19 @@ package struct StrategicMergePatch: Sendable {
     ) throws(PatchFailure) -> JSON {
         let field = fieldSchema(name, of: schema)
         switch (original, change) {
-        case (.object(let original), .object(let patch)):
+        case (.object(let original), .object(let patch)) where !isReplaced(name, of: schema):
             return .object(try merged(patch, into: original, field))
         case (.array(let original), .array(let patch)):
             return .array(
                 try mergedList(patch, into: original, field, name, order: order, around: schema))
         default: return Self.withoutDirectives(change)
         }
+    }
+
+    /// Whether a member has Go's `patchStrategy:"replace"`, which OpenAPI does not publish.
+    func isReplaced(_ name: String, of schema: Schema) -> Bool {
+        guard name == "selector", case .object(let object) = table.resolve(schema) else { return false }
+        return object.name == "io.k8s.api.policy.v1.PodDisruptionBudgetSpec"
     }
 
     /// The schema of a member; anything where the schema does not know it.

@@ -10,6 +10,8 @@ package struct ServiceExposure: Hashable, Sendable {
     package var isExternalLocal: Bool = false
     /// `internalTrafficPolicy: Local`.
     package var isInternalLocal: Bool = false
+    /// The endpoints that `trafficDistribution` prefers for this node's traffic; empty for all alike.
+    package var preferred: Set<IPv4Address> = []
 
     package init() {}
 }

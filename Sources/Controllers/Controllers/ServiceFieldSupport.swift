@@ -31,7 +31,7 @@ package enum ServiceFieldSupport {
             """
             clusterIP clusterIPs externalName internalTrafficPolicy ipFamilies ipFamilyPolicy
             ports.appProtocol ports.name ports.port ports.targetPort publishNotReadyAddresses
-            selector sessionAffinity sessionAffinityConfig
+            selector sessionAffinity sessionAffinityConfig trafficDistribution
             """),
         rows(loopback: false, podNetwork: true, "type", unless: "ClusterIP", "ExternalName"),
         rows(loopback: false, podNetwork: true, "ports.protocol", unless: "TCP"),
@@ -42,7 +42,7 @@ package enum ServiceFieldSupport {
             allocateLoadBalancerNodePorts externalIPs healthCheckNodePort loadBalancerClass
             loadBalancerSourceRanges ports.nodePort
             """, unless: true),
-        rows(loopback: false, podNetwork: false, "loadBalancerIP trafficDistribution"),
+        rows(loopback: false, podNetwork: false, "loadBalancerIP"),
     ].flatMap { $0 }
 }
 

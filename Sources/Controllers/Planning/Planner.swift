@@ -90,6 +90,7 @@ extension Observed {
         let name = served.kind.groupKind
         var kind = served
         if let old = custom[name], old.definition == served.definition,
+            old.replicasPath == served.replicasPath,
             served.versions.contains(old.kind.version)
         {
             kind.kind = old.kind

@@ -54,7 +54,8 @@ extension ControllerLoop {
     private func isServed(_ watch: CustomWatches.Watch) -> Bool { custom.isServed(watch) }
 
     private func learn(_ news: Informer.News, of watch: CustomWatches.Watch) {
-        if custom.isCurrent(watch) { learn(news.withoutContent, watch.kind) }
+        guard custom.isCurrent(watch) else { return }
+        learn(news.withoutContent(replicasPath: observed.custom[watch.name]?.replicasPath), watch.kind)
     }
 }
 
@@ -68,14 +69,19 @@ extension Resource {
 }
 
 extension Informer.News {
-    /// With no more of the objects than what they are and their metadata.
-    fileprivate var withoutContent: Informer.News {
-        switch self {
+    /// With no more of the objects than what they are, their metadata, and as `spec.replicas` their scale.
+    fileprivate func withoutContent(replicasPath: String?) -> Informer.News {
+        func short(_ object: JSON) -> JSON {
+            var short: JSON = object.withoutContent
+            short["spec"] = replicasPath.map { ["replicas": object.value(at: $0) ?? 0] }
+            return short
+        }
+        return switch self {
         case .list(let objects, let version):
-            .list(objects.map(\.withoutContent), resourceVersion: version)
-        case .event(.added(let object)): .event(.added(object.withoutContent))
-        case .event(.modified(let object)): .event(.modified(object.withoutContent))
-        case .event(.deleted(let object)): .event(.deleted(object.withoutContent))
+            .list(objects.map(short), resourceVersion: version)
+        case .event(.added(let object)): .event(.added(short(object)))
+        case .event(.modified(let object)): .event(.modified(short(object)))
+        case .event(.deleted(let object)): .event(.deleted(short(object)))
         case .event(.bookmark): self
         }
     }

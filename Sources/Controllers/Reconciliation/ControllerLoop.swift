@@ -173,6 +173,11 @@ extension ControllerLoop {
                 return reads.isEmpty || reads.contains(kind)
             }
         readers[kind] = indices
+        // What was forbidden may be allowed now, so it need not wait out its back-off.
+        if kind.group.isEmpty, ["ResourceQuota", "LimitRange", "ServiceAccount", "Namespace"].contains(kind.kind) {
+            let namespace: String = object.namespace.isEmpty ? object.name : object.namespace
+            queue.add(failures.filter { $0.value.code == 403 && $0.key.key.namespace == namespace }.keys.sorted())
+        }
         contained(Self.watchComponent, object.reference, object) {
             queue.add(
                 indices.flatMap { index in

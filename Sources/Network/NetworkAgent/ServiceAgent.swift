@@ -229,8 +229,13 @@ package actor ServiceAgent {
     }
 
     private func learnOfNodes(_ news: Informer.News) async {
+        let before: Resource? = ownNode
         if !nodes.take(news).isEmpty { await podNetwork?.follow(nodes: nodes.all) }
+        guard listed.count == 2, ownNode?.uid != before?.uid || ownNode?.zone != before?.zone else { return }
+        await serve(Set(services.all.filter { $0.json["spec"]["trafficDistribution"] != nil }.map(\.serviceKey)))
     }
+
+    private var ownNode: Resource? { nodes[ObjectKey("", settings.nodeName)] }
 
     private func learnOfRouting(_ news: Informer.News) async {
         guard !systemNamespace.take(news).isEmpty else { return }
@@ -291,7 +296,7 @@ package actor ServiceAgent {
 
     /// The service as it is to be served; nil while it has no address.
     private func record(of service: Resource) -> ServiceRecord? {
-        ServiceRecord(service: service, slices: slices).map {
+        ServiceRecord(service: service, slices: slices, node: ownNode).map {
             gateway?.redirect($0, of: service) ?? $0
         }
     }

@@ -4,7 +4,7 @@ internal import ServiceModel
 
 extension ServiceRecord {
     /// A Service as it is to be served; nil while it has no address.
-    init?(service: Resource, slices: ObjectCache) {
+    init?(service: Resource, slices: ObjectCache, node: Resource? = nil) {
         let spec: JSON? = service.json["spec"]
         let form: Form
         if spec["type"] == "ExternalName" {
@@ -31,6 +31,36 @@ extension ServiceRecord {
             affinitySeconds = Int(min(timeout.integerValue ?? 10_800, 86_400))
         }
         exposure = Self.exposure(of: service)
+        // Traffic shares come before distance.
+        if let node, spec["trafficDistribution"] != nil, shares.isEmpty {
+            exposure.preferred = Self.preferred(
+                in: Self.slices(of: service, in: slices), from: node)
+        }
+    }
+
+    /// Hints count if every ready endpoint has them, and some name this node, or else its zone.
+    private static func preferred(in slices: [Resource], from node: Resource) -> Set<IPv4Address> {
+        let ready: [JSON] = slices.flatMap { $0.json["endpoints"].arrayValue ?? [] }.filter {
+            $0["conditions"]["ready"] != false
+        }
+        let places: [(String, JSON?)] = [("forNodes", .string(node.name)), ("forZones", node.zone)]
+        for (hint, place) in places where ready.allSatisfy({ $0["hints"][hint] != nil }) {
+            let near: [JSON] = ready.filter {
+                $0["hints"][hint].arrayValue?.contains { $0["name"] == place } == true
+            }
+            if !near.isEmpty { return Set(near.compactMap(address)) }
+        }
+        return []
+    }
+
+    private static func address(of endpoint: JSON) -> IPv4Address? {
+        IPv4Address((endpoint["addresses"].arrayValue ?? []).first.stringValue ?? "")
+    }
+
+    private static func slices(of service: Resource, in slices: ObjectCache) -> [Resource] {
+        slices.matching(
+            LabelSelector([.init("kubernetes.io/service-name", .equals, [service.name])]),
+            in: service.namespace)
     }
 
     private static func port(_ number: JSON?) -> UInt16? {
@@ -74,11 +104,8 @@ extension ServiceRecord {
 
     private static func endpoints(of service: Resource, in slices: ObjectCache) -> [Endpoint] {
         let publishesAll: Bool = service.json["spec"]["publishNotReadyAddresses"] == true
-        let selector: LabelSelector = LabelSelector([
-            .init("kubernetes.io/service-name", .equals, [service.name])
-        ])
         var endpoints: Set<Endpoint> = []
-        for slice in slices.matching(selector, in: service.namespace) {
+        for slice in Self.slices(of: service, in: slices) {
             let group: String = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
             var ports: [String: UInt16] = [:]
             for entry in slice.json["ports"].arrayValue ?? [] {
@@ -86,8 +113,7 @@ extension ServiceRecord {
             }
             for endpoint in slice.json["endpoints"].arrayValue ?? [] {
                 guard publishesAll || endpoint["conditions"]["ready"] != false,
-                    let address = IPv4Address(
-                        (endpoint["addresses"].arrayValue ?? []).first.stringValue ?? "")
+                    let address = address(of: endpoint)
                 else { continue }
                 endpoints.insert(
                     Endpoint(
@@ -110,4 +136,8 @@ extension ServiceRecord {
         }
         return shares
     }
+}
+
+extension Resource {
+    var zone: JSON? { labels["topology.kubernetes.io/zone"] }
 }

@@ -61,8 +61,10 @@ package struct ServiceRules: Sendable {
         let name: String = "\(ip)-\(proto)-\(port.number)"
         let all: [Backend] = service.backends(of: port)
         let local: [Backend] = all.filter { node.isLocal($0.address) }
+        let near: [Backend] = all.filter { exposure.preferred.contains($0.address) }
+        let anywhere: [Backend] = near.isEmpty ? all : near
         let inside: String? = addBalancer(
-            "service-\(name)", exposure.isInternalLocal ? local : all, service, port)
+            "service-\(name)", exposure.isInternalLocal ? local : anywhere, service, port)
         if let inside { claim("\(ip) . \(proto) . \(port.number)", inside) }
 
         let nodePort: UInt16? = exposure.nodePorts[port.name]
@@ -76,7 +78,7 @@ package struct ServiceRules: Sendable {
         var outside: String? = inside
         if exposure.isExternalLocal != exposure.isInternalLocal {
             outside = addBalancer(
-                "external-\(name)", exposure.isExternalLocal ? local : all, service, port)
+                "external-\(name)", exposure.isExternalLocal ? local : anywhere, service, port)
         }
         if let nodePort, let outside, nodePorts["\(proto) . \(nodePort)"] == nil {
             nodePorts["\(proto) . \(nodePort)"] = "goto \(outside)"

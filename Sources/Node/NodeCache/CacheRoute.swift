@@ -47,6 +47,7 @@ struct Selection: Hashable, Sendable {
         return [
             "metadata.annotations." + ReservedPorts.annotation, "spec.podCIDR", "status.addresses",
             "status.conditions.type", "status.conditions.status",
+            "metadata.labels.topology.kubernetes.io/zone",
         ]
     }
 }

@@ -15,6 +15,17 @@ import Testing
         return loop
     }
 
+    @Test func `a refusal is reported, and its repetition does not rewrite the status`() throws {
+        var loop = try loop(replicas: 2)
+        loop.cluster.podsMax = 1
+        #expect(loop.run(roundsMax: 20) == nil)
+        #expect(loop.log.contains { $0.hasPrefix("event ReplicaSet a/web FailedCreate") })
+        let first: JSON = [["type": "ReplicaFailure", "status": "True", "reason": "FailedCreate", "message": "first"]]
+        loop.cluster.edit(set) { $0["status"]["conditions"] = first }
+        #expect(loop.run(roundsMax: 20) == nil)
+        #expect(loop.cluster[.replicaSet, "a", "web"]?["status"]["conditions"] == first)
+    }
+
     @Test func `missing pods are made, and the status says how many there are`() throws {
         var loop = try loop(replicas: 2)
         #expect(

@@ -36,6 +36,18 @@ import Testing
         loop.cluster[.statefulSet, "a", "db"]?["status"][name].integerValue
     }
 
+    @Test func `a stuck update does not spread to a member that is deleted`() throws {
+        var loop = try loop(["updateStrategy": ["type": "RollingUpdate"]])
+        #expect(loop.run() != nil)
+        func revisions() -> [JSON?] { loop.cluster.all(.pod).map { $0.labels["controller-revision-hash"] } }
+        let good = revisions()[0]
+        loop.cluster.edit(set) { $0["spec"]["template"] = Samples.template(["app": "db"], behaviour: "never-ready") }
+        #expect(loop.run() != nil)
+        loop.cluster.delete(pod(0), .background)
+        #expect(loop.run() != nil)
+        #expect(revisions().map { $0 == good } == [true, true, false])
+    }
+
     @Test func `each pod has a name of its own, and knows it`() throws {
         var loop = try loop(["ordinals": ["start": 4]])
         #expect(loop.run() != nil)

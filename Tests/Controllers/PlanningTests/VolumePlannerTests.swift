@@ -72,6 +72,22 @@ import Testing
         loop.cluster.all(kind).map { $0.json.value(at: "status.phase").stringValue ?? "" }
     }
 
+    @Test(arguments: [
+        ("1Gi", [:], "requested PV is too small"),
+        ("5Gi", ["accessModes": ["ReadOnlyMany"]], "incompatible accessMode"),
+        ("5Gi", ["storageClassName": "other"], "storageClassName does not match"),
+    ] as [(String, JSON, String)])
+    func `a claim does not bind a volume that it names and that does not suit it`(
+        size: String, spec: JSON, reason: String
+    ) throws {
+        var loop = try loop([
+            Self.volume("v", size, spec), Self.claim("c", ["volumeName": "v", "storageClassName": "manual"]),
+        ])
+        #expect(loop.run() != nil)
+        #expect(phase(loop, .persistentVolumeClaim) == ["Pending"])
+        #expect(loop.log.contains { $0.contains("VolumeMismatch") && $0.hasSuffix(reason) })
+    }
+
     @Test func `a claim gets a folder on the node of its first pod, where all others follow`()
         throws
     {

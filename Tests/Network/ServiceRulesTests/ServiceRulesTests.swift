@@ -18,6 +18,14 @@ import Testing
         ServiceRules(services, on: node).ruleset
     }
 
+    @Test(arguments: [("10.244.1.2", false), ("10.244.3.2", true)])
+    func `distant endpoints are used only if no preferred one serves`(near: String, usesAll: Bool) {
+        var service = web(["10.244.1.2", "10.244.2.2"])
+        service.exposure.preferred = [IPv4Address(near)!]
+        let chain = "\(rules(service).chains["service-10.96.0.20-tcp-80"]?.rules ?? [])"
+        #expect(chain.contains("10.244.1.2") && chain.contains("10.244.2.2") == usesAll)
+    }
+
     @Test func `a change rewrites the chain of its Service and nothing else`() {
         let old = rules(web(["10.244.1.2"]))
         #expect(old.script(replacing: old).isEmpty)

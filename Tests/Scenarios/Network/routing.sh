@@ -50,6 +50,21 @@ if [ -n "$PREVIOUS" ]; then
     must not grep 'routed the pods' "$T/s1.log" "$T/a1.log"
 fi
 
+step "trafficDistribution keeps requests near, while an endpoint there is ready"
+mkdir "$T/site/cgi-bin"; printf '#!/bin/sh\necho; uname -n\n' > "$T/site/cgi-bin/name"; chmod +x "$T/site/cgi-bin/name"
+must k label pods --all app=near; must k create service clusterip near --tcp 80:8080
+served() { k exec a1 -- $CURL --max-time 5 "http://$(field service/near .spec.clusterIP)/cgi-bin/name?[1-30]" | sort -u | xargs; }
+prefer() { must k patch service near -p '{"spec": {"trafficDistribution": "'$1'"}}'; }
+eventually says '^a1 s1$' served
+prefer PreferSameNode; eventually says '^a1$' served
+must k label nodes --all topology.kubernetes.io/zone=a1
+prefer PreferSameZone; eventually says '^a1 s1$' served
+must k label node s1 topology.kubernetes.io/zone=s1 --overwrite
+# A slice takes up a new zone with its next change.
+touched() { k annotate service near "seen=$SECONDS" --overwrite > /dev/null; served; }
+eventually says '^a1$' touched
+must k label pod a1 app-; eventually says '^s1$' served
+
 step "a link that carries only the machines' addresses"
 switch "$CLOUD"; works_over kvx0
 

@@ -301,7 +301,9 @@ extension Findings {
 
 /// What Kubernetes accepts in a PodSpec and warns about.
 func podSpecWarnings(_ spec: JSON?, at path: String) -> [String] {
-    var warnings: [String] = []
+    var warnings: [String] =
+        PodWarnings.deprecatedLabels(in: spec, at: path)
+        + PodWarnings.repeatedPorts(in: spec, at: path)
     func repeats(_ list: JSON?, _ key: String, _ text: (_ index: Int, _ quoted: String) -> String) {
         var seen: Set<ExactText> = []
         for (index, item) in list.list.enumerated()

@@ -107,7 +107,7 @@ ServiceSpec sessionAffinity default="None"
 ServiceSpec ipFamilies unique size=2
 ServiceSpec clusterIPs size=2
 ServiceSpec trafficDistribution enum=PreferClose,PreferSameNode,PreferSameZone
-ServiceSpec loadBalancerIP,trafficDistribution inert
+ServiceSpec loadBalancerIP inert
 ServiceSpec loadBalancerClass qualifiedName
 ServiceStatus loadBalancer default={}
 ClientIPConfig timeoutSeconds default=10800

@@ -42,6 +42,14 @@ extension KindDefinition {
                 object["spec"]?.setPodLevelResourceDefaults()
                 let qosClass: String = Pod(object).spec.qosClass.rawValue
                 object["status"] = ["phase": "Pending", "qosClass": .string(qosClass)]
+                if object["spec"]["schedulingGates"][0] != nil {
+                    var gated: JSON = [
+                        "type": "PodScheduled", "status": "False", "reason": "SchedulingGated",
+                        "message": "Scheduling is blocked due to non-empty scheduling gates",
+                    ]
+                    gated["lastTransitionTime"] = object["metadata"]["creationTimestamp"]
+                    object["status"]["conditions"] = [gated]
+                }
                 object.copyAppArmorAnnotations()
             },
             validate: { object, old in

@@ -15,7 +15,9 @@ extension KindDefinition {
             .age,
         ],
         strategy: Strategy(validate: { object, old in
-            guard let old, object["spec"]["scopes"] != old["spec"]["scopes"] else { return [] }
+            guard let old, object["spec"]["scopes"] != old["spec"]["scopes"] else {
+                return Findings.collect { $0.quotaScopes(object["spec"]) }
+            }
             return [.immutable("spec.scopes", object["spec"]["scopes"] ?? .null)]
         }))
 

@@ -12,6 +12,8 @@ package struct CustomKind: Sendable, Equatable {
     package let resource: String
     /// Whether the objects live in namespaces.
     package let isNamespaced: Bool
+    /// Where its `scale` has the desired replicas, as in `spec.size`.
+    package let replicasPath: String?
 
     /// Reads a definition; nil if nobody can see its objects now.
     package init?(_ definition: Resource) {
@@ -31,6 +33,7 @@ package struct CustomKind: Sendable, Equatable {
         versions = served.compactMap { $0["name"].stringValue }
         self.resource = resource
         isNamespaced = spec["scope"] == "Namespaced"
+        replicasPath = preferred["subresources"]["scale"]["specReplicasPath"].stringValue.map { String($0.dropFirst()) }
     }
 
     /// The kind that a definition is about.

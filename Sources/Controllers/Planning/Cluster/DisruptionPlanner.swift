@@ -10,6 +10,8 @@ package struct DisruptionPlanner: Planner {
     ]
     /// A pod that is still not deleted this long after its eviction counts as healthy again.
     private static let deletionSecondsMax: Int64 = 120
+    private static let unknownCount: String =
+        "a pod's controller has no known replica count; use an integer minAvailable"
 
     package init() {}
 
@@ -47,8 +49,7 @@ package struct DisruptionPlanner: Planner {
         conditions.set(
             "DisruptionAllowed", allowed > 0 ? "True" : "False",
             counts == nil ? "SyncFailed" : allowed > 0 ? "SufficientPods" : "InsufficientPods",
-            counts == nil
-                ? "a pod's controller has no known replica count; use an integer minAvailable" : "",
+            counts == nil ? Self.unknownCount : "",
             at: now)
         let stamped: [JSON] = conditions.list.map { condition in
             var condition: JSON = condition
@@ -60,13 +61,32 @@ package struct DisruptionPlanner: Planner {
         ]
         if !disrupted.isEmpty { status["disruptedPods"] = .object(disrupted) }
         for (name, count) in [
-            ("disruptionsAllowed", allowed), ("currentHealthy", healthy),
-            ("desiredHealthy", counts?.desired ?? pods.count),
-            ("expectedPods", counts?.expected ?? pods.count),
-        ] {
-            status[name] = .integer(Int64(count))
+            ("disruptionsAllowed", allowed), ("currentHealthy", counts.map { _ in healthy }),
+            ("desiredHealthy", counts?.desired), ("expectedPods", counts?.expected),
+        ] as [(String, Int?)] {
+            status[name] = .integer(Int64(count ?? budget.integer("status." + name) ?? 0))
+        }
+        // The last counts stay, with the generation that they were for.
+        if counts == nil {
+            status["observedGeneration"] = budget.json["status"]["observedGeneration"]
         }
         plan.updateStatus(of: budget, to: status)
+        guard budget.integer("spec.minAvailable") == nil else { return plan }
+        if !plan.isSettled, pods.contains(where: { $0.controller == nil }) {
+            plan.emit(
+                .warning, "UnmanagedPods",
+                "Some of its pods have no controller, so their expected number is unknown; use an integer minAvailable",
+                about: budget, by: Self.name)
+        }
+        if !plan.isSettled, counts == nil {
+            plan.emit(
+                .warning, "CalculateExpectedPodCountFailed", Self.unknownCount, about: budget,
+                by: Self.name)
+        }
+        // No planner is told of a change to a custom resource.
+        if pods.contains(where: { $0.controller?.kind.map(Self.scalable.contains) == false }) {
+            plan.append(.requeue(afterSeconds: 5))
+        }
         return plan
     }
 
@@ -91,10 +111,12 @@ package struct DisruptionPlanner: Planner {
     }
 
     private static func controller(of object: some ObjectView, in observed: Observed) -> Resource? {
-        guard let owner = object.controller, let kind = owner.kind, scalable.contains(kind) else {
-            return nil
-        }
-        return observed[kind].object(uid: owner.uid)
+        guard let owner = object.controller, let kind = owner.kind else { return nil }
+        if scalable.contains(kind) { return observed[kind].object(uid: owner.uid) }
+        guard object.kind == .pod, let custom = observed.custom[kind.groupKind],
+            custom.replicasPath != nil
+        else { return nil }
+        return observed[custom.kind].object(uid: owner.uid)
     }
 }
 

@@ -150,9 +150,14 @@ package struct NodeLifecyclePlanner: Planner {
             }
             taints.append(["key": key, "effect": .string(effect), "timeAdded": now.json])
         }
-        for (type, name) in [("MemoryPressure", "memory"), ("DiskPressure", "disk")] {
-            let key = JSON.string("node.kubernetes.io/\(name)-pressure")
-            if !Conditions(node).isTrue(type) {
+        let conditions = Conditions(node)
+        for (name, isDue) in [
+            ("memory-pressure", conditions.isTrue("MemoryPressure")), ("disk-pressure", conditions.isTrue("DiskPressure")),
+            ("pid-pressure", conditions.isTrue("PIDPressure")), ("unschedulable", Node(node.json).spec.unschedulable),
+            ("network-unavailable", conditions.isTrue("NetworkUnavailable")),
+        ] {
+            let key = JSON.string("node.kubernetes.io/" + name)
+            if !isDue {
                 taints.removeAll { $0["key"] == key && $0["effect"] == "NoSchedule" }
             } else if !taints.contains(where: { $0["key"] == key }) {
                 taints.append(["key": key, "effect": "NoSchedule", "timeAdded": now.json])

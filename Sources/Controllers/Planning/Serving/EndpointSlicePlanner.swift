@@ -6,7 +6,7 @@ package struct EndpointSlicePlanner: Planner {
     /// Its name.
     package static let name = "endpointslice-controller"
     /// What it looks at.
-    package static let reads: [GroupVersionKind] = [.service, .pod, .endpointSlice]
+    package static let reads: [GroupVersionKind] = [.service, .pod, .endpointSlice, .node]
     /// So many endpoints are in one slice at most.
     package static let endpointsMax = 100
 
@@ -27,6 +27,8 @@ package struct EndpointSlicePlanner: Planner {
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         switch object.kind {
         case .service: return [object.reference]
+        // As in Kubernetes, a node's new zone shows with the next change of a Service or its pods.
+        case .node: return []
         case .endpointSlice:
             guard let name = object.labels[Self.serviceLabel].stringValue else { return [] }
             return [ObjectReference(.service, object.namespace, name)]
@@ -44,7 +46,7 @@ package struct EndpointSlicePlanner: Planner {
         let pods = observed[.pod].matching(selector, in: service.namespace).map { Pod($0) }
         var wanted: [EndpointPorts: [JSON]] = [:]
         for pod in pods {
-            guard let endpoint = endpoint(pod, of: service) else { continue }
+            guard let endpoint = endpoint(pod, of: service, observed[.node]) else { continue }
             wanted[EndpointPorts(of: service, for: pod), default: []].append(endpoint)
         }
         return SliceLayout(of: service, among: observed[.endpointSlice]).plan(wanted)
@@ -61,7 +63,7 @@ package struct EndpointSlicePlanner: Planner {
     }
 
     /// A pod as an endpoint; nil if it is not to be one.
-    private func endpoint(_ pod: Pod, of service: Resource) -> JSON? {
+    private func endpoint(_ pod: Pod, of service: Resource, _ nodes: ObjectCache) -> JSON? {
         guard let address = pod.address, !pod.isFinished else { return nil }
         let publishesAll = service.json.value(at: "spec.publishNotReadyAddresses") == true
         var endpoint: JSON = [
@@ -80,6 +82,13 @@ package struct EndpointSlicePlanner: Planner {
             "uid": .string(pod.uid),
         ]
         if let node = pod.nodeName { endpoint["nodeName"] = .string(node) }
+        endpoint["zone"] = nodes[ObjectKey("", pod.nodeName ?? "")]?.labels["topology.kubernetes.io/zone"]
+        if let distribution = service.json["spec"]["trafficDistribution"], endpoint["conditions"]["ready"] == true {
+            if let zone = endpoint["zone"] { endpoint["hints"]["forZones"] = [["name": zone]] }
+            if distribution == "PreferSameNode", let node = endpoint["nodeName"] {
+                endpoint["hints"]["forNodes"] = [["name": node]]
+            }
+        }
         return endpoint
     }
 }
@@ -230,26 +239,30 @@ private struct SliceLayout {
             patch["endpoints"] = .array(endpoints)
         }
         if slice.json["ports"] ?? [] != ports.json { patch["ports"] = ports.json }
-        let group: JSON? = ports.group.isEmpty ? nil : .string(ports.group)
-        if slice.labels[EndpointSlicePlanner.groupLabel] != group {
-            patch["metadata"]["labels"] = [EndpointSlicePlanner.groupLabel: group ?? .null]
+        let wanted: JSON = labels(ports)
+        for label in [wanted, slice.labels].flatMap({ $0.objectValue?.members ?? [] })
+        where slice.labels[label.name] != wanted[label.name] {
+            patch["metadata"]["labels"][label.name] = wanted[label.name] ?? .null
         }
         guard patch != .emptyObject else { return }
         patch["metadata"]["resourceVersion"] = .string(slice.resourceVersion)
         plan.append(.patch(slice.reference, patch))
     }
 
-    private func slice(_ name: String, _ ports: EndpointPorts, _ endpoints: [JSON]) -> JSON {
+    private func labels(_ ports: EndpointPorts) -> JSON {
         var labels = service.labels ?? .emptyObject
+        labels["service.kubernetes.io/headless"] = service.json["spec"]["clusterIP"] == "None" ? "" : nil
         labels[EndpointSlicePlanner.serviceLabel] = .string(service.name)
         labels[EndpointSlicePlanner.managerLabel] = .string(EndpointSlicePlanner.managerName)
-        if !ports.group.isEmpty {
-            labels[EndpointSlicePlanner.groupLabel] = .string(ports.group)
-        }
-        return [
+        labels[EndpointSlicePlanner.groupLabel] = ports.group.isEmpty ? nil : .string(ports.group)
+        return labels
+    }
+
+    private func slice(_ name: String, _ ports: EndpointPorts, _ endpoints: [JSON]) -> JSON {
+        [
             "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice",
             "metadata": [
-                "name": .string(name), "namespace": .string(service.namespace), "labels": labels,
+                "name": .string(name), "namespace": .string(service.namespace), "labels": labels(ports),
                 "ownerReferences": [service.controllerReference],
             ],
             "addressType": "IPv4", "endpoints": .array(endpoints), "ports": ports.json,

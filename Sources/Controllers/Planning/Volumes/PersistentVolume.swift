@@ -94,7 +94,10 @@ extension Observed {
         let own = self[.persistentVolume][ObjectKey("", claim.ownVolumeName)]
         let candidates = own.map { [$0] } ?? self[.persistentVolume].all
         return candidates.map { PersistentVolume($0.json) }
-            .first { $0.isReserved(for: claim) && !$0.isTerminating }
+            .first {
+                $0.isReserved(for: claim) && !$0.isTerminating
+                    && (!$0.claimUID.isEmpty || $0.folder != nil || $0.mismatch(with: claim) == nil)
+            }
     }
 
     /// The free volumes that have all that a claim asks for, on whichever node.
@@ -118,17 +121,24 @@ extension [PersistentVolume] {
 extension PersistentVolume {
     fileprivate func suits(_ claim: VolumeClaim) -> Bool {
         guard claimReference == nil, !isTerminating else { return false }
-        let className = spec.storageClassName
-        guard className == claim.className ?? "" else { return false }
-        let modes = json.value(at: "spec.accessModes").arrayValue ?? []
-        guard claim.accessModes.allSatisfy({ modes.contains($0) }) else { return false }
-        guard capacity >= Self.amount(claim.storage) else { return false }
-        guard isBlock == claim.isBlock else { return false }
-        let attributes = "spec.volumeAttributesClassName"
-        guard json.value(at: attributes) ?? "" == claim.json.value(at: attributes) ?? "" else {
-            return false
+        guard spec.storageClassName == claim.className ?? "" else { return false }
+        return mismatch(with: claim) == nil && claim.selector?.matches(labels) ?? true
+    }
+
+    /// Why it cannot give a claim what that asks for, in Kubernetes' words; nil if it can. One that is
+    /// reserved for the claim may have any class.
+    func mismatch(with claim: VolumeClaim) -> String? {
+        let attributes: String = "spec.volumeAttributesClassName"
+        let modes: [JSON] = json.value(at: "spec.accessModes").arrayValue ?? []
+        if capacity < Self.amount(claim.storage) { return "requested PV is too small" }
+        if claimReference == nil, let wanted = claim.className, spec.storageClassName != wanted {
+            return "storageClassName does not match"
         }
-        return claim.selector?.matches(labels) ?? true
+        if json.value(at: attributes) ?? "" != claim.json.value(at: attributes) ?? "" {
+            return "volumeAttributesClassName does not match"
+        }
+        if isBlock != claim.isBlock { return "incompatible volumeMode" }
+        return claim.accessModes.allSatisfy(modes.contains) ? nil : "incompatible accessMode"
     }
 
     package var isBlock: Bool { spec.volumeMode == "Block" }

@@ -55,7 +55,7 @@ package struct VolumePlanner: Planner {
     ) -> Plan {
         guard let object = observed.object(reference) else { return Plan() }
         if reference.kind == .persistentVolume {
-            return plan(PersistentVolume(object.json), in: observed)
+            return plan(PersistentVolume(object.json), in: observed, at: now)
         }
         let claim = VolumeClaim(object.json)
         if claim.isTerminating { return release(claim, in: observed) }
@@ -119,6 +119,11 @@ extension VolumePlanner {
         _ claim: VolumeClaim, to storageClass: StorageClass?, on node: String?
     ) -> Plan {
         var plan = Plan()
+        if storageClass == nil, let name = claim.className, !name.isEmpty {
+            plan.emit(
+                .warning, "ProvisioningFailed", "storageclass.storage.k8s.io \(GoText.quoted(name)) not found",
+                about: claim, by: Self.name)
+        }
         guard let storageClass, storageClass.isExternal else { return plan }
         var wanted: [String: String] = [
             "volume.kubernetes.io/storage-provisioner": storageClass.provisioner,
@@ -184,12 +189,21 @@ extension VolumePlanner {
         }
         guard volume.isBound(to: claim) else {
             let isFree = volume.claimReference == nil || volume.isReserved(for: claim)
-            guard isFree, !volume.isTerminating else { return plan }
-            if volume.isBlock == claim.isBlock { return join(claim, volume) }
+            guard isFree else {
+                plan.emit(
+                    .warning, "FailedBinding",
+                    "volume \(GoText.quoted(volume.name)) already bound to a different claim.",
+                    about: claim, by: Self.name)
+                return plan
+            }
+            guard !volume.isTerminating else { return plan }
+            // If each names the other, an administrator has paired them.
+            let isPaired: Bool = volume.claimReference != nil && volume.isBlock == claim.isBlock
+            guard !isPaired, let mismatch = volume.mismatch(with: claim) else { return join(claim, volume) }
             plan.emit(
                 .warning, "VolumeMismatch",
-                "Cannot bind to requested volume \(GoText.quoted(volume.name)): incompatible "
-                    + "volumeMode", about: claim, by: Self.name)
+                "Cannot bind to requested volume \(GoText.quoted(volume.name)): \(mismatch)",
+                about: claim, by: Self.name)
             return plan
         }
         // A directory has no size to change.
@@ -255,7 +269,7 @@ extension VolumePlanner {
     ///
     /// A volume is never deleted for want of its claim, only with it: one that was put back from a
     /// backup before its claim, or without it, may be all that is left of somebody's data.
-    private func plan(_ volume: PersistentVolume, in observed: Observed) -> Plan {
+    private func plan(_ volume: PersistentVolume, in observed: Observed, at now: WallTime) -> Plan {
         var plan = Plan()
         var phase = "Available"
         if !volume.claimUID.isEmpty {
@@ -273,7 +287,9 @@ extension VolumePlanner {
                 return plan
             }
         }
-        plan.updateStatus(of: volume, to: ["phase": .string(phase)])
+        if volume.json["status"]["phase"].stringValue != phase {
+            plan.updateStatus(of: volume, to: ["phase": .string(phase), "lastPhaseTransitionTime": now.json])
+        }
         let isHeld = volume.finalizers.contains(PersistentVolume.protection)
         if volume.isTerminating, isHeld, phase != "Bound", plan.isSettled {
             plan.append(volume.removal(of: PersistentVolume.protection))

@@ -37,7 +37,8 @@ extension DaemonSet {
     /// The template's specification with those tolerations. They stand for the template's own that
     /// differ in their time alone: a daemon stays for as long as its node does.
     fileprivate var podSpec: JSON {
-        let added: [JSON] = Self.tolerated.map { name, effect in
+        let network: [(String, String)] = template["spec"]["hostNetwork"] == true ? [("network-unavailable", "NoSchedule")] : []
+        let added: [JSON] = (Self.tolerated + network).map { name, effect in
             [
                 "key": .string("node.kubernetes.io/" + name), "operator": "Exists",
                 "effect": .string(effect),

@@ -51,6 +51,9 @@ package struct ReplicaSetPlanner: Planner {
                 plan.append(.requeue(afterSeconds: seconds))
             } else if pods.count < set.replicas {
                 let count = min(set.replicas - pods.count, Self.burst(for: set))
+                if let failure {
+                    plan.emit(.warning, "FailedCreate", "Error creating: \(failure.message)", about: set, by: component)
+                }
                 create(count, for: set, in: observed[.pod], &plan)
             } else if pods.count > set.replicas {
                 let count = min(pods.count - set.replicas, Self.burstMax)
@@ -111,7 +114,10 @@ package struct ReplicaSetPlanner: Planner {
         var conditions = Conditions(set)
         if let failure {
             let reason = pods.count < set.replicas ? "FailedCreate" : "FailedDelete"
-            conditions.set("ReplicaFailure", "True", reason, failure.message, at: now)
+            // Each attempt may name another pod, and a status that followed it would start the next attempt at once.
+            if conditions["ReplicaFailure"]["reason"].stringValue != reason {
+                conditions.set("ReplicaFailure", "True", reason, failure.message, at: now)
+            }
         } else {
             conditions.remove("ReplicaFailure")
         }

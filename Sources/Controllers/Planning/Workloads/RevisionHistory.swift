@@ -90,6 +90,7 @@ struct RevisionHistory {
         var template = set.json.value(at: "spec.template") ?? .emptyObject
         var labels = template["metadata"]["labels"] ?? .emptyObject
         labels[ControllerRevision.hashLabel] = .string(hash)
+        if set.kind == .statefulSet { labels["controller.kubernetes.io/hash"] = .string(hash) }
         var annotations = set.metadata["annotations"] ?? .emptyObject
         annotations["kubectl.kubernetes.io/last-applied-configuration"] = nil
         template["$patch"] = "replace"

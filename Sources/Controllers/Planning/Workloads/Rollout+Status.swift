@@ -30,6 +30,7 @@ extension Rollout {
             judgeProgress(counts)
             if isComplete(counts) { forgetHistory() }
         }
+        if deployment.isPaused, !deployment.isTerminating, plan.isSettled { forgetHistory() }
         var status: JSON = ["observedGeneration": .integer(deployment.generation)]
         for (name, count) in counts.members where count > 0 {
             status[name] = .integer(Int64(count))

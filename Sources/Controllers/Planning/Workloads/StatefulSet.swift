@@ -55,13 +55,6 @@ extension StatefulSet {
         json.value(at: "spec.persistentVolumeClaimRetentionPolicy.whenDeleted") == "Delete"
     }
 
-    /// How claims name the set that they go with.
-    var claimOwner: JSON {
-        var owner = controllerReference
-        owner["controller"] = nil
-        return owner
-    }
-
     private func claimPrefix(_ template: JSON) -> String {
         "\(template["metadata"]["name"].stringValue ?? "")-\(name)-"
     }
@@ -92,7 +85,7 @@ extension StatefulSet {
                 "namespace": .string(namespace), "labels": labels,
             ]
             metadata["annotations"] = template["metadata"]["annotations"]
-            if takesClaimsAlong { metadata["ownerReferences"] = [claimOwner] }
+            if takesClaimsAlong { metadata["ownerReferences"] = [controllerReference] }
             return [
                 "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata,
                 "spec": template["spec"] ?? .emptyObject,
@@ -112,5 +105,14 @@ extension StatefulSet {
         }
         let others = (given.arrayValue ?? []).filter { !names.contains($0["name"]) }
         return .array(claimed + others)
+    }
+}
+
+extension ObjectView {
+    /// As the controller, unless one of the other owners is that.
+    func ownerReference(among others: [JSON]) -> JSON {
+        var owner: JSON = controllerReference
+        if others.contains(where: { $0["controller"] == true }) { owner["controller"] = nil }
+        return owner
     }
 }

@@ -145,6 +145,11 @@ extension StatefulSetStep {
         if pod.isFinished {
             let wait = pod.secondsUntilReplaced(at: now)
             if wait > 0 { plan.append(.requeue(afterSeconds: wait)) } else { delete(pod) }
+            if wait <= 0, pod.phase == .failed {
+                plan.emit(
+                    .warning, "RecreatingFailedPod", "StatefulSet \(set.key) is recreating failed Pod \(pod.name)",
+                    about: set, by: StatefulSetPlanner.name)
+            }
             return false
         }
         if pod.labels[StatefulSet.podNameLabel].stringValue != pod.name { label(pod, ordinal) }
@@ -182,6 +187,13 @@ extension StatefulSetStep {
         }
     }
 
+    /// How many of the lowest pods come back with the current revision. Without a `rollingUpdate` block
+    /// these are as many as still have it, so that a stuck update does not spread.
+    private var keptCount: Int {
+        guard set.json["spec"]["updateStrategy"]["rollingUpdate"] == nil else { return set.partition }
+        return pods.values.count { !$0.isTerminating && isOfRevision($0, set.currentRevision ?? "") }
+    }
+
     private mutating func create(_ ordinal: Int) {
         let name = set.podName(ordinal)
         if let other = cache[ObjectKey(set.namespace, name)] {
@@ -194,7 +206,7 @@ extension StatefulSetStep {
         if let failure, changeCount == 0 { tellOfFailure(name, failure.message) }
         guard makeClaims(ordinal) else { return }
         var (template, version) = (set.template, revision)
-        if !set.updatesOnDelete, set.ordinals.prefix(set.partition).contains(ordinal),
+        if !set.updatesOnDelete, set.ordinals.prefix(keptCount).contains(ordinal),
             let current = set.currentRevision,
             let earlier = history.earlierTemplate(named: current, of: set)
         {
@@ -297,12 +309,7 @@ extension StatefulSetStep {
                 else { continue }
                 let dropped: String = isDue ? set.uid : pod.uid
                 var owners: [JSON] = claim.owners.filter { $0.uid != dropped }.map(\.json)
-                if isDue {
-                    var owner: JSON = pod.controllerReference
-                    owner["controller"] = nil
-                    owner["blockOwnerDeletion"] = nil
-                    owners.append(owner)
-                }
+                if isDue { owners.append(pod.ownerReference(among: owners)) }
                 let metadata: JSON = [
                     "resourceVersion": .string(claim.resourceVersion),
                     "ownerReferences": .array(owners),
@@ -322,7 +329,7 @@ extension StatefulSetStep {
             : claims.owned(by: set.uid).filter { set.isClaim($0.name) }
         for claim in concerned where !isLeaving(claim) {
             let others = claim.owners.filter { $0.uid != set.uid }.map(\.json)
-            let owners = takesAlong ? others + [set.claimOwner] : others
+            let owners = takesAlong ? others + [set.ownerReference(among: others)] : others
             guard owners.count != claim.owners.count else { continue }
             plan.append(
                 .patch(
@@ -358,6 +365,7 @@ extension StatefulSetStep {
             ("currentReplicas", staying.count { isOfRevision($0, current) }),
         ]
         for (name, count) in counts where count > 0 { status[name] = .integer(Int64(count)) }
+        status["collisionCount"] = set.json["status"]["collisionCount"] ?? 0
         status["currentRevision"] = .string(current)
         status["updateRevision"] = .string(revision)
         status["observedGeneration"] = .integer(set.generation)

@@ -43,7 +43,7 @@ IGNORED_WARNINGS = re.compile(
 KNOWN_DIFFERENCES = re.compile(r"""
     .*\.(azureDisk|cinder|flexVolume|scaleIO|storageos|cephfs|rbd|glusterfs|fc|iscsi|quobyte)\b
   | .*\.dataSource | .*spec\.resources\.claims\ zero | Pod\ \w+\ spec\.resources
-  | Pod\ update\ spec\.nodeName | CSINode\ update | ResourceQuota\ \w+\ spec\.scope
+  | Pod\ update\ spec\.nodeName | CSINode\ update
   | .*containers\.0\.restartPolicy\ zero
   | ControllerRevision\ update | warned\ ReplicationController\ update
 """, re.VERBOSE)

@@ -218,7 +218,9 @@ def explained(earlier, step, paths, real, ours, live):
             "'protocol': ''" in str([*earlier, step]) and all("f:ports" in path for path in paths)):
         return "a field that a write leaves as it is keeps its owners"
     scales = [before for before in [*earlier, step] if before["do"] == "scale"]
-    if scales and ("version" in scales[0] or "before-first-apply" in str(body)
+    is_about_owners = "types" in paths or all("managedFields" in path for path in paths) or any(
+        "FieldManagerConflict" in str(each.get("details")) for each in (body, our_body))
+    if scales and is_about_owners and ("version" in scales[0] or "before-first-apply" in str(body)
                    or str(body).count("'scale'") < str(our_body).count("'scale'")
                    or all(re.search(r"managedFields.*f:replicas$", path) for path in paths)
                    or "types" in paths and len(scales) > 1 and scales[-1]["replicas"] == scales[-2]["replicas"]):
@@ -246,8 +248,6 @@ def explained(earlier, step, paths, real, ours, live):
         return "bookkeeping that is not kept makes no event"
     if step["do"] == "delete" and body.get("kind") == "Pod" and "deletionTimestamp" not in our_body["metadata"]:
         return "a pod that need not wait is removed in one write"
-    if step["do"] == "strategic" and body.get("kind") == "PodDisruptionBudget" and "selector" in str(step):
-        return "a strategic patch merges a budget's selector"
     if step["do"] == "status" and code == 422 and our_code < 300:
         return "a status is checked only for its types"
     if code == 422 and our_code < 300 and "pod updates may not change" in body["message"]:

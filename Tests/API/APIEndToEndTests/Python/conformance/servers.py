@@ -24,10 +24,10 @@ TOKEN = "conformance"
 
 
 class Server:
-    def __init__(self, port, context=None):
-        """Without a TLS context that has a client certificate, the token names the user."""
+    def __init__(self, port, context=None, tls=None):
+        """Without a TLS context that has a client certificate, the token names the user. `tls` is one without."""
         self.port = port
-        self.context = context or ssl._create_unverified_context()
+        self.context = context or tls or ssl._create_unverified_context()
         self.credentials = {} if context else {"Authorization": f"Bearer {TOKEN}"}
         self.connection = None
         self.used_at = 0
@@ -136,11 +136,28 @@ def kubernetes(syncs=False):
 
 
 @contextlib.contextmanager
-def keelson(program):
+def keelson(program, roles="store,api"):
     """Keelson's store and API server. Without controllers and a node, nothing runs."""
     with scratch() as directory:
         port = free_port()
-        command = [program, "server", "--roles", "store,api", "--data-dir", f"{directory}/data",
+        command = [program, "server", "--roles", roles, "--data-dir", f"{directory}/data",
                    "--api-listen", f"127.0.0.1:{port}", "--token-auth-file", f"{directory}/tokens"]
         with process(command, directory) as child:
             yield wait_until_ready(port, child)
+
+
+@contextlib.contextmanager
+def stock_controllers(server, *flags):
+    """kube-controller-manager, with those flags, and kube-scheduler. Yields the path of their log."""
+    with scratch() as directory:
+        kubeconfig = pathlib.Path(directory, "kubeconfig")
+        kubeconfig.write_text(json.dumps({
+            "apiVersion": "v1", "kind": "Config", "current-context": "test",
+            "clusters": [{"name": "test", "cluster": {"server": f"https://127.0.0.1:{server.port}", "insecure-skip-tls-verify": True}}],
+            "users": [{"name": "test", "user": {"token": TOKEN}}],
+            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}))
+        common = [f"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect-lease-duration=300s", "--leader-elect-renew-deadline=240s",
+                  "--kube-api-qps=500", "--kube-api-burst=500"]
+        with (process([KUBE_APISERVER.with_name("kube-controller-manager"), *common, *flags], directory),
+              process([KUBE_APISERVER.with_name("kube-scheduler"), *common], directory)):
+            yield pathlib.Path(directory, "log")

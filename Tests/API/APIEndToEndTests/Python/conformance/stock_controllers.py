@@ -3,9 +3,6 @@
 Fails unless its pods are scheduled, garbage-collected with it, and neither log names a missing kind.
 """
 
-import contextlib
-import json
-import pathlib
 import re
 import sys
 
@@ -54,24 +51,8 @@ def run_deployment(server):
 
 
 def main(program):
-    with contextlib.ExitStack() as stack:
-        server = stack.enter_context(servers.keelson(program))
-        directory = stack.enter_context(servers.scratch())
-        kubeconfig, log = pathlib.Path(directory, "kubeconfig"), pathlib.Path(directory, "log")
-        kubeconfig.write_text(json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "test",
-            "clusters": [{"name": "test", "cluster": {
-                "server": f"https://127.0.0.1:{server.port}", "insecure-skip-tls-verify": True}}],
-            "users": [{"name": "test", "user": {"token": servers.TOKEN}}],
-            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}))
-        # No kubelet sends the node's heartbeats.
-        commands = (["kube-controller-manager", "--controllers=*,-node-lifecycle-controller"],
-                    ["kube-scheduler"])
-        for name, *flags in commands:
-            stack.enter_context(servers.process(
-                [servers.KUBE_APISERVER.with_name(name), f"--kubeconfig={kubeconfig}",
-                 "--secure-port=0", "--leader-elect-lease-duration=300s",
-                 "--leader-elect-renew-deadline=240s", *flags], directory))
+    # No kubelet sends the node's heartbeats.
+    with servers.keelson(program) as server, servers.stock_controllers(server, "--controllers=*,-node-lifecycle-controller") as log:
         run_deployment(server)
         complaints = [line for line in log.read_text().splitlines() if MISSING.search(line)]
         if complaints:

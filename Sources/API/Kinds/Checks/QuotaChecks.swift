@@ -1,0 +1,44 @@
+internal import ResourceModel
+
+extension Findings {
+    private static let podResources: [String] =
+        ["pods"] + ["cpu", "memory"].flatMap { [$0, "requests." + $0, "limits." + $0] }
+    /// The built-in resources that each scope can count.
+    private static let scopedResources: [String: [String]] = [
+        "BestEffort": ["pods"],
+        "VolumeAttributesClass": ["persistentvolumeclaims", "requests.storage"],
+    ]
+    private static let opposites: [[String]] = [
+        ["BestEffort", "NotBestEffort"], ["Terminating", "NotTerminating"],
+    ]
+
+    /// A quota whose scopes can match nothing limits nothing.
+    mutating func quotaScopes(_ spec: JSON?) {
+        let expressions: [JSON] = spec["scopeSelector"]["matchExpressions"].list
+        let resources: [String] = (spec["hard"].objectValue?.members ?? []).map(\.name).filter {
+            !$0.contains("/")
+        }
+        let selectorPath: String = "spec.scopeSelector.matchExpressions"
+        for (path, value, scopes) in [
+            ("spec.scopes", spec["scopes"], spec["scopes"].list.compactMap(\.stringValue)),
+            (selectorPath, spec["scopeSelector"], expressions.map { $0["scopeName"].string }),
+        ] {
+            for scope in scopes
+            where !resources.allSatisfy((Self.scopedResources[scope] ?? Self.podResources).contains)
+            {
+                invalid(path, value, "unsupported scope applied to resource")
+            }
+            for pair in Self.opposites where pair.allSatisfy(scopes.contains) {
+                invalid(path, value, "conflicting scopes")
+            }
+        }
+        for expression in expressions
+        where !["PriorityClass", "VolumeAttributesClass"].contains(expression["scopeName"].string)
+            && expression["operator"] != "Exists"
+        {
+            invalid(
+                selectorPath + ".operator", expression["operator"],
+                "must be 'Exists' for the scope \(expression["scopeName"].string)")
+        }
+    }
+}

@@ -1,0 +1,161 @@
+"""Seeded sequences for the controllers' comparison. Each avoids choices that Kubernetes makes at random: pods are pinned to a
+node, except where only their spread is compared."""
+
+LABELS = {"app": "w"}
+NODES = {"a": "east", "b": "west", "c": "north"}
+
+
+def create(kind, spec, name="w", **metadata):
+    return {"do": "create", "kind": kind, "name": name, "spec": spec, "metadata": metadata}
+
+
+def patch(kind, name="w", **body):
+    return {"do": "patch", "kind": kind, "name": name, "body": body}
+
+
+def delete(kind, name="w", policy="Background"):
+    return {"do": "delete", "kind": kind, "name": name, "policy": policy}
+
+
+def containers(image="one"):
+    return [{"name": "c", "image": image, "ports": [{"name": "http", "containerPort": 80 + len(image)}],
+             "resources": {"requests": {"cpu": "100m", "memory": "100Mi"}}}]
+
+
+def template(node=None, **spec):
+    """NS stands for the sequence's namespace."""
+    return {"metadata": {"labels": LABELS}, "spec": {
+        "containers": containers(), "automountServiceAccountToken": False,
+        "nodeSelector": {"sequence": "NS", **({"role": node} if node else {})}, **spec}}
+
+
+def claim(size="1Gi", modes=("ReadWriteOnce",), **spec):
+    return {"accessModes": list(modes), "resources": {"requests": {"storage": size}}, "storageClassName": "NS", **spec}
+
+
+def volume(name, size="1Gi", modes=("ReadWriteOnce",), **spec):
+    return create("PersistentVolume", {"accessModes": list(modes), "capacity": {"storage": size}, "storageClassName": "NS",
+                                       "hostPath": {"path": "/srv"}, **spec}, "NS-" + name)
+
+
+class Story:
+    def __init__(self, chance):
+        self.chance = chance
+        self.pick = lambda *choices: chance.choice(choices)
+
+    def some(self, **options):
+        """Each option with one of its values, or not at all."""
+        return {name: self.pick(*values) for name, values in options.items() if self.chance.random() < 0.4}
+
+    def steps(self, first, *makers, count=6):
+        return first + [self.pick(*makers)() for _ in range(count)]
+
+    def pod_fault(self, *more):
+        return {"do": self.pick("delete-pod", "evict", "unready", *more), "index": self.chance.randrange(6)}
+
+    def node_fault(self):
+        name = "NS-" + self.pick("a", "a", "b")
+        condition = {"do": "condition", "name": name, "status": self.pick("True", "True", "False"),
+                     "type": self.pick("MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable")}
+        return self.pick(condition, patch("Node", name, spec={"unschedulable": self.pick(True, True, False)}),
+                         {"do": "taint", "name": name, "effect": self.pick("NoSchedule", "NoExecute", None)})
+
+    def new_image(self, kind, *images):
+        return patch(kind, spec={"template": {"spec": {"containers": containers(self.pick(*images or ("one", "second", "broken", "broken")))}}})
+
+    def resize(self, kind):
+        return patch(kind, spec={"replicas": self.pick(0, 1, 2, 3, 5)})
+
+    def service(self):
+        return create("Service", {"selector": LABELS, "ports": [{"port": 80, "targetPort": self.pick("http", 8080, "absent")}], **self.some(
+            clusterIP=["None"], publishNotReadyAddresses=[True], trafficDistribution=["PreferClose", "PreferSameZone", "PreferSameNode"])}, labels={"tier": "a"})
+
+    def budget(self):
+        return create("PodDisruptionBudget", {"selector": {"matchLabels": LABELS}, self.pick("minAvailable", "maxUnavailable"): self.pick(0, 1, 2, "50%"),
+                                              **self.some(unhealthyPodEvictionPolicy=["AlwaysAllow"])})
+
+    def beside(self):
+        return [make() for make in (self.service, self.budget) if self.chance.random() < 0.5]
+
+    def workload(self, kind, node="a", **spec):
+        return create(kind, {"selector": {"matchLabels": LABELS}, "template": template(node), **spec})
+
+    def ending(self, first):
+        return self.pick([], [delete(first["kind"], policy=self.pick("Foreground", "Background"))], [delete(first["kind"], policy="Orphan"), first])
+
+    def deployment(self):
+        kind = "Deployment"
+        rolling = [{"rollingUpdate": {"maxSurge": surge, "maxUnavailable": down}} for surge, down in ((0, 1), (1, 0), ("50%", "50%"), (2, 2))]
+        first = self.workload(kind, replicas=self.pick(1, 3, 4), **self.some(
+            strategy=[{"type": "Recreate"}, *rolling], revisionHistoryLimit=[0, 1], minReadySeconds=[5]))
+        return self.steps([first, *self.beside()], lambda: self.new_image(kind), lambda: self.new_image(kind), lambda: self.resize(kind),
+                          lambda: patch(kind, spec={"paused": self.pick(True, False)}), lambda: self.pod_fault("fail"), self.node_fault) + self.ending(first)
+
+    def replicas(self):
+        kind = self.pick("ReplicaSet", "ReplicationController")
+        first = self.workload(kind, replicas=3, **({"selector": LABELS} if kind != "ReplicaSet" else {}))
+        quota = self.pick([], [create("ResourceQuota", {"hard": {"pods": "2", "requests.cpu": "1", "services": "1"}})])
+        return self.steps([*quota, first, *self.beside()], lambda: self.resize(kind), lambda: self.pod_fault("fail", "relabel"), self.node_fault,
+                          lambda: patch("Service", metadata={"labels": self.pick({"tier": "b"}, {"tier": None})}),
+                          lambda: patch("Service", spec={"selector": {"app": self.pick("w", "other")}})) + self.ending(first)
+
+    def stateful(self):
+        kind = "StatefulSet"
+        policies = [{"whenDeleted": deleted, "whenScaled": scaled} for deleted in ("Retain", "Delete") for scaled in ("Retain", "Delete")]
+        first = self.workload(kind, replicas=3, serviceName="w", **self.some(
+            podManagementPolicy=["Parallel"], ordinals=[{"start": 2}], revisionHistoryLimit=[0], persistentVolumeClaimRetentionPolicy=policies,
+            updateStrategy=[{"type": "RollingUpdate"}, {"type": "OnDelete"}, {"type": "RollingUpdate", "rollingUpdate": {"partition": 1}}],
+            volumeClaimTemplates=[[{"metadata": {"name": "data"}, "spec": claim()}]]))
+        volumes = [{"do": "all", "steps": [volume(str(number)) for number in range(12)]}] * ("volumeClaimTemplates" in first["spec"])
+        return self.steps([*volumes, first, *self.beside()], lambda: self.new_image(kind), lambda: self.new_image(kind), lambda: self.resize(kind),
+                          lambda: self.pod_fault("fail"), self.pod_fault, self.node_fault) + self.ending(first)
+
+    def daemons(self):
+        kind = "DaemonSet"
+        rolling = [{"rollingUpdate": {"maxSurge": surge, "maxUnavailable": down}} for surge, down in ((1, 0), (0, 2), (0, "50%"))]
+        first = self.workload(kind, template=template(**self.some(hostNetwork=[True])), **self.some(updateStrategy=[{"type": "OnDelete"}, *rolling]))
+        # Which node a stuck update has reached is chance, so nodes fail only beside updates that finish.
+        makers = self.pick([lambda: self.new_image(kind), self.pod_fault], [lambda: self.new_image(kind, "one", "second"), self.node_fault])
+        return self.steps([first, *self.beside()], *makers, count=5) + self.ending(first)
+
+    def job(self):
+        rules = [{"action": action, "onExitCodes": {"operator": "In", "values": [1]}} for action in ("FailJob", "Ignore")]
+        rules += [{"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}]
+        # Kubernetes counts the back-off of a terminating pod from its deletion, unless it waits for the pod's end.
+        spec = {"template": template("a", restartPolicy="Never"), "parallelism": self.pick(1, 2, 3), "podReplacementPolicy": "Failed", **self.some(
+            completions=[1, 3], backoffLimit=[0, 2], suspend=[True], podFailurePolicy=[{"rules": [rule]} for rule in rules])}
+        if self.pick(True, False):
+            spec.update(completions=3, completionMode="Indexed", **self.some(
+                backoffLimitPerIndex=[0, 1], successPolicy=[{"rules": [{"succeededCount": 2}]}, {"rules": [{"succeededIndexes": "0"}]}]))
+        return self.steps([create("Job", spec)], *[lambda: self.pod_fault("fail", "fail", "succeed", "succeed", "succeed")] * 4,
+                          lambda: patch("Job", spec={"suspend": self.pick(True, False, False)}),
+                          lambda: patch("Job", spec={"parallelism": self.pick(0, 4)}), count=7) + [delete("Job", policy=self.pick("Foreground", "Orphan", "Background"))]
+
+    def storage(self):
+        def modes():
+            return self.pick(["ReadWriteOnce"], ["ReadWriteOnce"], ["ReadWriteMany"], ["ReadWriteOnce", "ReadWriteMany"])
+
+        def new_volume(size):
+            return volume(str(size), f"{size}Gi", modes(), **self.pick(
+                {}, {}, {}, {"volumeMode": "Block"}, {"storageClassName": "NS-other"}, {"claimRef": {"namespace": "NS", "name": "x"}} if size == 2 else {}))
+
+        def new_claim():
+            return create("PersistentVolumeClaim", claim(self.pick("1Gi", "3Gi", "50Gi"), modes(), **self.some(volumeName=["NS-1", "NS-2", "NS-4"])), self.pick("x", "y"))
+
+        user = create("Pod", template("a", volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "x"}}])["spec"])
+        return self.steps([{"do": "all", "steps": [new_volume(size) for size in (1, 2, 4)]}, new_claim()], new_claim, new_claim, lambda: user, lambda: delete("Pod"),
+                          lambda: delete("PersistentVolumeClaim", self.pick("x", "y")), lambda: delete("PersistentVolume", "NS-" + self.pick(*"124")))
+
+    def spread(self):
+        term = {"topologyKey": self.pick("kubernetes.io/hostname", "topology.kubernetes.io/zone"), "labelSelector": {"matchLabels": LABELS}}
+        required = {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
+        pod = template(**self.pick(
+            {}, {"affinity": {"podAntiAffinity": required}}, {"affinity": {"podAffinity": required}}, {"schedulingGates": [{"name": "wait"}]},
+            {"topologySpreadConstraints": [{**term, "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule", **self.some(minDomains=[4], nodeTaintsPolicy=["Honor"])}]},
+            {"containers": [{**containers()[0], "resources": {"requests": {"cpu": "1500m"}}}]},
+            {"containers": [{**containers()[0], "ports": [{"containerPort": 80, "hostPort": 80}]}]}))
+        return [self.node_fault(), self.workload("Deployment", template=pod, replicas=self.pick(2, 3)),
+                *(patch("Deployment", spec={"replicas": count}) for count in (self.pick(4, 5), self.pick(6, 7)))]
+
+
+FAMILIES = "deployment deployment replicas stateful stateful daemons job job storage spread".split()
