@@ -120,6 +120,7 @@ let base: [Module] = [
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
+    module(.base, "PlantedBugs", .library),
     module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
     module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
@@ -263,13 +264,15 @@ let api: [Module] = [
         """
         APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
         Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
-        NIOPosix ObjectCoding ObjectHistory Objects OpenIDConnect Patching Primitives ResourceModel
+        NIOPosix NodeClaims ObjectCoding ObjectHistory Objects OpenIDConnect Patching PlantedBugs Primitives ResourceModel
         ServiceModel StoreModel TimeZones Transport VolumeProtocol Wire ZoneDatabase
         """),
     module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
     module(
         .api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel VolumeProtocol"),
+    module(.api, "NodeClaims", .pure, "ResourceModel", release: "-Osize"),
+    module(.api, "NodeClaimsTests", .tests, "NodeClaims"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ModelKinds ResourceModel"),
@@ -310,7 +313,7 @@ let cluster: [Module] = [
         ChildProcesses Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient
         EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
         ModelControllers ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
-        NetworkAgent NodeAgent NodeCache ObjectStorage Planning PodModel Primitives Quarantine
+        NetworkAgent NodeAgent NodeCache NodeClaims ObjectStorage Planning PlantedBugs PodModel Primitives Quarantine
         Reconciliation ResourceModel Restoring Runtimes ServiceModel Startup Storage StoreModel
         Supervision Transport VolumeBackups Wire
         """,
@@ -428,7 +431,7 @@ let node: [Module] = [
     module(
         .node, "NodeCache", .library,
         """
-        APIClient Authorization Encryption HostSystem Logging Primitives Reconciliation
+        APIClient Authorization Encryption HostSystem Logging PlantedBugs Primitives Reconciliation
         ResourceModel Runtimes ServiceModel
         """,
         release: "-Osize"),
@@ -439,7 +442,7 @@ let node: [Module] = [
         .node, "NodeAgent", .library,
         """
         APIClient Environment HostNetwork HostSystem Kinds Logging MachineChecks MachineInspection
-        Mounting NetworkAgent NodeMetrics Objects Planning PodModel Primitives PrometheusText Quarantine
+        Mounting NetworkAgent NodeMetrics Objects Planning PlantedBugs PodModel Primitives PrometheusText Quarantine
         Reconciliation ResourceModel Runtimes ServiceModel VolumeData
         """,
         release: "-Osize"),

@@ -9,7 +9,13 @@ package struct JoinClient: Sendable {
     package let url: String
     package let host: String
     package let port: Int
+    package var dialer: Dialer = .system
+    /// For how long a server that is down or has no quorum is tried.
+    package var retryTime: Duration = .seconds(60)
     private let token: JoinToken
+
+    /// The part of the token that is no secret.
+    package var tokenID: String { token.id }
 
     package init(url given: String, token: String) throws(JoinError) {
         let place: Substring = given.trimmingPrefix("https://").dropLast(
@@ -33,8 +39,7 @@ package struct JoinClient: Sendable {
         JoinToken.hash(authority) == token.authorityHash
     }
 
-    /// Verifies the cluster by the token's CA hash, then asks to join it. A server that is down or
-    /// has no quorum is tried for a minute.
+    /// Verifies the cluster by the token's CA hash, then asks to join it.
     /// - Returns: the cluster CA in PEM, and the server's response.
     package func join(
         as role: JoinRole, _ parameters: [(name: String, value: String)], nodeSecret: String? = nil,
@@ -44,7 +49,7 @@ package struct JoinClient: Sendable {
             .map { "\($0.0)=\(ObjectClient.escaped($0.1))" }.joined(separator: "&")
         var headers: [HTTPHeader] = [HTTPHeader(JoinToken.header, token.text)]
         if let nodeSecret { headers.append(HTTPHeader(JoinToken.nodeSecretHeader, nodeSecret)) }
-        let deadline: ContinuousClock.Instant = .now + .seconds(60)
+        let deadline: ContinuousClock.Instant = .now + retryTime
         var reported: String?
         while true {
             do throws(APIFailure) {
@@ -82,7 +87,7 @@ package struct JoinClient: Sendable {
         let status: Int
         let body: Bytes
         do throws(HTTPFailure) {
-            let answer: HTTPAnswer = try await HTTPConnectionPool(identity).send(request)
+            let answer: any ServerResponse = try await dialer.connect(identity)(request, false)
             status = answer.status
             body = try await answer.body(bytesMax: 1 << 20)
         } catch {

@@ -6,6 +6,9 @@ package import Primitives
 package struct LocalConnection: Sendable {
     private let loop: any EventLoop
     private let router: NIOLoopBound<any StreamRouter>
+    /// What a TLS handshake would have found: the client's verified certificate in DER, or that it
+    /// showed an invalid one.
+    package var peer: (certificate: Bytes?, isInvalid: Bool) = (nil, false)
 
     /// Leads to a router, which belongs to the loop.
     package init(loop: any EventLoop, router: NIOLoopBound<any StreamRouter>) {
@@ -18,6 +21,7 @@ package struct LocalConnection: Sendable {
         let box: NIOLoopBoundBox<LocalCarrier?> = .makeEmptyBox(eventLoop: loop)
         loop.execute {
             let carrier = LocalCarrier(loop: loop)
+            (carrier.peerCertificate, carrier.hasInvalidPeerCertificate) = peer
             let stream = HTTPStream(id: 1, head: head, carrier: carrier)
             (carrier.stream, box.value) = (stream, carrier)
             router.value.accept(stream)
@@ -77,7 +81,8 @@ package struct LocalStreamGone: Error {
 
 /// The connection under a local stream. Belongs to the loop.
 private final class LocalCarrier: StreamCarrier {
-    let peerCertificate: Bytes? = nil
+    var peerCertificate: Bytes?
+    var hasInvalidPeerCertificate: Bool = false
     let outgoing: OutgoingBytes? = nil
     var stream: HTTPStream?
     private let loop: any EventLoop

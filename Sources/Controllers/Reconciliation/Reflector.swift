@@ -1,4 +1,5 @@
 package import APIClient
+internal import Environment
 package import Logging
 package import ResourceModel
 
@@ -38,7 +39,13 @@ package struct Reflector: Sendable {
             do throws(APIFailure) {
                 if version == nil { version = try await list() }
                 let events: ObjectWatch = try await watch(version ?? 0)
-                defer { events.close() }
+                let lasting: MonotonicInstant = clockwork.monotonic().adding(
+                    milliseconds: Self.longestPauseMilliseconds)
+                defer {
+                    events.close()
+                    // A watch that has lasted ends the back-off, also if a list has to follow.
+                    if lasting < clockwork.monotonic() { pause = Self.firstPauseMilliseconds }
+                }
                 while let event = try await events.next() {
                     version = max(version ?? 0, event.resourceVersion)
                     await tell(event)

@@ -5,6 +5,7 @@ package import NetworkAgent
 internal import NodeMetrics
 internal import Objects
 internal import Planning
+internal import PlantedBugs
 package import PodModel
 internal import Primitives
 internal import Quarantine
@@ -108,7 +109,7 @@ package actor NodeService {
             group.addTask { await self.followNodeAddress() }
             group.addTask { await usage.run() }
             group.addTask { await self.driver?.run() }
-            group.addTask { await self.devices.run() }
+            if settings.hasDevicePlugins { group.addTask { await self.devices.run() } }
             group.addTask { await self.mounts.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }
@@ -217,12 +218,15 @@ package actor NodeService {
             let hasStarted = { (pod: JSON) in pod["status"]["startTime"] != nil }
             for pod in pods.filter(hasStarted) + pods.filter({ !hasStarted($0) }) { await take(pod) }
             hasListedPods = true
-            for (uid, worker) in workers where !uids.contains(uid) {
+            for pod in pods where !PlantedBug.ignoresRevertedPods.isActive {
+                await workers[Resource(pod).uid]?.followRevert(listed: pod)
+            }
+            for (uid, worker) in workers where !uids.contains(uid) && !PlantedBug.keepsUnlistedPods.isActive {
                 if await isGone(worker.address, uid) { await worker.take(.podVanished) }
             }
             for uid in quarantined.keys where !uids.contains(uid) { releaseFromQuarantine(uid) }
             // A list from the node's disk leaves pods out.
-            if version > 0 { sweep.yield() }
+            if version > 0, !PlantedBug.keepsOrphanedSandboxes.isActive { sweep.yield() }
         case .event(.added(let pod)), .event(.modified(let pod)): await take(pod)
         case .event(.deleted(let pod)):
             releaseFromQuarantine(Resource(pod).uid)

@@ -23,6 +23,8 @@ package struct NodeSettings: Sendable {
     package var kubeletPort: @Sendable () -> Int = { 0 }
     /// Further families for the node's `/metrics`, in Prometheus' text format.
     package var addedMetrics: [@Sendable () async -> String] = []
+    /// Whether the node listens for device plugins.
+    package var hasDevicePlugins: Bool = true
     let meter: NodeMeter = NodeMeter()
     /// The name of the built-in pause image.
     package var pauseImage: String = ""

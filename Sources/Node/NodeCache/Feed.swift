@@ -1,4 +1,5 @@
 internal import APIClient
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 
@@ -7,6 +8,8 @@ struct Feed {
     /// How many changes a local watch may start or lag behind.
     static let backlogMax: Int = 4_096
     private static let recentMax: Int = 64
+    /// A selection of up to so many objects is never resumed.
+    private static let smallCountMax: Int = 100
 
     /// Encoded, by namespace and name; nil while nothing is known.
     private(set) var objects: [String: Bytes]?
@@ -26,6 +29,29 @@ struct Feed {
     private var recent: [(version: Int64, line: Bytes)] = []
     /// A watch can start at this version or a later one.
     private var floor: Int64 = 0
+    private var hasWatchedSinceList: Bool = false
+    /// The second at which a resumed watch gives way to a list.
+    private var relistSecond: Int64?
+
+    enum NextWatch: Equatable {
+        case first
+        case resumed(seconds: Int64)
+        case listInstead
+    }
+
+    /// While no watch was open the store may have been reverted, and have reached the same revision
+    /// by other writes. Only a list shows that. Large selections put it off in proportion to their
+    /// size, so that the nodes of a large cluster do not all list at a failover.
+    mutating func nextWatch(now: Int64, isUrgent: Bool) -> NextWatch {
+        guard exchange(&hasWatchedSinceList, with: true),
+            !PlantedBug.resumesWatchesBlindly.isActive
+        else { return .first }
+        let count: Int = objects?.count ?? 0
+        guard !isUrgent, count > Self.smallCountMax else { return .listInstead }
+        let due: Int64 = relistSecond ?? now + Int64(Int.random(in: count / 4...count / 2))
+        relistSecond = due
+        return now < due ? .resumed(seconds: due - now) : .listInstead
+    }
 
     static func key(of object: JSON) -> String {
         let metadata: JSON? = object["metadata"]
@@ -35,6 +61,7 @@ struct Feed {
     /// Local watches have to list again.
     mutating func replace(with list: [JSON], version: Int64) {
         let new: [String: Bytes] = Dictionary(list.map { (Self.key(of: $0), $0.encoded) }) { $1 }
+        (hasWatchedSinceList, relistSecond) = (false, nil)
         isUnsaved = isUnsaved || new != objects
         (objects, self.version, floor, recent) = (new, version, version, [])
         for watcher in exchange(&watchers, with: [:]).values { Self.expire(watcher) }
@@ -45,6 +72,7 @@ struct Feed {
         switch event {
         case .added(let new): (type, object) = ("ADDED", new)
         case .modified(let new): (type, object) = ("MODIFIED", new)
+        case .deleted where PlantedBug.cacheDropsDeletions.isActive: return
         case .deleted(let old): (type, object) = ("DELETED", old)
         case .bookmark: return
         }

@@ -42,9 +42,11 @@ extension NodeCache {
             },
             watch: { (version) async throws(APIFailure) in
                 try await reporting(selection) { () async throws(APIFailure) in
+                    let timeout: String = try await watchTimeout(selection)
                     let answer: any APIAnswer = try await client.openWatch(
                         selection.target(
-                            "watch=true&allowWatchBookmarks=true&resourceVersion=\(version)"))
+                            "watch=true&allowWatchBookmarks=true&resourceVersion=\(version)\(timeout)"
+                        ))
                     await change(selection) { $0.isCurrent = true }
                     return ObjectWatch(
                         FollowedAnswer(answer: answer) {
@@ -55,6 +57,18 @@ extension NodeCache {
             tell: { event in
                 await change(selection) { $0.apply(event, version: event.resourceVersion) }
             })
+    }
+
+    /// The end of the next watch's query.
+    /// - Throws: 410 if a list is due instead.
+    private func watchTimeout(_ selection: Selection) throws(APIFailure) -> String {
+        guard !Task.isCancelled else { throw .serviceUnavailable("cancelled") }
+        let now: Int64 = now
+        switch feeds[selection]?.nextWatch(now: now, isUrgent: selection.isNodePods) {
+        case .first, nil: return ""
+        case .resumed(let seconds): return "&timeoutSeconds=\(seconds)"
+        case .listInstead: throw APIFailure(410, .expired, "the watch has ended")
+        }
     }
 
     /// Tells those who wait for a selection how a step of its feeding has ended.

@@ -1,8 +1,12 @@
 internal import Authorization
+internal import PlantedBugs
 internal import ResourceModel
 
 /// What the cache has to know about a pod.
 enum PodNeeds {
+    /// With it a user accepts that a StatefulSet's pod may run beside its replacement.
+    private static let offlineAnnotation: String = "keelson.dev/start-without-server"
+
     /// The paths of the objects that its containers are created from, but for volumes.
     static func paths(of pod: JSON) -> [String] {
         let namespace: String =
@@ -13,7 +17,8 @@ enum PodNeeds {
     }
 
     /// Whether a node may start it on what its disk says. By then the cluster may have replaced it,
-    /// so a second instance must do no harm, or be impossible.
+    /// so a second instance must do no harm. A local claim does not rule one out: it may have been
+    /// deleted with the node.
     /// - Parameter localClaims: those whose volumes are directories of a node, as `NAMESPACE/NAME`.
     static func mayStartUnconfirmed(_ pod: JSON, localClaims: Set<String>) -> Bool {
         guard pod["spec"]["restartPolicy"] ?? "Always" == "Always" else { return false }
@@ -30,7 +35,10 @@ enum PodNeeds {
         let hasIdentity: Bool = (pod["metadata"]["ownerReferences"].arrayValue ?? []).contains {
             $0["kind"] == "StatefulSet"
         }
-        return !isShared && localClaims.isSuperset(of: claims) && !(hasIdentity && claims.isEmpty)
+        let isChosen: Bool =
+            pod["metadata"]["annotations"][offlineAnnotation] == "true"
+            || PlantedBug.startsStatefulPodsFromDisk.isActive
+        return !isShared && localClaims.isSuperset(of: claims) && (!hasIdentity || isChosen)
     }
 
     static func localClaims(among volumes: [JSON]) -> Set<String> {

@@ -2,7 +2,7 @@ internal import Dispatch
 internal import EtcdAPI
 package import Environment
 package import Logging
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 internal import Primitives
 internal import ReplicatedStore
@@ -37,7 +37,7 @@ package final class StoreNode: @unchecked Sendable {
     let reserve: DiskReserve
     let spaceReport: SpaceReport = SpaceReport()
     let onEnd: @Sendable (Ending) -> Void
-    let group: MultiThreadedEventLoopGroup
+    let group: any EventLoopGroup
     let loop: any EventLoop
     let turn: LoopTurn
     /// Where calls of this process come in.
@@ -108,8 +108,9 @@ package final class StoreNode: @unchecked Sendable {
 
     /// Prepares a node. `onEnd` is called on the event loop if the node ends by itself; the
     /// process should end then.
+    /// - Parameter loops: nil for a thread of its own.
     package init(
-        settings: StoreSettings, disk: any Disk, log: Logger,
+        settings: StoreSettings, disk: any Disk, log: Logger, loops: (any EventLoopGroup)? = nil,
         onEnd: @escaping @Sendable (Ending) -> Void
     ) {
         self.settings = settings
@@ -122,7 +123,7 @@ package final class StoreNode: @unchecked Sendable {
         self.disk = MeasuredDisk(
             disk, measuring: folder.logDirectory(walDirectory: settings.walDirectory), syncTimes,
             reserve: settings.walDirectory.isEmpty ? reserve : nil)
-        group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        group = loops ?? MultiThreadedEventLoopGroup(numberOfThreads: 1)
         loop = group.next()
         turn = LoopTurn(loop: loop)
         gate = LoopGate(loop)

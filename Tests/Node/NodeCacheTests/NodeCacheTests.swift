@@ -134,8 +134,11 @@ private actor Server: APITransport {
         func claim(_ name: JSON) -> JSON {
             ["volumes": [["persistentVolumeClaim": ["claimName": name]]]]
         }
-        var (member, database) = (object("member"), object("database", spec: claim("local")))
+        var (member, database) = (
+            object("member", spec: claim("local")), object("database", spec: claim("local"))
+        )
         member["metadata"]["ownerReferences"] = [["kind": "StatefulSet"]]
+        database["metadata"]["annotations"] = ["keelson.dev/start-without-server": "true"]
         database["metadata"]["ownerReferences"] = [["kind": "StatefulSet"]]
         await server.set(
             "/api/v1/pods",
@@ -173,6 +176,28 @@ private actor Server: APITransport {
         try await running(key: "another cluster's") { client in
             await #expect(throws: APIFailure.self) { try await client.getCached(secret) }
         }
+    }
+
+    @Test func `another history at the same revision is noticed`() async throws {
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        await server.set("/api/v1/services", items: [object("lost")])
+        try await running { client in
+            _ = try await client.list(.service)
+            try await eventually { await server.watches.count == 1 }
+            await server.set("/api/v1/services", items: [object("new")])
+            await server.watches[0].finish()
+            try await eventually {
+                try await client.list(.service).objects.map { $0["metadata"]["name"] } == ["new"]
+            }
+        }
+    }
+
+    @Test func `a large selection resumes, and is listed later`() {
+        var feed = Feed()
+        feed.replace(with: (0..<400).map { object("\($0)") }, version: 5)
+        let steps = [0, 10, 109, 210].map { feed.nextWatch(now: $0, isUrgent: false) }
+        #expect(steps.map { $0 == .first } == [true, false, false, false])
+        #expect(steps.map { $0 == .listInstead } == [false, false, false, true])
     }
 
     @Test func `a token is kept for as long as its pod`() async throws {

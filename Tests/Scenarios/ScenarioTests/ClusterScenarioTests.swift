@@ -15,7 +15,7 @@ struct ClusterScenarioTests {
         "Cluster/cluster", "Cluster/joining", "Cluster/certificates", "API/guards",
         "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/identity", "API/node-powers", "Harness/harness-checks", "API/store-overrides",
-        "Cluster/components", "Cluster/outage", "Cluster/rotation",
+        "Cluster/components", "Cluster/outage", "Cluster/rotation", "Cluster/copies",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -94,8 +94,7 @@ struct Authenticator: Sendable {
             if record["registration"].stringValue == registration { return }
         }
         guard try await store.records(.revoked).get(registration) == nil else {
-            throw APIFailure(
-                401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
+            throw .nodeRemoved(node)
         }
         // The cluster's CA signed its certificate, so the store is from before it joined.
         if try await store.records(.waiting).get(node, isLocal: true) == nil {

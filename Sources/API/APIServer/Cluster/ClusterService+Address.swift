@@ -7,7 +7,7 @@ internal import Synchronization
 /// Keeps the certificate, and what other machines are told, in step with the machine's addresses.
 extension ClusterService {
     /// An agent checks in every ten seconds; one that does not has moved to another server.
-    private static let checkInNanosecondsMax: Int64 = 30_000_000_000
+    static let checkInNanosecondsMax: Int64 = 30_000_000_000
 
     /// Runs until the task is cancelled.
     func followAddress() async {

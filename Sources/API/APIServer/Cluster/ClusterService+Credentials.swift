@@ -1,6 +1,7 @@
 internal import Certificates
 internal import Joining
 internal import Logging
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 
@@ -120,7 +121,7 @@ extension ClusterService {
             try require(isRotating: record.isRotating)
             if finishes {
                 let outdated: [String] = isForced ? [] : try await outdatedAgents(record)
-                guard outdated.isEmpty else {
+                guard outdated.isEmpty || PlantedBug.finishesRotationEarly.isActive else {
                     throw .badRequest(
                         "these agents have no certificate of the new CA yet: "
                             + "\(outdated.prefix(20).joined(separator: ", ")). Wait until they have "

@@ -2,6 +2,7 @@ internal import Authorization
 internal import Certificates
 internal import Joining
 internal import Logging
+internal import NodeClaims
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -47,6 +48,16 @@ extension ClusterService {
             throw .unauthorized
         }
         let given: JSON = try decoder.body(of: request).json
+        // Agents of earlier releases make no claim.
+        if let claim = NodeClaim(json: given["claim"]),
+            let record = try await refusal(of: claim, to: node, registration: registration, cluster)
+        {
+            return [
+                "holder": [
+                    "address": .string(record.holder.address), "answers": .integer(record.answers),
+                ]
+            ]
+        }
         noteCheckIn(of: node, given, cluster)
         try await record(given, of: node, digest: request.body.hashValue, cluster)
         let isOutdated: Bool = try await areOutdated(given["credentials"], cluster)
@@ -122,6 +133,12 @@ extension ClusterService {
         else { throw .badRequest("an agent must send \(JoinToken.nodeSecretHeader)") }
         let registration: String = String(JoinToken.hash(secret).prefix(32))
         let record: JSON = ["registration": .string(registration)]
+        // An agent that retries its old token by itself must not undo its removal.
+        if request.query["renewal"] != nil,
+            try await store.records(.revoked).get(registration) != nil
+        {
+            throw .nodeRemoved(name)
+        }
         // A token from before the restore must not take the name of an agent that is on its way.
         if try await isAwaited(name, as: "agent"), try await restoreTime() == token["restoreTime"] {
             try await store.records(.agents).set(name, record)
@@ -132,6 +149,9 @@ extension ClusterService {
             else {
                 throw nameIsTaken(name)
             }
+        }
+        if try await store.records(.waiting).get(name) == record {
+            try await store.records(.waiting).delete(name)
         }
         return try await agentFacts(name, registration: registration, cluster)
     }
@@ -222,5 +242,13 @@ extension ClusterService {
         }
         result["peers"] = .array(peers)
         return result
+    }
+}
+
+extension APIFailure {
+    /// Agents recognise the end of its message.
+    static func nodeRemoved(_ node: String) -> APIFailure {
+        APIFailure(
+            401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
     }
 }

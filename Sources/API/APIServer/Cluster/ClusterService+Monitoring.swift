@@ -19,6 +19,7 @@ struct ClusterProblem: Sendable {
         case componentFailing = "ComponentFailing"
         case staleAddress = "StaleAddress"
         case awaitedMachine = "AwaitedMachine"
+        case duplicateNode = "DuplicateNode"
         case unservedObjects = "UnservedObjects"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
@@ -192,6 +193,7 @@ extension ClusterService {
         for text in cluster.hooks.staleAddresses() + agentAddressProblems(cluster) {
             add(.staleAddress, text)
         }
+        for text in duplicateNodeProblems(cluster) { add(.duplicateNode, text) }
         // The leader speaks for all servers.
         if status?.leader == status?.id {
             for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }

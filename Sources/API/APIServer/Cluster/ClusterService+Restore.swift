@@ -1,3 +1,4 @@
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 
@@ -43,7 +44,9 @@ extension ClusterService {
     func revokeAgents(named name: String) async throws(APIFailure) {
         for kind in [ClusterRecords.Kind.agents, .waiting] {
             guard let record = try await store.records(kind).get(name) else { continue }
-            if let registration = record["registration"].stringValue {
+            if let registration = record["registration"].stringValue,
+                !PlantedBug.forgetsRevocation.isActive
+            {
                 try await store.records(.revoked).set(registration, .emptyObject)
             }
             try await store.records(kind).delete(name)

@@ -220,7 +220,7 @@ struct ClusterService: Sendable {
         cluster.changing.withLock { $0.checkIns[name] = nil }
         try await revokeAgents(named: name)
         try await noteReturn(of: name)
-        for kind in [ClusterRecords.Kind.nodes, .credentials, .keptVolumes] {
+        for kind in [ClusterRecords.Kind.nodes, .credentials, .keptVolumes, .claims] {
             try await store.records(kind).delete(name)
         }
         return result

@@ -18,6 +18,8 @@ final class ClusterState: Sendable {
         var problems: [String] = []
         /// By agent, its last check-in at this server.
         var checkIns: [String: CheckIn] = [:]
+        /// By node, a second machine that claims it, and when that last checked in.
+        var duplicates: [String: (problem: String, nanoseconds: Int64)] = [:]
         /// The agents that know this server only by an address that it had before.
         var strandedAgents: [String] = []
         /// The other API servers that respond, on the same port.
@@ -71,7 +73,7 @@ final class ClusterState: Sendable {
 /// The JSON records under `/keelson/KIND/` (docs/internals/formats/registry.md).
 struct ClusterRecords: Sendable {
     enum Kind: String {
-        case tokens, agents, servers, nodes, revoked, waiting, awaited
+        case tokens, agents, servers, nodes, revoked, waiting, awaited, claims
         case credentials = "agent-credentials"
         case keptVolumes = "kept-volumes"
     }
@@ -79,7 +81,7 @@ struct ClusterRecords: Sendable {
     let store: ObjectStore
     let kind: Kind
 
-    private func key(_ name: String) -> Bytes { Bytes("/keelson/\(kind.rawValue)/\(name)".utf8) }
+    func key(_ name: String) -> Bytes { Bytes("/keelson/\(kind.rawValue)/\(name)".utf8) }
 
     /// - Parameter isLocal: reads what this member has, which needs no quorum but may be outdated.
     func get(_ name: String, isLocal: Bool = false) async throws(APIFailure) -> JSON? {

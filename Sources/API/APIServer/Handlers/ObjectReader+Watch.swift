@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -48,7 +49,20 @@ extension ObjectReader {
             guard isOpen else { throw .busy }
             return
         }
+        if call.user.node != nil, !PlantedBug.resumesWatchesBlindly.isActive {
+            try await refuseFuture(wanted, call)
+        }
         try await follow(exchange, call, wish, after: wanted)
+    }
+
+    /// A node that is ahead of the store has followed a history that was reverted.
+    private func refuseFuture(_ revision: Revision, _ call: ResourceCall) async throws(APIFailure) {
+        let keys: RegistryKeys = call.resource.keys
+        let cached: Revision? = try await caches.onLoop { $0.known(keys)?.revision }
+        guard (cached ?? .zero) < revision else { return }
+        let current: Revision = try await call.store.revision(of: keys)
+        guard current < revision else { return }
+        throw .expired("resource version \(revision) is ahead of the store (\(current))")
     }
 
     /// Begins a watch behind a revision, with the store's history where the cache's window begins

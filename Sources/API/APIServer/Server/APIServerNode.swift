@@ -23,6 +23,7 @@ package struct APIServerNode: Sendable {
     private let added: KindExtension
     private let keelsonVersion: String
     private let log: Logger
+    package var virtualListener: VirtualListener?
 
     /// Seconds that requests under way have to finish when the server stops.
     private static let graceSeconds: Int64 = 3
@@ -85,7 +86,8 @@ package struct APIServerNode: Sendable {
         try await certificates.prepare(store, replacesClusterCA: settings.replacesClusterCA)
         let cluster: ClusterState = ClusterState(
             certificates: certificates, hooks: hooks, settings: settings)
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group: any EventLoopGroup =
+            virtualListener?.loop ?? MultiThreadedEventLoopGroup(numberOfThreads: 1)
         do {
             try await serve(
                 group.next(), identity, cluster, authentication,
@@ -154,7 +156,9 @@ package struct APIServerNode: Sendable {
                 limits: limits, connectionsMax: Self.connectionsMax)
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
-        let port = try await listener.bind(host: host, port: settings.port).get()
+        let port: Int =
+            virtualListener == nil
+            ? try await listener.bind(host: host, port: settings.port).get() : settings.port
         // Clients would send a request for 0.0.0.0 to their proxy.
         let dialled: String = settings.host == "0.0.0.0" ? "127.0.0.1" : settings.host
         try await cluster.certificates.writeKubeconfig(serverURL: "https://\(dialled):\(port)")
@@ -162,6 +166,7 @@ package struct APIServerNode: Sendable {
             LocalConnection(
                 loop: loop, router: NIOLoopBound(parts.router.value, eventLoop: loop))
         }.get()
+        virtualListener?.accept(connection, files)
         var way = way
         way.address += ":\(port)"
         cluster.changing.withLock { [way] in $0.way = way }

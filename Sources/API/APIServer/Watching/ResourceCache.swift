@@ -48,9 +48,9 @@ final class ResourceCache {
     private var unreadableChange = Revision.zero
     /// The number of the first event in the window, counted since the beginning.
     private(set) var firstNumber = 0
-    private var sessions: [ObjectIdentifier: WatchSession] = [:]
+    private var sessions: [Int: WatchSession] = [:]
     /// Those that wait for a bookmark.
-    private var awaitingProgress: [ObjectIdentifier: WatchSession] = [:]
+    private var awaitingProgress: [Int: WatchSession] = [:]
     private var index: WatchIndex = WatchIndex()
     private let fanOut: WatchFanOut = WatchFanOut()
     private var waiting: [Waiter] = []
@@ -153,7 +153,7 @@ final class ResourceCache {
 
     /// Asks the store how far it is; the watcher is told once it has answered.
     func askForProgress(for session: WatchSession) {
-        awaitingProgress[ObjectIdentifier(session)] = session
+        awaitingProgress[session.id] = session
         guard !isAskedForProgress else { return }
         isAskedForProgress = true
         requestProgress()
@@ -161,14 +161,14 @@ final class ResourceCache {
 
     /// Adds a watcher.
     func add(_ session: WatchSession) {
-        sessions[ObjectIdentifier(session)] = session
+        sessions[session.id] = session
         index.add(session)
     }
 
     /// Lets a watcher go.
     func remove(_ session: WatchSession) {
-        sessions[ObjectIdentifier(session)] = nil
-        awaitingProgress[ObjectIdentifier(session)] = nil
+        sessions[session.id] = nil
+        awaitingProgress[session.id] = nil
         index.remove(session)
     }
 

@@ -17,7 +17,7 @@ final class WatchFanOut {
     /// How many of the events that round is for.
     private var roundEventCount: Int = 0
     /// Those of the next round.
-    private var sessions: [ObjectIdentifier: WatchSession] = [:]
+    private var sessions: [Int: WatchSession] = [:]
     private var events: [CacheEvent] = []
     private var isPausing: Bool = false
 
@@ -29,7 +29,7 @@ final class WatchFanOut {
         _ new: ArraySlice<CacheEvent>, to concerned: [WatchSession], on loop: (any EventLoop)?
     ) {
         events += new
-        for session in concerned { sessions[ObjectIdentifier(session)] = session }
+        for session in concerned { sessions[session.id] = session }
         guard let loop, sessions.count + round.count >= Self.pacedMin else { return flush() }
         if !isPausing { sendAndPause(on: loop) }
     }

@@ -9,7 +9,7 @@ struct WatchIndex {
         var value: Bytes
     }
 
-    private typealias Sessions = [ObjectIdentifier: WatchSession]
+    private typealias Sessions = [Int: WatchSession]
 
     /// Those that require no field value: under `/NAME`, else under `NAMESPACE`, else under "".
     private var byPlace: [String: Sessions] = [:]
@@ -22,21 +22,21 @@ struct WatchIndex {
 
     mutating func add(_ session: WatchSession) {
         guard let field = session.requiredField else {
-            byPlace[Self.place(of: session), default: [:]][ObjectIdentifier(session)] = session
+            byPlace[Self.place(of: session), default: [:]][session.id] = session
             return
         }
-        byField[field.key, default: [:]][field.value, default: [:]][ObjectIdentifier(session)] =
+        byField[field.key, default: [:]][field.value, default: [:]][session.id] =
             session
     }
 
     mutating func remove(_ session: WatchSession) {
         guard let field = session.requiredField else {
             let place: String = Self.place(of: session)
-            byPlace[place]?[ObjectIdentifier(session)] = nil
+            byPlace[place]?[session.id] = nil
             if byPlace[place]?.isEmpty == true { byPlace[place] = nil }
             return
         }
-        byField[field.key]?[field.value]?[ObjectIdentifier(session)] = nil
+        byField[field.key]?[field.value]?[session.id] = nil
         if byField[field.key]?[field.value]?.isEmpty == true {
             byField[field.key]?[field.value] = nil
         }

@@ -1,10 +1,15 @@
 internal import NIOCore
 internal import Primitives
+internal import Synchronization
 internal import Transport
 
 /// One open watch: a place in a cache's window and the stream that is written to as long as it has
 /// room. Belongs to the event loop.
 final class WatchSession: StreamReceiver {
+    private static let lastID: Atomic<Int> = Atomic(0)
+    /// Not its address: the order in which sessions are served must repeat in the simulator.
+    let id: Int = WatchSession.lastID.add(1, ordering: .relaxed).newValue
+
     /// What a watcher wants.
     struct Wish: Sendable {
         /// Which objects it sees.

@@ -3,31 +3,49 @@ internal import Certificates
 internal import Console
 internal import FoundationEssentials
 internal import Joining
-internal import Logging
-internal import ResourceModel
+package import Logging
+internal import NodeClaims
+internal import PlantedBugs
+package import ResourceModel
 internal import ServiceModel
 
 /// An agent's membership: its credentials and the servers that it knows, kept in `agent.json`
 /// (docs/internals/formats/registry.md) so that it starts while servers are down.
-actor AgentSession {
-    private static let checkInInterval: Duration = .seconds(10)
+package actor AgentSession {
+    /// Why the machine must stop its pods.
+    package enum Dismissal: Sendable {
+        case removed
+        /// Another machine is this node.
+        case duplicate
+    }
+
+    private static let rejoinInterval: Duration = .seconds(15)
+    /// The end of a server's message to a node that was removed.
+    static let removalSuffix: String = "from the cluster"
+    static let checkInInterval: Duration = .seconds(10)
     private static let joinAdvice: String = "run the command that keelson token create prints"
 
+    package nonisolated let gate: NodeGate
     nonisolated let transport: FailoverTransport
-    private let options: AgentSettings
-    private let log: Logger
-    private var state: JSON
+    let options: AgentSettings
+    let log: Logger
+    var state: JSON
     /// Where logs and exec are served.
     private var way: JSON = .emptyObject
     /// The cluster CA's certificate for that address; empty until a server has issued one.
     private var servingCertificate: String = ""
     /// By `client` and `server`, in seconds since 1970.
     private(set) var certificateExpiries: JSON = .emptyObject
-    private(set) var isRemoved: Bool = false
+    package internal(set) var dismissal: Dismissal?
+    var claim: NodeClaim
+    /// While the servers take another machine for this node.
+    var challenge: Challenge?
+    let began: ContinuousClock.Instant = .now
+    private var nextRejoin: ContinuousClock.Instant = .now
 
     /// Joins the cluster, unless the data directory has a certificate for it. One whose certificate is
     /// of no use, and that cannot join, still runs the pods that it has.
-    static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
+    package static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
         let state: JSON =
             try state(in: options.dataDirectory)
             ?? ["version": 1, "secret": .string(JoinToken.randomHex(64))]
@@ -66,6 +84,8 @@ actor AgentSession {
         if let url = options.join?.url, url != state["joinURL"].stringValue {
             await session.redirect(to: url)
         }
+        // A join can change the cache's key, so it is better done before the node agent starts.
+        if await session.hasNewToken { try? await session.checkInOrRejoin(.emptyObject) }
         return session
     }
 
@@ -77,13 +97,19 @@ actor AgentSession {
         )
         // The secret is saved first, so that a join that is cut short can be repeated.
         try PrivateFiles.write([(path, old.encodedText + "\n")])
+        let isRenewal: Bool = old["certificate"] != nil && old["token"] == .string(join.tokenID)
+        var join: JoinClient = join
+        join.dialer = options.environment.dialer
         let (authority, response): (String, JSON) = try await join.join(
-            as: .agent, [("name", name), ("networkMode", options.networkMode.rawValue)],
+            as: .agent,
+            [("name", name), ("networkMode", options.networkMode.rawValue)]
+                + (isRenewal ? [("renewal", "true")] : []),
             nodeSecret: old["secret"].stringValue
         ) { log.warning("cannot join yet; retrying", metadata: ["reason": "\($0)"]) }
         var state: JSON = old
         state["node"] = .string(name)
         state["joinURL"] = .string(join.url)
+        state["token"] = .string(join.tokenID)
         (state["authority"], state["authorities"]) = (.string(authority), nil)
         for member in response.objectValue?.members ?? [] { state[member.name] = member.value }
         try PrivateFiles.write([(path, state.encodedText + "\n")])
@@ -92,7 +118,7 @@ actor AgentSession {
     }
 
     /// Known to this agent alone, and another one in another cluster.
-    var secret: String {
+    package var secret: String {
         (state["secret"].stringValue ?? "") + (state["authority"].stringValue ?? "")
     }
 
@@ -112,10 +138,18 @@ actor AgentSession {
         self.log = log
         transport = FailoverTransport(
             servers: Self.servers(in: state), authority: Self.authorities(in: state),
-            certificate: state["certificate"].stringValue ?? "", key: state["key"].stringValue ?? ""
+            certificate: state["certificate"].stringValue ?? "",
+            key: state["key"].stringValue ?? "",
+            dialer: options.environment.dialer
         ) { server, reason in
             log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
         }
+        gate = NodeGate(transport)
+        claim = NodeClaim(
+            Claimant(
+                process: JoinToken.randomHex(16),
+                machine: JoinToken.hash(options.environment.machineID() + options.dataDirectory),
+                address: ""))
     }
 
     /// A new `--join` leads to a server whose address has changed.
@@ -179,29 +213,34 @@ actor AgentSession {
         return server
     }
 
-    /// Keeps the servers informed and the certificate renewed, until the node is removed or the
+    /// Keeps the servers informed and the certificate renewed, until the machine is dismissed or the
     /// task cancelled.
     /// - Parameter ready: is called after the first check-in that succeeds.
-    func checkInUntilRemoved(
-        _ address: NodeAddress, _ plane: ControlPlane, ready: @Sendable (_ way: JSON) -> Void
+    package func checkInUntilDismissed(
+        _ node: AgentReport, ready: @Sendable (_ way: JSON) -> Void
     ) async throws {
         let network: JSON? = state["network"]
         var isReady: Bool = false
         var problem: String?
-        _ = await plane.awaitWay()
-        while !Task.isCancelled {
-            if let new = plane.way, new != way { serve(at: new) }
-            let problems: [String] = plane.problems
+        // The node agent waits for the gate. A failure is repeated and logged below.
+        if !gate.isOpen { try? await checkIn(.emptyObject) }
+        await node.awaitWay()
+        while !Task.isCancelled, dismissal == nil {
+            if let new = node.way(), new != way { serve(at: new) }
+            let problems: [String] = node.problems()
             do {
+                // The claim alone, which succeeds on a full store too.
+                if !gate.isOpen { try await checkInOrRejoin(.emptyObject) }
                 var body: JSON = way
-                body["staleAddresses"] = .array(address.problems.map(JSON.string))
+                body["staleAddresses"] = .array(node.staleAddresses().map(JSON.string))
                 body["componentProblems"] = .array(problems.map(JSON.string))
-                try await checkIn(body)
-                if !isReady, way != .emptyObject { ready(way) }
-                (isReady, problem) = (way != .emptyObject, nil)
-            } catch let failure as APIFailure where failure.message.hasSuffix("from the cluster") {
+                if gate.isOpen { try await checkInOrRejoin(body) }
+                let isServing: Bool = way != .emptyObject && challenge == nil
+                if !isReady, isServing { ready(way) }
+                (isReady, problem) = (isServing, nil)
+            } catch let failure as APIFailure where failure.message.hasSuffix(Self.removalSuffix) {
                 log.error("\(failure.message); stopping its pods")
-                isRemoved = true
+                dismissal = .removed
                 state["certificate"] = nil
                 // The old registration is revoked for good.
                 state["secret"] = .string(JoinToken.randomHex(64))
@@ -226,11 +265,53 @@ actor AgentSession {
             }
             // A node agent that has restarted has a new token, which the servers need at once.
             let due: ContinuousClock.Instant =
-                .now + (problem == nil ? Self.checkInInterval : .zero)
+                .now + (problem == nil && challenge == nil ? Self.checkInInterval : .zero)
             while (try? await Task.sleep(for: .seconds(1))) != nil, .now < due,
-                plane.way ?? way == way, plane.problems == problems
+                node.way() ?? way == way, node.problems() == problems
             {}
         }
+    }
+
+    /// Whether the operator has given another token since a server last accepted this agent.
+    private var hasNewToken: Bool {
+        guard let given = options.join?.tokenID, let used = state["token"] else { return false }
+        return used != .string(given) || PlantedBug.rejoinsAfterRemoval.isActive
+    }
+
+    /// Uses the join token if the servers refuse the credentials. Only a new token overrides a
+    /// removal, or the wait for `keelson node admit`.
+    private func checkInOrRejoin(_ body: JSON) async throws {
+        do {
+            return try await checkIn(body)
+        } catch let failure as APIFailure {
+            let isRemoved: Bool = failure.message.hasSuffix(Self.removalSuffix)
+            let isDecision: Bool = isRemoved || failure.message.contains("is not admitted")
+            guard transport.takeDistrust() || failure.code == 401, hasNewToken || !isDecision,
+                var join = options.join, nextRejoin <= .now, !PlantedBug.neverRejoins.isActive
+            else { throw failure }
+            (nextRejoin, join.retryTime) = (.now + Self.rejoinInterval, .zero)
+            var old: JSON = state
+            if isRemoved { old["secret"] = .string(JoinToken.randomHex(64)) }
+            // Earlier releases did not note their token.
+            old["token"] = old["token"] ?? .string(join.tokenID)
+            do {
+                state = try await Self.enroll(old, join, options, log)
+            } catch let error as JoinError {
+                guard !error.description.hasSuffix(Self.removalSuffix) else {
+                    throw APIFailure(401, .unauthorized, error.description)
+                }
+                log.warning("cannot join again", metadata: ["reason": "\(error)"])
+                throw failure
+            }
+            transport.use(servers: Self.servers(in: state))
+            transport.use(
+                authority: Self.authorities(in: state),
+                certificate: state["certificate"].stringValue ?? "",
+                key: state["key"].stringValue ?? "")
+            transport.reconnect(to: join.url)
+            servingCertificate = ""
+        }
+        try await checkIn(body)
     }
 
     private func checkIn(_ way: JSON) async throws {
@@ -244,11 +325,12 @@ actor AgentSession {
             CertificateAuthority.expiry(of: state["certificate"].stringValue ?? ""))
         body["credentials"] = certificateExpiries
         body["credentials"]["authorities"] = .string(JoinToken.hash(Self.authorities(in: state)))
-        var response: JSON = try await transport.post("/keelson/v1/node", body)
+        guard var response = try await post(claiming: body) else { return }
         if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
         response["serving"] = nil
         var next: JSON = state
         for member in response.objectValue?.members ?? [] { next[member.name] = member.value }
+        if let join = options.join { next["token"] = .string(join.tokenID) }
         guard next != state else { return }
         transport.use(servers: Self.servers(in: next))
         if let certificate = response["certificate"].stringValue,
@@ -257,7 +339,7 @@ actor AgentSession {
             transport.use(authority: Self.authorities(in: next), certificate: certificate, key: key)
             log.info("renewed the client certificate")
         }
-        try save(next)
+        if !PlantedBug.forgetsRenewedCertificate.isActive { try save(next) }
         state = next
     }
 

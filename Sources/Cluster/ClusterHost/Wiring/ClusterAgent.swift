@@ -36,6 +36,7 @@ package enum ClusterAgent {
         let plane: ControlPlane = ControlPlane(
             machine, dataDirectory: options.dataDirectory, address: address, port: port, log: log)
         let (stopping, stop) = AsyncStream<Void>.makeStream()
+        let (signalled, didSignal) = AsyncStream<Void>.makeStream()
         // Each returns whether the others are to end as well.
         try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask {
@@ -43,12 +44,16 @@ package enum ClusterAgent {
                 return true
             }
             group.addTask {
-                try await session.checkInUntilRemoved(address, plane) { way in
+                var report: AgentReport = AgentReport { plane.way }
+                report.awaitWay = { _ = await plane.awaitWay() }
+                report.problems = { plane.problems }
+                report.staleAddresses = { address.problems }
+                try await session.checkInUntilDismissed(report) { way in
                     SystemdNotifier.ready()
                     lock.announce("https://\(way["address"].stringValue ?? "")")
                     log.info("ready to run pods", metadata: ["node": "\(machine.nodeName)"])
                 }
-                if await session.isRemoved { plane.endsPods.store(true, ordering: .relaxed) }
+                if await session.dismissal != nil { plane.endsPods.store(true, ordering: .relaxed) }
                 stop.finish()
                 return false
             }
@@ -57,14 +62,19 @@ package enum ClusterAgent {
                 log.info("received signal", metadata: ["signal": "\(signal)"])
                 await plane.stopPodsIfMachineShutsDown()
                 stop.finish()
+                didSignal.finish()
                 return false
             }
             group.addTask {
-                await plane.run(server, until: stopping) { _ in session.transport }
+                await plane.run(server, until: stopping) { _ in session.gate }
+                guard let dismissal = await session.dismissal else { return true }
+                try HostFiles.removeTree(cache)
+                guard dismissal == .duplicate else { return true }
+                async let _: Void = session.standBy()
+                for await _ in signalled {}
                 return true
             }
             for try await endsOthers in group where endsOthers { group.cancelAll() }
         }
-        if await session.isRemoved { try HostFiles.removeTree(cache) }
     }
 }

@@ -183,6 +183,9 @@ package struct PodLife: Sendable {
         if warnings.insert(message).inserted { record(.warning(reason, message)) }
     }
 
+    /// The next version of the pod counts, even if it is older.
+    package mutating func forgetResourceVersion() { pod["metadata"]["resourceVersion"] = nil }
+
     // MARK: A round
 
     private mutating func adopt(_ new: JSON) -> Bool {

@@ -1,0 +1,63 @@
+internal import Console
+internal import Joining
+internal import Logging
+internal import NodeClaims
+internal import ResourceModel
+
+/// Finds out whether this machine or another one is the node.
+extension AgentSession {
+    /// Sends a check-in with this process's claim to the node.
+    /// - Returns: nil if another machine holds the node.
+    func post(claiming given: JSON) async throws(APIFailure) -> JSON? {
+        let server: String = state["servers"].arrayValue?.compactMap(\.stringValue).min() ?? ""
+        let host: String = String(server.trimmingPrefix("https://").prefix { $0 != ":" })
+        if let address = options.environment.sourceAddress(host) {
+            claim.claimant.move(to: address)
+        }
+        var body: JSON = given
+        body["claim"] = claim.json
+        claim.takesOverAt = nil
+        let response: JSON
+        do {
+            response = try await transport.post("/keelson/v1/node", body)
+        } catch {
+            challenge?.interrupt()
+            if !error.message.hasSuffix(Self.removalSuffix) {
+                gate.set(.offline(reason: error.message))
+            }
+            throw error
+        }
+        guard let answers = response["holder"]["answers"].integerValue else {
+            challenge = nil
+            gate.set(.open)
+            return response
+        }
+        let holder: Logger.Metadata = ["at": "\(response["holder"]["address"].stringValue ?? "")"]
+        gate.set(.undecided)
+        if challenge == nil {
+            log.info("waiting to see whether the node still runs elsewhere", metadata: holder)
+            challenge = Challenge()
+            transport.reconnect()
+            SystemdNotifier.ready()
+        }
+        switch challenge?.observe(answers: answers, at: .now - began) {
+        case .holderIsGone: claim.takesOverAt = answers
+        case .holderIsAlive:
+            log.error(
+                "another machine is this node, so this one runs no pods; see keelson status",
+                metadata: holder)
+            (claim.isDuplicate, dismissal) = (true, .duplicate)
+        case .undecided, nil: break
+        }
+        return nil
+    }
+
+    /// A duplicate stays in `keelson status` until its task is cancelled. It never takes the node
+    /// over: a holder that falls silent may still run the pods.
+    package func standBy() async {
+        repeat {
+            // The next round tries again.
+            _ = try? await transport.post("/keelson/v1/node", ["claim": claim.json])
+        } while (try? await Task.sleep(for: Self.checkInInterval)) != nil
+    }
+}
