@@ -34,7 +34,7 @@ enum Subject: String {
         case .models: [.base, .api, .controllers, .node, .network]
         case .dashboard: [.base, .api]
         case .cli: [.base, .store, .api, .cluster, .controllers, .node, .network, .backup, .models, .dashboard]
-        case .tools: [.base, .store, .api, .controllers, .node, .network, .backup, .models, .cli]
+        case .tools: [.base, .store, .api, .cluster, .controllers, .node, .network, .backup, .models, .cli]
         }
     }
 }
@@ -728,6 +728,15 @@ let cli: [Module] = [
 let tools: [Module] = [
     module(
         .tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
+    module(.tools, "CVirtualHost", .c),
+    module(
+        .tools, "ClusterSimulator", .executable,
+        """
+        APIClient APIServer ArgumentParser CVirtualHost ClusterHost Commands Console Controllers
+        EtcdServer HTTPClient HostSystem Joining Logging NIOCore NodeAgent NodeCache PlantedBugs
+        Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage Transport
+        """,
+        release: "-Onone"),
     module(.tools, "Paxos", .pure, "Primitives"),
     module(.tools, "PaxosTests", .tests, "Paxos Primitives", exclude: ["Traces"]),
     module(

@@ -28,6 +28,21 @@ determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
 mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
 	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
 
+CLUSTER_SIMULATOR := $(TESTED)/ClusterSimulator
+
+simulate-cluster: unit-deps ## Runs a server and agents under faults (SEEDS=count FIRST_SEED=n or SEED=n; FLAGS=)
+	@$(call build_only,ClusterSimulator)
+	@$(CLUSTER_SIMULATOR) $(if $(SEED),--seed $(SEED) --shrink,--seed $(FIRST_SEED) --seeds $(SEEDS)) $(FLAGS)
+
+cluster-mutants: unit-deps ## Checks that the cluster simulator finds each planted bug (ONLY=name)
+	@$(call build_only,ClusterSimulator)
+	$(CLUSTER_SIMULATOR) --expose $(or $(ONLY),all)
+
+cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds
+	@$(call build_only,ClusterSimulator)
+	$(CLUSTER_SIMULATOR) --seeds 2 --twice
+	$(CLUSTER_SIMULATOR) --expose acceptsEveryClaim startsStatefulPodsFromDisk
+
 TARGETS ?= yaml protobuf http1 dns
 FUZZ_SECONDS ?= 600
 # The corpus grows from run to run. An input that fails is kept beside it.

@@ -23,6 +23,8 @@ let importRules: [Rule] = [
         bad: [("Storage", "import NIOCore"), ("Storage", "import Raft")]
     ) { module, name, _ in
         module.dependencies.contains(name) || toolchainModules.contains(name)
+            // For its experimental executors, which nothing that ships may use.
+            || (name == "_Concurrency" && module.name == "ClusterSimulator")
             || (module.isTest && ["TestSupport", "TestThreads", "Testing"].contains(name))
     },
     // docs/internals/decisions/0014-foundation-essentials.md

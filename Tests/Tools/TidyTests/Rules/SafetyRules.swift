@@ -33,7 +33,9 @@ let safetyRules: [Rule] = [
             "let a = Task<Void, Never> { f() }",
         ],
         inFile: { file in
-            file.tokens.indices.compactMap { index in
+            // A simulated process is a root of tasks, as a real one is.
+            if file.path.hasSuffix("/ClusterSimulator/Environment/Scheduler.swift") { return [] }
+            return file.tokens.indices.compactMap { index in
                 guard file.text(index) == "Task", startsTask(file, index + 1) else { return nil }
                 return Finding(file.tokens[index].line, "a bare task")
             }

@@ -1,0 +1,99 @@
+internal import ArgumentParser
+internal import Console
+internal import PlantedBugs
+
+@main
+struct SimulateCluster: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "ClusterSimulator",
+        abstract: "Run a server and its agents under faults, from a seed and in virtual time.")
+
+    @Option(help: "The first seed.") var seed: UInt32 = 1
+    @Option(help: "Run this many seeds and print verdicts, instead of one story.") var seeds:
+        UInt32?
+    @Option(help: "Number of agents.") var agents: UInt8 = 3
+    @Option(help: "Number of fault episodes in a plan.") var episodes: UInt16 = 3
+    @Option(help: "ACTION:MACHINE:MILLISECONDS,... in place of the seed's plan.") var steps: String?
+    @Option(help: "Plant this bug.", transform: Self.bug(named:)) var bug: PlantedBug?
+    @Option(parsing: .upToNextOption, help: "Run these bugs' plans with and without them; or: all.")
+    var expose: [String] = []
+    @Flag(help: "Run each of --seeds twice, and compare the traces.") var twice: Bool = false
+    @Flag(help: "Shrink a story that fails.") var shrink: Bool = false
+    @Flag(help: "Show the machines' logs in a story.") var logs: Bool = false
+    @Flag(help: .hidden) var child: Bool = false
+
+    func validate() throws {
+        guard seeds == nil ? !twice : seeds != 0 && !shrink && !logs else {
+            throw ValidationError(
+                "--twice needs --seeds above 0; --shrink and --logs, a single story")
+        }
+    }
+
+    func run() throws {
+        if child { try trial(0).runHere() }
+        let results: [Bool]
+        if !expose.isEmpty {
+            results = try (expose == ["all"] ? PlantedBug.allCases.map(\.rawValue) : expose).map(
+                find)
+        } else if let seeds {
+            results = try (0..<seeds).map { try check(trial($0)) }
+        } else {
+            return try narrate(trial(0))
+        }
+        say("\(results.count { $0 }) passed, \(results.count { !$0 }) failed")
+        if results.contains(false) { throw ExitCode.failure }
+    }
+
+    private func trial(_ offset: UInt32) throws -> Trial {
+        let seed: UInt64 = UInt64(seed) + UInt64(offset)
+        let given: [Step]? = try steps?.split(separator: ",").map {
+            guard let step = Step(text: $0) else {
+                let actions: String = Step.Action.allCases.map(\.rawValue).joined(separator: ", ")
+                throw ValidationError(
+                    "\($0) is not ACTION:MACHINE:MILLISECONDS, with one of \(actions)")
+            }
+            return step
+        }
+        return Trial(
+            seed: seed, agents: Int(agents),
+            steps: given ?? Step.plan(seed: seed, episodes: Int(episodes), agents: Int(agents)),
+            bug: bug, showsLogs: logs)
+    }
+
+    private func check(_ trial: Trial) throws -> Bool {
+        let outcome: Trial.Outcome = try trial.runInChild()
+        let repeats: Bool = try !twice || trial.runInChild() == outcome
+        say("seed \(trial.seed): \(outcome.verdict)" + (repeats ? "" : "; A SECOND RUN DIFFERS"))
+        return outcome.hasPassed && repeats
+    }
+
+    private static func bug(named name: String) throws -> PlantedBug {
+        guard let bug = PlantedBug(rawValue: name) else {
+            let names: String = PlantedBug.allCases.map(\.rawValue).joined(separator: ", ")
+            throw ValidationError("no bug is named \(name); there are \(names)")
+        }
+        return bug
+    }
+
+    private func find(_ name: String) throws -> Bool {
+        let bug: PlantedBug = try Self.bug(named: name)
+        var trial: Trial = Trial(exposing: bug)
+        let sound: Trial.Outcome = try trial.runInChild()
+        trial.bug = bug
+        let broken: Trial.Outcome = try trial.runInChild()
+        say("\(name)\n  without it: \(sound.verdict)\n  with it: \(broken.verdict)")
+        return sound.hasPassed && broken.invariant != nil
+    }
+
+    private func narrate(_ whole: Trial) throws {
+        var (trial, outcome): (Trial, Trial.Outcome) = (whole, try whole.runInChild())
+        if shrink, !outcome.hasPassed {
+            say("\(outcome.verdict)\nshrinking \(whole.steps.count) steps")
+            (trial, outcome) = try whole.shrunk(from: outcome)
+        }
+        say(outcome.story + "to repeat: " + trial.arguments.joined(separator: " "))
+        if !outcome.hasPassed { throw ExitCode.failure }
+    }
+
+    private func say(_ line: String) { StandardStream.output.offer(line + "\n") }
+}

@@ -1,0 +1,81 @@
+internal import FoundationEssentials
+internal import HostSystem
+internal import PlantedBugs
+internal import Runtimes
+
+/// One run. It needs a process of its own, whose clocks and executor it replaces.
+struct Trial: Sendable {
+    struct Outcome: Equatable {
+        let hasPassed: Bool
+        let story: String
+
+        var verdict: Substring { story.split(separator: "\n").last ?? "no output" }
+        /// Nil for a crash too.
+        var invariant: Substring? {
+            verdict.hasPrefix("FAILED") ? verdict.prefix { $0 != ":" } : nil
+        }
+    }
+
+    let seed: UInt64
+    let agents: Int
+    var steps: [Step]
+    var bug: PlantedBug?
+    var showsLogs: Bool = false
+
+    var arguments: [String] {
+        ["--seed", "\(seed)", "--agents", "\(agents)"]
+            + ["--steps", steps.isEmpty ? "," : steps.map(\.text).joined(separator: ",")]
+            + (bug.map { ["--bug", $0.rawValue] } ?? []) + (showsLogs ? ["--logs"] : [])
+    }
+
+    func runInChild() throws -> Outcome {
+        guard let env = HostProgram("env"), let program = HostFiles.link("/proc/self/exe") else {
+            throw RuntimeFailure.unsupported("the simulator needs env and /proc")
+        }
+        let directory: String = URL.temporaryDirectory.path + "/keelson-simulated-\(UUID())"
+        try HostFiles.makeFolder(directory)
+        // Only litter is left.
+        defer { try? HostFiles.removeTree(directory) }
+        let (code, output): (Int32, String) = try env.run(
+            ["--chdir", directory, "SWIFT_DETERMINISTIC_HASHING=1", program, "--child"] + arguments)
+        return Outcome(hasPassed: code == 0, story: output)
+    }
+
+    func runHere() -> Never {
+        bug?.plant()
+        OpenFiles.allowMany()
+        Scheduler.shared.run(seed: seed) {
+            let story: Story = Story(showsLogs: showsLogs)
+            var admin: Operator = Operator(Cluster(story))
+            do {
+                try await admin.found(agents: agents, keepsTokens: !seed.isMultiple(of: 2))
+                for step in steps { try await admin.perform(step) }
+                try await admin.recover()
+            } catch {
+                story.fail("request", "\(error)")
+            }
+            story.succeed()
+        }
+    }
+
+    /// Leaves out ever smaller runs of steps for as long as the same invariant fails.
+    func shrunk(from failure: Outcome) throws -> (Trial, Outcome) {
+        var (best, outcome): (Trial, Outcome) = (self, failure)
+        var size: Int = (steps.count + 1) / 2
+        while size > 0 {
+            var start: Int = 0
+            while start < best.steps.count {
+                var smaller: Trial = best
+                smaller.steps.removeSubrange(start..<min(start + size, best.steps.count))
+                let result: Outcome = try smaller.runInChild()
+                if !result.hasPassed, result.invariant == failure.invariant {
+                    (best, outcome) = (smaller, result)
+                } else {
+                    start += size
+                }
+            }
+            size /= 2
+        }
+        return (best, outcome)
+    }
+}
