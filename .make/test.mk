@@ -33,7 +33,7 @@ test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
 	    --then $(PARTS)
 
 test-build: unit-deps ## Builds all tests, and the programs that they run
-	$(call build_only,tests keelson simulate copier websites)
+	$(call build_only,tests keelson simulate ClusterSimulator copier websites)
 
 # Only a subject or module with such tests needs the peers.
 CHECK_TOOLS = $(shell grep -qiE '(\.$(AREA), "\w+|"$(AREA))", \.(integration|endToEnd)Tests' Package.swift && echo tools)
