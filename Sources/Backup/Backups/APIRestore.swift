@@ -140,11 +140,21 @@ package enum APIRestore {
     }
 
     /// The revision that a StatefulSet in a rollout gives the pods below its partition.
-    package static func outgoingRevision(_ saved: JSON, _ name: ObjectName) -> JSON? {
+    /// Nil if the present one needs no correction: only one that an interrupted restore created does.
+    package static func outgoingRevision(_ saved: JSON, _ name: ObjectName, over present: JSON?)
+        -> JSON?
+    {
         let status: JSON? = saved["status"]
-        return name.kind == "statefulsets.apps"
-            && status["currentRevision"] != status["updateRevision"]
-            ? status["currentRevision"] : nil
+        let update: JSON? = status["updateRevision"]
+        guard name.kind == "statefulsets.apps", status["currentRevision"] != update else {
+            return nil
+        }
+        if let set = present.map(Resource.init) {
+            guard set.generation == 1, present["status"]["currentRevision"] ?? update == update,
+                set.integer("status.updatedReplicas") ?? 0 < set.integer("spec.replicas") ?? 1
+            else { return nil }
+        }
+        return status["currentRevision"]
     }
 
     package static func hasFinished(_ saved: JSON, _ name: ObjectName) -> Bool {

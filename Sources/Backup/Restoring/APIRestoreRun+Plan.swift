@@ -46,10 +46,10 @@ extension APIRestoreRun {
             status = nil
             caveats.append("this user may not write its status")
         }
-        if present == nil, let kind, let revision = APIRestore.outgoingRevision(saved, name) {
+        if let kind, let revision = APIRestore.outgoingRevision(saved, name, over: present) {
             if try await isPermitted("PATCH", try kind.path(of: name) + "/status") {
                 write.outgoingRevision = revision
-            } else {
+            } else if present == nil {
                 caveats.append(
                     "this user may not write its status, so a pod that is deleted returns with the new template"
                 )
@@ -67,6 +67,10 @@ extension APIRestoreRun {
         if status != nil, present != nil {
             write.record.action = .change
             write.record.fields.append(".status: added")
+        }
+        if write.outgoingRevision != nil, present != nil {
+            write.record.action = .change
+            write.record.fields.append(".status.currentRevision: changed")
         }
         guard write.record.writes else { return write }
         if step.action == .create { created[name] = saved }

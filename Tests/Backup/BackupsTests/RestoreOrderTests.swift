@@ -63,6 +63,24 @@ import Testing
     }
 
     // A stateful set came first, made new claims, and ran on empty volumes.
+    @Test(arguments: [
+        (1, "new", 1, true), (1, "old", 1, false), (1, "new", 2, false), (2, "new", 1, false),
+    ])
+    func `a second run resumes the rollout that an interrupted one left`(
+        generation: Int, current: String, updated: Int, resumes: Bool
+    ) {
+        let present: JSON = [
+            "metadata": ["generation": .integer(Int64(generation))], "spec": ["replicas": 2],
+            "status": [
+                "currentRevision": .string(current), "updatedReplicas": .integer(Int64(updated)),
+            ],
+        ]
+        let revision = APIRestore.outgoingRevision(
+            ["status": ["currentRevision": "old", "updateRevision": "new"]],
+            ObjectName(kind: "statefulsets.apps", namespace: "a", name: "db"), over: present)
+        #expect(revision.stringValue == (resumes ? "old" : nil))
+    }
+
     @Test func `what controllers need goes back before what makes them act`() async throws {
         let keys = [
             "core/configmaps/shop/map", "core/secrets/shop/secret", "core/services/shop/service",
