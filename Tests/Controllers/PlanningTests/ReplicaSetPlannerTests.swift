@@ -19,7 +19,7 @@ import Testing
         var loop = try loop(replicas: 2)
         loop.cluster.podsMax = 1
         #expect(loop.run(roundsMax: 20) == nil)
-        #expect(loop.log.contains { $0.hasPrefix("event ReplicaSet a/web FailedCreate") })
+        #expect(loop.log.contains { $0.hasPrefix("warn ReplicaSet a/web FailedCreate") })
         let first: JSON = [["type": "ReplicaFailure", "status": "True", "reason": "FailedCreate", "message": "first"]]
         loop.cluster.edit(set) { $0["status"]["conditions"] = first }
         #expect(loop.run(roundsMax: 20) == nil)

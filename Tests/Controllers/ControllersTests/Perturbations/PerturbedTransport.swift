@@ -153,7 +153,7 @@ final class PerturbedTransport: APITransport {
         switch kind {
         case "nodes": return target + ours
         case "leases": path += ["namespaces", "kube-node-lease", kind]
-        case "clusterservingruntimes": path += [kind]
+        case "clusterservingruntimes", "runtimeclasses": path += [kind]
         default: path += ["namespaces", namespace, kind]
         }
         return "/" + path.joined(separator: "/") + "?" + parts[1] + (kind == "leases" ? ours : "")
