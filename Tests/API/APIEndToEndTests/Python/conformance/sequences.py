@@ -217,6 +217,8 @@ def explained(earlier, step, paths, real, ours, live):
     if all(re.search(r'f:observedGeneration$', path) for path in paths) and body.get("kind") == "Pod" or (
             "'protocol': ''" in str([*earlier, step]) and all("f:ports" in path for path in paths)):
         return "a field that a write leaves as it is keeps its owners"
+    if step["do"] == "scale" and (code, our_code) == (500, 200) and "invalid group/version: autoscaling/v1" in body["message"]:
+        return "an apply to a custom resource's scale works where Kubernetes fails to convert it"
     scales = [before for before in [*earlier, step] if before["do"] == "scale"]
     is_about_owners = "types" in paths or all("managedFields" in path for path in paths) or any(
         "FieldManagerConflict" in str(each.get("details")) for each in (body, our_body))
