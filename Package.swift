@@ -25,11 +25,10 @@ enum Subject: String {
         case .scenarios: []
         case .store: [.base]
         case .api: [.base, .store]
-        // ClusterHost wires the others together; they import its Supervision and Quarantine.
         case .cluster: [.base, .store, .api, .controllers, .node, .network, .backup, .models]
-        case .controllers: [.base, .api, .cluster]
-        case .network: [.base, .api, .cluster, .controllers]
-        case .node: [.base, .api, .cluster, .controllers, .network]
+        case .controllers: [.base, .api]
+        case .network: [.base, .api, .controllers]
+        case .node: [.base, .api, .controllers, .network]
         case .backup: [.base, .store, .api]
         case .models: [.base, .api, .controllers, .node, .network]
         case .dashboard: [.base, .api]
@@ -121,6 +120,8 @@ let base: [Module] = [
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
     module(.base, "PlantedBugs", .library),
+    module(.base, "Supervision", .library, "HostSystem Logging", release: "-Osize"),
+    module(.base, "Quarantine", .library, "CJournal JSONModel Primitives", release: "-Osize"),
     module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
     module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
@@ -296,8 +297,6 @@ let api: [Module] = [
 ]
 
 let cluster: [Module] = [
-    module(.cluster, "Supervision", .library, "HostSystem Logging", release: "-Osize"),
-    module(.cluster, "Quarantine", .library, "CJournal Primitives ResourceModel", release: "-Osize"),
     module(
         .cluster, "ChildProcesses", .library,
         """

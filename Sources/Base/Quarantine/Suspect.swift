@@ -1,4 +1,4 @@
-package import ResourceModel
+package import JSONModel
 
 /// Work that a child process had in hand when it died.
 ///

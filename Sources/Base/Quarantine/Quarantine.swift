@@ -1,6 +1,6 @@
 internal import CJournal
+package import JSONModel
 internal import Primitives
-package import ResourceModel
 internal import Synchronization
 
 /// A child process's side of the quarantine: it notes in the journal which object each thread

@@ -1,5 +1,5 @@
 #if SIMULATION
-package import ResourceModel
+package import JSONModel
 
 /// Lets `make test-containment` break the work for one object. Release builds do not have it.
 package enum InjectedFault {
