@@ -29,7 +29,7 @@ final class LocalAnswer: APIAnswer {
 /// A server's watch, which tells when it has ended.
 struct FollowedAnswer: APIAnswer {
     let answer: any APIAnswer
-    let ended: @Sendable () async -> Void
+    let ended: @Sendable (_ isOrderly: Bool) async -> Void
 
     var status: Int { answer.status }
 
@@ -37,10 +37,10 @@ struct FollowedAnswer: APIAnswer {
         do throws(APIFailure) {
             if let piece = try await answer.next() { return piece }
         } catch {
-            await ended()
+            await ended(false)
             throw error
         }
-        await ended()
+        await ended(true)
         return nil
     }
 

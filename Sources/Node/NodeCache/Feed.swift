@@ -33,19 +33,35 @@ struct Feed {
     /// The second at which a resumed watch gives way to a list.
     private var relistSecond: Int64?
 
+    /// When the server is to end the watch that has followed a list without a break.
+    private var renewalSecond: Int64?
+
     enum NextWatch: Equatable {
-        case first
+        /// Continues a history that is known to be the store's.
+        case unbroken(seconds: Int64)
+        /// Until the list that is due.
         case resumed(seconds: Int64)
         case listInstead
+    }
+
+    /// Only a watch that its server has ended in order may be renewed.
+    mutating func watchEnded(isOrderly: Bool) {
+        isCurrent = false
+        if !isOrderly { renewalSecond = nil }
     }
 
     /// While no watch was open the store may have been reverted, and have reached the same revision
     /// by other writes. Only a list shows that. Large selections put it off in proportion to their
     /// size, so that the nodes of a large cluster do not all list at a failover.
     mutating func nextWatch(now: Int64, isUrgent: Bool) -> NextWatch {
-        guard exchange(&hasWatchedSinceList, with: true),
+        let isOnTime: Bool = renewalSecond.take().map { (0...2).contains(now - $0) } ?? false
+        guard exchange(&hasWatchedSinceList, with: true), !isOnTime,
             !PlantedBug.resumesWatchesBlindly.isActive
-        else { return .first }
+        else {
+            let seconds: Int64 = .random(in: 1_800..<3_600)
+            renewalSecond = now + seconds
+            return .unbroken(seconds: seconds)
+        }
         let count: Int = objects?.count ?? 0
         guard !isUrgent, count > Self.smallCountMax else { return .listInstead }
         let due: Int64 = relistSecond ?? now + Int64(Int.random(in: count / 4...count / 2))

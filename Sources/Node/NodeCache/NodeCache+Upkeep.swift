@@ -49,8 +49,8 @@ extension NodeCache {
                         ))
                     await change(selection) { $0.isCurrent = true }
                     return ObjectWatch(
-                        FollowedAnswer(answer: answer) {
-                            await self.change(selection) { $0.isCurrent = false }
+                        FollowedAnswer(answer: answer) { isOrderly in
+                            await self.change(selection) { $0.watchEnded(isOrderly: isOrderly) }
                         })
                 }
             },
@@ -65,8 +65,8 @@ extension NodeCache {
         guard !Task.isCancelled else { throw .serviceUnavailable("cancelled") }
         let now: Int64 = now
         switch feeds[selection]?.nextWatch(now: now, isUrgent: selection.isNodePods) {
-        case .first, nil: return ""
-        case .resumed(let seconds): return "&timeoutSeconds=\(seconds)"
+        case nil: return ""
+        case .unbroken(let seconds), .resumed(let seconds): return "&timeoutSeconds=\(seconds)"
         case .listInstead: throw APIFailure(410, .expired, "the watch has ended")
         }
     }

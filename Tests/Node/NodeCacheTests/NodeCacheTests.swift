@@ -196,8 +196,24 @@ private actor Server: APITransport {
         var feed = Feed()
         feed.replace(with: (0..<400).map { object("\($0)") }, version: 5)
         let steps = [0, 10, 109, 210].map { feed.nextWatch(now: $0, isUrgent: false) }
-        #expect(steps.map { $0 == .first } == [true, false, false, false])
+        let areUnbroken = steps.map { if case .unbroken = $0 { true } else { false } }
+        #expect(areUnbroken == [true, false, false, false])
         #expect(steps.map { $0 == .listInstead } == [false, false, false, true])
+    }
+
+    @Test(arguments: [(0, true, false), (0, false, true), (-60, true, true), (60, true, true)])
+    func `only a watch that ends in order and on time needs no list`(
+        late: Int, isOrderly: Bool, lists: Bool
+    ) {
+        var feed = Feed()
+        feed.replace(with: [], version: 5)
+        guard case .unbroken(let seconds) = feed.nextWatch(now: 0, isUrgent: true) else {
+            Issue.record("no watch follows the list")
+            return
+        }
+        feed.watchEnded(isOrderly: isOrderly)
+        let next = feed.nextWatch(now: seconds + Int64(late), isUrgent: true)
+        #expect((next == .listInstead) == lists)
     }
 
     @Test func `a token is kept for as long as its pod`() async throws {
