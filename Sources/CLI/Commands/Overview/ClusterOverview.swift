@@ -84,6 +84,8 @@ struct ClusterOverview {
     var problems: [String] {
         let lost = nodes.filter { !Readiness.hasCondition($0, "Ready", "True") }.map { node in
             "node/\(node.objectName): not ready" + Self.because(condition("Ready", of: node))
+                + (Readiness.hasCondition(node, "Ready", "Unknown")
+                    ? " Check its machine and Keelson's log there, or run: keelson node remove \(node.objectName)" : "")
         }
         // What a lost node reported last may be out of date.
         let inContact = nodes.filter { Readiness.hasCondition($0, "Ready", "Unknown") == false }
@@ -130,7 +132,11 @@ struct ClusterOverview {
                     + "Serve another version, with spec.rollout.fallbackSeconds: 0, or delete the deployment"
             }
         }
-        return lost + machines + wrong + deleted + short + missed + failing + empty
+        let rolledBack: [String] = models.filter { $0["status"]["rollout"]["phase"] == "RolledBack" }.map {
+            "\(Self.place($0)): was rolled back, so it does not serve what it names. Apply the previous "
+                + "version, or try again with: keelson rollout restart \(Self.name($0)) -n \($0.objectNamespace)"
+        }
+        return [lost, machines, wrong, deleted, rolledBack, short, missed, failing, empty].flatMap { $0 }
     }
 
     private static func shortages(of node: JSON) -> [String] {
@@ -211,6 +217,10 @@ struct ClusterOverview {
         guard !own.isEmpty else { return "it has no pods" }
         // What has ended was the reason once.
         let present = own.filter { !Pod($0).isFinished }
+        let silent: [String] = nodes.filter { Readiness.hasCondition($0, "Ready", "Unknown") }.map(\.objectName)
+        if let node = present.compactMap({ Pod($0).nodeName }).first(where: silent.contains) {
+            return "node \(node) does not report on its pods"
+        }
         let troubles =
             present.compactMap(ObjectState.trouble)
             + present.compactMap { ObjectState.unready($0)?.text }
