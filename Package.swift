@@ -78,6 +78,19 @@ let optimisedForTests: Set<String> = [
     "Transport", "Verification", "Watching", "Wire", "WriteAheadLog",
 ]
 
+/// With `KEELSON_TESTED=cluster`, for long runs of the cluster simulator, it optimises these too.
+let optimisedForCluster: Set<String> =
+    Context.environment["KEELSON_TESTED"] != "cluster"
+    ? []
+    : [
+        "APIClient", "APIServer", "AdmissionControl", "Authorization", "BackupPolicies",
+        "BackupService", "Certificates", "ChildProcesses", "ClusterHost", "ClusterRecords",
+        "ClusterSimulator", "Controllers", "Encryption", "EtcdAPI", "EtcdClient", "EtcdServer",
+        "FlowControl", "HTTPClient", "HostSystem", "Joining", "Leasing", "Manifests", "NodeAgent",
+        "NodeCache", "NodeMetrics", "Objects", "Patching", "Planning", "PodModel", "Quarantine",
+        "Reconciliation", "ServiceModel", "VolumeData",
+    ]
+
 /// That build leaves out the compiler's checks of its own work.
 let withoutVerifiers: [String] = ["-disable-ast-verifier", "-disable-llvm-verify", "-sil-verify-none"]
     .flatMap { ["-Xfrontend", $0] }
@@ -114,18 +127,21 @@ let base: [Module] = [
     module(.base, "Environment", .vocabulary, "Primitives"),
     module(.base, "Wire", .vocabulary, "Primitives"),
     module(.base, "JSONModel", .vocabulary, "Primitives"),
-    module(.base, "HostSystem", .library, "CProcess Primitives", release: "-Osize"),
+    module(.base, "HostSystem", .library, "CProcess Environment Primitives", release: "-Osize"),
     module(.base, "Certificates", .library, "CCrypto CTLS Primitives"),
     module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
     module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
     module(.base, "Console", .library),
     module(.base, "PlantedBugs", .library),
-    module(.base, "Supervision", .library, "HostSystem Logging", release: "-Osize"),
+    module(.base, "Retries", .pure),
+    module(.base, "Supervision", .library, "HostSystem Logging Retries", release: "-Osize"),
     module(.base, "Quarantine", .library, "CJournal JSONModel Primitives", release: "-Osize"),
     module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
     module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
-    module(.base, "ObjectStorage", .library, "CCrypto HTTPClient JSONModel Primitives"),
+    module(
+        .base, "ObjectStorage", .library,
+        "CCrypto HTTPClient HostSystem JSONModel Primitives Retries"),
     module(
         .base, "Transport", .library,
         "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Primitives Wire",
@@ -135,6 +151,7 @@ let base: [Module] = [
     module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
     module(.base, "JSONModelTests", .tests, "JSONModel Primitives"),
     module(.base, "HostSystemTests", .liveTests, "HostSystem"),
+    module(.base, "RetriesTests", .tests, "Retries"),
     module(.base, "PrimitivesTests", .tests, "Primitives"),
     module(
         .base, "TransportTests", .liveTests,
@@ -167,19 +184,19 @@ let store: [Module] = [
     module(
         .store, "ReplicatedStore", .library,
         """
-        AccessControl Environment Leasing MVCC Primitives Raft Storage StoreModel Watching
-        WriteAheadLog
+        AccessControl Environment HostSystem Leasing MVCC Primitives Raft Storage StoreModel
+        Watching WriteAheadLog
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(
         .store, "EtcdClient", .library,
-        "EtcdAPI NIOCore NIOPosix Primitives StoreModel Transport Wire"),
+        "EtcdAPI NIOCore Primitives Retries StoreModel Transport Wire"),
     module(
         .store, "EtcdServer", .library,
         """
         AccessControl CCredentials CMalloc CYAML Certificates Console Environment EtcdAPI
-        EtcdGateway JSONModel Logging NIOCore NIOPosix Primitives PrometheusText Raft
-        ReplicatedStore Storage StoreModel Transport Wire
+        EtcdGateway HostSystem JSONModel Logging NIOCore NIOPosix Primitives PrometheusText Raft
+        ReplicatedStore Retries Storage StoreModel Transport Wire
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Primitives Raft", exclude: ["Scripts"]),
@@ -223,7 +240,10 @@ let api: [Module] = [
     module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectsTests", .tests, "Kinds Objects ResourceModel", exclude: ["Recorded"]),
     module(.api, "ServiceModel", .vocabulary, "ResourceModel"),
-    module(.api, "VolumeProtocol", .vocabulary, "Primitives ResourceModel", release: "-Osize"),
+    module(
+        .api, "VolumeProtocol", .vocabulary,
+        "ClusterRecords Primitives ResourceModel",
+        release: "-Osize"),
     module(
         .api, "ObjectHistory", .vocabulary,
         "Primitives ResourceModel StoreModel",
@@ -254,7 +274,7 @@ let api: [Module] = [
     module(.api, "APIClient", .library, "Kinds Primitives ResourceModel"),
     module(
         .api, "ClusterConnection", .library,
-        "APIClient Console HTTPClient HostSystem Manifests Primitives ResourceModel",
+        "APIClient Console HTTPClient HostSystem Manifests Primitives ResourceModel Retries",
         release: "-Osize"),
     module(
         .api, "ClusterConnectionTests", .liveTests,
@@ -263,17 +283,22 @@ let api: [Module] = [
     module(
         .api, "APIServer", .library,
         """
-        APIClient Admission AdmissionControl Authorization CEL Certificates Console CustomResources
-        Environment FlowControl HTTPClient HostSystem Joining Kinds Logging Manifests NIOCore
-        NIOPosix NodeClaims ObjectCoding ObjectHistory Objects OpenIDConnect Patching PlantedBugs Primitives ResourceModel
-        ServiceModel StoreModel TimeZones Transport VolumeProtocol Wire ZoneDatabase
+        APIClient Admission AdmissionControl Authorization CEL Certificates ClusterRecords Console
+        CustomResources Environment FlowControl HTTPClient HostSystem Joining Kinds Lifecycle
+        Logging Manifests NIOCore NIOPosix ObjectCoding ObjectHistory Objects OpenIDConnect Patching
+        PlantedBugs Primitives ResourceModel ServiceModel StoreModel TimeZones Transport
+        VolumeProtocol Wire ZoneDatabase
         """),
-    module(.api, "Encryption", .library, "CCrypto Manifests Primitives ResourceModel StoreModel"),
+    module(
+        .api, "Encryption", .library,
+        "CCrypto ClusterRecords Manifests Primitives ResourceModel StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
     module(
-        .api, "Joining", .library, "APIClient HTTPClient Primitives ResourceModel VolumeProtocol"),
-    module(.api, "NodeClaims", .pure, "ResourceModel", release: "-Osize"),
-    module(.api, "NodeClaimsTests", .tests, "NodeClaims"),
+        .api, "Joining", .library,
+        "APIClient ClusterRecords HTTPClient PlantedBugs Primitives ResourceModel VolumeProtocol"),
+    module(.api, "Lifecycle", .pure, "ClusterRecords ResourceModel", release: "-Osize"),
+    module(.api, "ClusterRecords", .pure, "ResourceModel", release: "-Osize"),
+    module(.api, "LifecycleTests", .tests, "ClusterRecords Lifecycle"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission ResourceModel"),
     module(.api, "AuthorizationTests", .tests, "Authorization Kinds ModelKinds ResourceModel"),
@@ -285,8 +310,8 @@ let api: [Module] = [
     module(
         .api, "APIServerTests", .liveTests,
         """
-        APIServer Authorization Certificates EtcdServer Logging ModelKinds NIOCore NIOPosix Objects
-        Primitives ResourceModel Storage StoreModel Transport
+        APIServer Authorization Certificates ClusterRecords EtcdServer Logging ModelKinds NIOCore
+        NIOPosix Objects Primitives ResourceModel Storage StoreModel Transport
         """,
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
     module(
@@ -304,20 +329,20 @@ let cluster: [Module] = [
         ResourceModel Supervision
         """,
         release: "-Osize"),
-    module(.cluster, "Startup", .pure, release: "-Osize"),
     module(
         .cluster, "ClusterHost", .library,
         """
         APIClient APIServer BackupArchive BackupPolicies BackupService Backups Certificates
-        ChildProcesses Console Containerd Controllers Encryption Environment EtcdAPI EtcdClient
-        EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem Joining Logging MachineChecks
-        ModelControllers ModelGateway ModelKinds ModelPlanning ModelSources ModelStorage NIOCore
-        NetworkAgent NodeAgent NodeCache NodeClaims ObjectStorage Planning PlantedBugs PodModel Primitives Quarantine
-        Reconciliation ResourceModel Restoring Runtimes ServiceModel Startup Storage StoreModel
-        Supervision Transport VolumeBackups Wire
+        ChildProcesses ClusterRecords Console Containerd ControllerHost Controllers Encryption
+        EtcdAPI EtcdClient EtcdServer EtcdSnapshots Gateway HTTPClient HostNetwork HostSystem
+        Joining Lifecycle Logging MachineChecks ModelControllers ModelGateway ModelKinds
+        ModelPlanning ModelSources ModelStorage NIOCore NetworkAgent NodeAgent NodeCache
+        ObjectStorage Planning PlantedBugs PodModel Primitives Quarantine Reconciliation
+        ResourceModel Restoring Runtimes ServiceModel Storage StoreModel Supervision Transport
+        VolumeBackups Wire
         """,
         release: "-Onone"),
-    module(.cluster, "ClusterHostTests", .tests, "ClusterHost ModelKinds PodModel Startup"),
+    module(.cluster, "ClusterHostTests", .tests, "ClusterHost ModelKinds PodModel"),
     module(
         .cluster, "ClusterTests", .liveTests,
         "APIClient ChildProcesses HostSystem Logging Quarantine ResourceModel Supervision"),
@@ -326,11 +351,11 @@ let cluster: [Module] = [
 let controllers: [Module] = [
     module(
         .controllers, "Planning", .pure,
-        "Environment Kinds Objects Primitives ResourceModel TimeZones",
+        "Environment Kinds Objects Primitives ResourceModel Retries TimeZones",
         release: "-Osize"),
     module(
         .controllers, "Reconciliation", .library,
-        "APIClient Environment Logging Planning Quarantine ResourceModel",
+        "APIClient Environment Logging Planning PlantedBugs Quarantine ResourceModel Retries",
         release: "-Osize"),
     module(
         .controllers, "Controllers", .library,
@@ -342,8 +367,8 @@ let controllers: [Module] = [
     module(
         .controllers, "ControllerHost", .library,
         """
-        APIClient Environment NIOCore NIOHTTP1 NIOPosix Planning Primitives Reconciliation
-        ResourceModel
+        APIClient Environment HostSystem NIOCore NIOHTTP1 NIOPosix Planning Primitives
+        Reconciliation ResourceModel
         """),
     module(
         .controllers, "Operators", .library,
@@ -357,7 +382,10 @@ let controllers: [Module] = [
         release: "-Osize"),
     module(
         .controllers, "KeelsonOperatorWebhooks", .library,
-        "ArgumentParser Certificates HealthPages KeelsonOperator NIOCore Primitives Transport"),
+        """
+        ArgumentParser Certificates HealthPages HostSystem KeelsonOperator NIOCore Primitives
+        Transport
+        """),
     module(
         .controllers, "KeelsonOperatorTesting", .library,
         """
@@ -377,8 +405,8 @@ let controllers: [Module] = [
         .controllers, "ControllersTests", .liveTests,
         """
         APIClient APIServer Authorization Controllers Environment EtcdServer Kinds Logging
-        ModelKinds ModelPlanning NIOCore NIOPosix Planning Primitives Reconciliation ResourceModel
-        Storage StoreModel Transport
+        ModelKinds NIOCore NIOPosix Planning Primitives Reconciliation ResourceModel Storage
+        StoreModel Transport
         """),
     module(
         .controllers, "ControllersEndToEndTests", .endToEndTests,
@@ -387,7 +415,10 @@ let controllers: [Module] = [
 ]
 
 let node: [Module] = [
-    module(.node, "PodModel", .pure, "Kinds Objects Primitives ResourceModel", release: "-Osize"),
+    module(
+        .node, "PodModel", .pure,
+        "Kinds Objects Primitives ResourceModel Retries",
+        release: "-Osize"),
     module(
         .node, "Runtimes", .library,
         """
@@ -417,14 +448,14 @@ let node: [Module] = [
         .node, "VolumeData", .library,
         """
         APIClient CProcess HostSystem Logging Mounting NIOCore NIOPosix Planning PodModel Primitives
-        Reconciliation ResourceModel Runtimes Transport VolumeProtocol
+        Reconciliation ResourceModel Retries Runtimes Transport VolumeProtocol
         """,
         release: "-Osize"),
     module(
         .node, "Mounting", .library,
         """
         APIClient Environment HostSystem Logging Objects Planning PodModel Primitives Reconciliation
-        ResourceModel Runtimes Wire
+        ResourceModel Retries Runtimes Wire
         """,
         release: "-Osize"),
     module(
@@ -485,7 +516,9 @@ let network: [Module] = [
     module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "Gateway", .library,
-        "Console GatewayModel JSONModel NIOCore NIOHTTP1 NIOPosix ResourceModel Transport",
+        """
+        Console GatewayModel HostSystem JSONModel NIOCore NIOHTTP1 NIOPosix ResourceModel Transport
+        """,
         release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "NetworkAgent", .library,
@@ -523,36 +556,40 @@ let backup: [Module] = [
     module(
         .backup, "Backups", .library,
         """
-        BackupArchive Encryption Environment Kinds MVCC Manifests ObjectCoding Objects Primitives
-        ResourceModel ServiceModel Storage StoreModel Transport
+        BackupArchive ClusterRecords Encryption Environment Kinds MVCC Manifests ObjectCoding
+        Objects Primitives ResourceModel ServiceModel Storage StoreModel Transport
         """),
     module(
         .backup, "Recording", .library,
         """
-        APIClient BackupArchive BackupService Backups Environment EtcdAPI EtcdClient EtcdServer
-        EtcdSnapshots Logging NIOCore NIOPosix Primitives ResourceModel Storage StoreModel
+        APIClient BackupArchive BackupService Backups ClusterRecords Environment EtcdAPI EtcdClient
+        EtcdServer EtcdSnapshots Logging NIOCore NIOPosix Primitives ResourceModel Retries Storage
+        StoreModel
         """),
     module(
         .backup, "BackupPolicies", .library,
-        "BackupArchive EtcdServer Kinds ObjectStorage Primitives ResourceModel StoreModel"),
+        """
+        BackupArchive ClusterRecords EtcdServer Kinds ObjectStorage Primitives ResourceModel Retries
+        StoreModel
+        """),
     module(
         .backup, "BackupService", .library,
         """
-        BackupArchive BackupPolicies Backups Environment EtcdServer HostSystem Logging
-        ObjectHistory ObjectStorage Primitives ResourceModel StoreModel
+        BackupArchive BackupPolicies Backups Environment EtcdServer HostSystem Logging ObjectHistory
+        ObjectStorage PlantedBugs Primitives ResourceModel StoreModel
         """),
     module(
         .backup, "VolumeBackups", .library,
         """
-        APIClient BackupArchive BackupPolicies Backups HostSystem Logging ObjectStorage Objects
-        Primitives ResourceModel Storage StoreModel VolumeProtocol
+        APIClient BackupArchive BackupPolicies Backups ClusterRecords HostSystem Logging
+        ObjectStorage Objects Primitives ResourceModel Storage StoreModel VolumeProtocol
         """,
         release: "-Osize"),
     module(
         .backup, "Restoring", .library,
         """
-        APIClient BackupArchive BackupPolicies Backups Environment EtcdSnapshots ObjectHistory Objects
-        Primitives ResourceModel StoreModel VolumeBackups
+        APIClient BackupArchive BackupPolicies Backups ClusterRecords Environment EtcdSnapshots
+        HostSystem ObjectHistory Objects Primitives ResourceModel Retries StoreModel VolumeBackups
         """),
     module(
         .backup, "VolumeBackupsTests", .tests,
@@ -598,8 +635,8 @@ let models: [Module] = [
     module(
         .models, "ModelGateway", .library,
         """
-        Gateway GatewayModel HTTPClient JSONModel ModelPlanning ModelRouting NIOCore NetworkAgent
-        Planning ResourceModel Transport
+        Gateway GatewayModel HTTPClient HostSystem JSONModel ModelPlanning ModelRouting NIOCore
+        NetworkAgent Planning ResourceModel Transport
         """,
         release: "-enforce-exclusivity=unchecked"),
     module(
@@ -692,21 +729,22 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library,
         """
-        ArgumentParser BackupArchive BackupService Backups ClusterConnection Console Encryption
-        Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots HTTPClient Kinds Logging ModelKinds
-        NIOCore NIOPosix ObjectHistory Primitives Recording ReplicatedStore ResourceModel Restoring
-        Storage StoreModel Transport VolumeBackups VolumeData Wire
+        ArgumentParser BackupArchive BackupService Backups ClusterConnection ClusterRecords Console
+        Encryption Environment EtcdAPI EtcdClient EtcdServer EtcdSnapshots HTTPClient HostSystem
+        Kinds Logging ModelKinds NIOCore NIOPosix ObjectHistory Primitives Recording ReplicatedStore
+        ResourceModel Restoring Storage StoreModel Transport VolumeBackups VolumeData Wire
         """,
         release: "-Onone"),
     module(
         .cli, "Commands", .library,
         """
         APIClient APIServer ArgumentParser BackupArchive BackupPolicies Backups Certificates
-        ClusterAccess ClusterHost Console Containerd DashboardServer Describing Drafting EtcdAPI
-        EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork HostSystem KServe Kinds
-        Logging MachineChecks MachineInspection Manifests ModelKinds ModelPlanning ModelRouting
-        ModelSources ModelStorage NIOCore NIOPosix ObjectHistory ObjectStorage Objects Patching Planning Primitives Printing
-        Reconciliation Recording ResourceModel Restoring Runtimes ServiceModel ServiceRules StockServing StoreCommands
+        ClusterAccess ClusterHost Console Containerd ControllerHost DashboardServer Describing
+        Drafting EtcdAPI EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork
+        HostSystem KServe Kinds Logging MachineChecks MachineInspection Manifests ModelKinds
+        ModelPlanning ModelRouting ModelSources ModelStorage NIOCore NIOPosix ObjectHistory
+        ObjectStorage Objects Patching Planning Primitives Printing Reconciliation Recording
+        ResourceModel Restoring Runtimes ServiceModel ServiceRules StockServing StoreCommands
         StoreModel Transport VolumeProtocol Wire
         """,
         release: "-Onone"),
@@ -731,9 +769,9 @@ let tools: [Module] = [
     module(
         .tools, "ClusterSimulator", .executable,
         """
-        APIClient APIServer ArgumentParser CVirtualHost ClusterHost Commands Console Controllers
-        EtcdServer HTTPClient HostSystem Joining Logging NIOCore NodeAgent NodeCache PlantedBugs
-        Primitives Reconciliation ResourceModel Runtimes ServiceModel Storage Transport
+        ArgumentParser BackupPolicies CVirtualHost ChildProcesses ClusterConnection ClusterHost
+        Commands Console HTTPClient HostSystem Logging NIOCore NodeAgent PlantedBugs Primitives
+        ResourceModel Retries Runtimes Server Supervision Transport
         """,
         release: "-Onone"),
     module(.tools, "Paxos", .pure, "Primitives"),
@@ -741,8 +779,8 @@ let tools: [Module] = [
     module(
         .tools, "benchmark", .executable,
         """
-        ArgumentParser CNGHTTP2 Environment EtcdAPI MVCC NIOCore NIOEmbedded NIOPosix Primitives
-        Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
+        ArgumentParser CNGHTTP2 Environment EtcdAPI HostSystem MVCC NIOCore NIOEmbedded NIOPosix
+        Primitives Raft ReplicatedStore ResourceModel Runtimes Storage StoreModel Transport Wire
         """),
     module(
         .tools, "nodesim", .executable,
@@ -836,8 +874,9 @@ func module(
     if !isTest {
         settings += [.strictMemorySafety(), .enableUpcomingFeature("InternalImportsByDefault")]
     }
-    let isOptimised: Bool = optimisedForTests.contains(name) || !(isTest || isTested)
-    let level: String? = isOptimised ? release : "-Onone"
+    let isOptimised: Bool = optimisedForTests.union(optimisedForCluster).contains(name) || !(isTest || isTested)
+    let isRaised: Bool = optimisedForCluster.contains(name) && release == "-Onone"
+    let level: String? = isRaised ? "-O" : isOptimised ? release : "-Onone"
     // The build of `make test` keeps the check of exclusive access.
     if let level, !isTested || level.hasPrefix("-O") {
         // Without optimisation, a second job would check the module's types again.

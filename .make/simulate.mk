@@ -28,20 +28,21 @@ determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
 mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
 	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
 
-CLUSTER_SIMULATOR := $(TESTED)/ClusterSimulator
+CLUSTER_SIMULATOR := .build-cluster/release/ClusterSimulator
 
-simulate-cluster: unit-deps ## Runs a server and agents under faults (SEEDS=count FIRST_SEED=n or SEED=n; FLAGS=)
-	@$(call build_only,ClusterSimulator)
+simulate-cluster: unit-deps ## Runs servers and agents under faults (SEEDS=count FIRST_SEED=n or SEED=n; FLAGS=)
+	@$(call build_only,ClusterSimulator,cluster)
 	@$(CLUSTER_SIMULATOR) $(if $(SEED),--seed $(SEED) --shrink,--seed $(FIRST_SEED) --seeds $(SEEDS)) $(FLAGS)
 
-cluster-mutants: unit-deps ## Checks that the cluster simulator finds each planted bug (ONLY=name)
-	@$(call build_only,ClusterSimulator)
+cluster-mutants: unit-deps ## Searches generated seeds for each planted bug (ONLY=name)
+	@$(call build_only,ClusterSimulator,cluster)
 	$(CLUSTER_SIMULATOR) --expose $(or $(ONLY),all)
 
-cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds
+cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the tests' build
 	@$(call build_only,ClusterSimulator)
-	$(CLUSTER_SIMULATOR) --seeds 2 --twice
-	$(CLUSTER_SIMULATOR) --expose acceptsEveryClaim startsStatefulPodsFromDisk
+	$(TESTED)/ClusterSimulator --seeds 2 --twice
+	$(TESTED)/ClusterSimulator --seed 3 --seeds 14
+	$(TESTED)/ClusterSimulator --seeds 10 --expose forgetsRevocation
 
 TARGETS ?= yaml protobuf http1 dns
 FUZZ_SECONDS ?= 600

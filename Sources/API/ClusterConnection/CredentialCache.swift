@@ -1,6 +1,7 @@
 internal import Dispatch
-internal import FoundationEssentials
 package import HTTPClient
+internal import HostSystem
+internal import Retries
 internal import Synchronization
 
 /// A token or a client certificate that may be replaced. Without either, the kubeconfig's apply.
@@ -18,13 +19,15 @@ package final class CredentialCache: Sendable {
     private static let tokenFileSeconds: Int64 = 60
 
     /// Consecutive refreshes that failed or were rejected. From the third on, the next one waits.
-    private struct Backoff {
+    private struct Failures {
         var count: Int = 0
         var last: ContinuousClock.Instant = .now
         var failure: HTTPFailure?
 
         var isWaiting: Bool {
-            count >= 3 && .now < last + .seconds(min(30, 1 << min(count - 3, 5)))
+            count >= 3
+                && .now < last
+                    + Backoff(first: .seconds(1), longest: .seconds(30)).delay(retry: count - 3)
         }
 
         mutating func note(_ failure: HTTPFailure?) {
@@ -33,7 +36,7 @@ package final class CredentialCache: Sendable {
         }
     }
 
-    private let backoff: Mutex<Backoff> = Mutex(Backoff())
+    private let backoff: Mutex<Failures> = Mutex(Failures())
     private let fetch: @Sendable () throws(HTTPFailure) -> Credential
     private let cached: Mutex<Credential?> = Mutex(nil)
     /// Refreshes block, so they have a thread of their own.
@@ -62,7 +65,7 @@ package final class CredentialCache: Sendable {
         let value: Mutex<String?> = Mutex(nil)
     }
 
-    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+    private static var now: Int64 { HostClock.unixSeconds }
 
     private var valid: Credential? {
         cached.withLock { $0 }.flatMap { $0.expiry ?? .max > Self.now ? $0 : nil }

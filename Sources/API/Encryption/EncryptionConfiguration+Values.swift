@@ -1,3 +1,4 @@
+internal import ClusterRecords
 package import Primitives
 
 /// The stored form is Kubernetes': `k8s:enc:aesgcm:v1:NAME:` and the sealed value, with the store's
@@ -6,9 +7,7 @@ extension EncryptionConfiguration {
     static let mark: Bytes = Bytes("k8s:enc:aesgcm:v1:".utf8)
     static let secretsPrefix: Bytes = Bytes("/registry/core/secrets/".utf8)
     /// The server's private keys and tokens, which follow the rule for Secrets.
-    static let ownPrefixes: [Bytes] = ["token-key", "ca", "front-proxy-ca", "nodes/"].map {
-        Bytes("/keelson/\($0)".utf8)
-    }
+    static let ownPrefixes: [Bytes] = RecordKey.secretPrefixes.map { Bytes($0.utf8) }
 
     /// Identifies the key that new Secrets get, without giving it away; nil if they get none.
     package var writeKeyID: String? {

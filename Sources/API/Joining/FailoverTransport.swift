@@ -1,5 +1,6 @@
 package import APIClient
 internal import HTTPClient
+internal import PlantedBugs
 internal import Primitives
 package import ResourceModel
 internal import Synchronization
@@ -12,9 +13,9 @@ package final class FailoverTransport: APITransport {
         var current: String
         var authority: String
         var identity: HTTPIdentity
-        var pool: Dialer.Connections
+        var pool: HTTPConnectionPool
         /// Open watches. They end with a failover: their server may have lost its quorum.
-        var watches: [Int: any ServerResponse] = [:]
+        var watches: [Int: HTTPAnswer] = [:]
         var watchCount: Int = 0
         var hasMetUnknownCA: Bool = false
     }
@@ -22,23 +23,21 @@ package final class FailoverTransport: APITransport {
     private let onFailover: @Sendable (_ server: String, _ reason: String) -> Void
     private let state: Mutex<State>
     private let watchSilenceMax: Duration
-    private let dialer: Dialer
 
     /// - Parameters:
     ///   - servers: URLs; at least one.
     ///   - watchSilenceMax: longer than the time between the servers' bookmarks.
     package init(
         servers: [String], authority: String, certificate: String, key: String,
-        watchSilenceMax: Duration = .seconds(60), dialer: Dialer = .system,
+        watchSilenceMax: Duration = .seconds(60),
         onFailover: @escaping @Sendable (_ server: String, _ reason: String) -> Void = { _, _ in }
     ) {
         (self.onFailover, self.watchSilenceMax) = (onFailover, watchSilenceMax)
-        self.dialer = dialer
         let identity: HTTPIdentity = Self.identity(authority, certificate, key)
         state = Mutex(
             State(
                 servers: servers, current: servers[0], authority: authority, identity: identity,
-                pool: dialer.connect(identity)))
+                pool: HTTPConnectionPool(identity)))
     }
 
     package func use(servers: [String]) {
@@ -52,7 +51,7 @@ package final class FailoverTransport: APITransport {
         let identity: HTTPIdentity = Self.identity(authority, certificate, key)
         state.withLock {
             ($0.authority, $0.identity, $0.pool) = (
-                authority, identity, dialer.connect(identity)
+                authority, identity, HTTPConnectionPool(identity)
             )
         }
     }
@@ -65,9 +64,9 @@ package final class FailoverTransport: APITransport {
     /// Gives up all connections and ends the watches.
     /// - Parameter server: the one to try next; nil for the same.
     package func reconnect(to server: String? = nil) {
-        let watches: [any ServerResponse] = state.withLock { state in
+        let watches: [HTTPAnswer] = state.withLock { state in
             state.current = server ?? state.current
-            state.pool = dialer.connect(state.identity)
+            state.pool = HTTPConnectionPool(state.identity)
             defer { state.watches = [:] }
             return Array(state.watches.values)
         }
@@ -97,7 +96,7 @@ package final class FailoverTransport: APITransport {
         var attemptsLeft: Int = state.withLock { $0.servers.count }
         while true {
             attemptsLeft -= 1
-            let (server, pool): (String, Dialer.Connections) = state.withLock {
+            let (server, pool): (String, HTTPConnectionPool) = state.withLock {
                 ($0.current, $0.pool)
             }
             var sent: HTTPRequest = HTTPRequest(
@@ -121,7 +120,7 @@ package final class FailoverTransport: APITransport {
             // A write is repeated only if it cannot have arrived.
             var mayRepeat: Bool = request.method == "GET"
             do throws(HTTPFailure) {
-                let answer: any ServerResponse = try await pool(sent, isWatch)
+                let answer: HTTPAnswer = try await isWatch ? pool.stream(sent) : pool.send(sent)
                 if [503, 504].contains(answer.status) {
                     leave(server, "HTTP \(answer.status)")
                     if mayRepeat, attemptsLeft > 0 { continue }
@@ -143,10 +142,11 @@ package final class FailoverTransport: APITransport {
     }
 
     private func leave(_ failed: String, _ reason: String) {
-        let moved: (server: String, watches: [any ServerResponse])? = state.withLock { state in
+        let moved: (server: String, watches: [HTTPAnswer])? = state.withLock { state in
             let next: Int = state.servers.firstIndex(of: failed).map { $0 + 1 } ?? 0
             let server: String = state.servers[next % state.servers.count]
-            guard state.current == failed, server != failed else { return nil }
+            guard state.current == failed, server != failed, !PlantedBug.neverFailsOver.isActive
+            else { return nil }
             state.current = server
             defer { state.watches = [:] }
             return (server, Array(state.watches.values))
@@ -156,7 +156,7 @@ package final class FailoverTransport: APITransport {
         onFailover(moved.server, "\(failed): \(reason)")
     }
 
-    private func track(_ watch: any ServerResponse) -> Int {
+    private func track(_ watch: HTTPAnswer) -> Int {
         state.withLock { state in
             state.watchCount += 1
             state.watches[state.watchCount] = watch
@@ -173,11 +173,11 @@ package final class FailoverTransport: APITransport {
     }
 
     private final class Response: APIAnswer {
-        private let answer: any ServerResponse
+        private let answer: HTTPAnswer
         private let watch: Int?
         private let transport: FailoverTransport
 
-        init(_ answer: any ServerResponse, watch: Int?, _ transport: FailoverTransport) {
+        init(_ answer: HTTPAnswer, watch: Int?, _ transport: FailoverTransport) {
             self.answer = answer
             self.watch = watch
             self.transport = transport

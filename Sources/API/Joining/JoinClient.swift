@@ -1,4 +1,5 @@
 internal import APIClient
+package import ClusterRecords
 internal import HTTPClient
 internal import Primitives
 package import ResourceModel
@@ -9,7 +10,6 @@ package struct JoinClient: Sendable {
     package let url: String
     package let host: String
     package let port: Int
-    package var dialer: Dialer = .system
     /// For how long a server that is down or has no quorum is tried.
     package var retryTime: Duration = .seconds(60)
     private let token: JoinToken
@@ -87,7 +87,7 @@ package struct JoinClient: Sendable {
         let status: Int
         let body: Bytes
         do throws(HTTPFailure) {
-            let answer: any ServerResponse = try await dialer.connect(identity)(request, false)
+            let answer: HTTPAnswer = try await HTTPConnectionPool(identity).send(request)
             status = answer.status
             body = try await answer.body(bytesMax: 1 << 20)
         } catch {

@@ -1,9 +1,5 @@
 internal import Primitives
 
-package enum JoinRole: String, Sendable {
-    case server, agent
-}
-
 package struct JoinError: Error, CustomStringConvertible {
     package let description: String
 

@@ -1,3 +1,4 @@
+internal import ClusterRecords
 package import ResourceModel
 
 /// The names that servers, nodes and commands share for volume backups
@@ -21,7 +22,7 @@ package enum VolumeKeys {
 
     /// With a node's name, the key of a map from each deleted volume that it keeps to its `time` and
     /// `bytes`.
-    package static let keptPrefix: String = "/keelson/kept-volumes/"
+    package static let keptPrefix: String = RecordKey.keptVolumes
     /// In such a record: the directories that have no PersistentVolume. No volume has this name.
     package static let orphans: String = "_orphans"
     /// How the outcome of a request begins if there is nothing to back up.

@@ -1,6 +1,7 @@
 package import BackupArchive
 package import EtcdServer
 internal import ResourceModel
+internal import Retries
 
 /// When the next snapshot is due. Times are milliseconds since 1970.
 package struct BackupSchedule: Sendable {
@@ -33,6 +34,9 @@ package struct BackupSchedule: Sendable {
 
     /// After so many failures in a row: 1 s, 2 s, 4 s, up to a minute or the interval.
     package func retryDelay(failures: Int) -> Int64 {
-        min(1_000 << min(failures - 1, 6), Self.retryMilliseconds, intervalMilliseconds)
+        Backoff(
+            firstMilliseconds: 1_000,
+            longestMilliseconds: min(Self.retryMilliseconds, intervalMilliseconds)
+        ).milliseconds(retry: failures - 1)
     }
 }

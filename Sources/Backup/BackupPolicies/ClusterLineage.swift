@@ -1,3 +1,4 @@
+internal import ClusterRecords
 package import ResourceModel
 package import StoreModel
 
@@ -14,7 +15,7 @@ package struct ClusterLineage: Sendable, Equatable {
         package var untilSeconds: Int64
     }
 
-    package static let key: String = "/keelson/lineage"
+    package static let key: String = RecordKey.lineage
     /// Older ones are forgotten.
     private static let ancestorsMax: Int = 16
 

@@ -1,4 +1,5 @@
 package import BackupArchive
+internal import ClusterRecords
 package import EtcdServer
 internal import FoundationEssentials
 internal import Kinds
@@ -13,7 +14,7 @@ package import StoreModel
 /// at no other start: a restart must not undo what `keelson apply` did. The store remembers the
 /// flags of each server for that.
 package struct PolicySeed: Sendable {
-    package static let recordKey: String = "/keelson/backup-flags"
+    package static let recordKey: String = RecordKey.backupFlags
     /// Among the remembered flags, the digests of what goes into the Secret.
     private static let secretFields: [String] = ["key", "s3"]
 

@@ -1,6 +1,7 @@
 internal import BackupArchive
 internal import EtcdServer
 internal import Logging
+internal import PlantedBugs
 internal import Primitives
 internal import StoreModel
 internal import Synchronization
@@ -28,6 +29,7 @@ final class Archiver {
     private var store: (any BackupStore)?
     /// Nil unless this member leads and knows where the archive ends.
     private var position: Position?
+    private var isFollower: Bool = false
 
     init(_ service: BackupService, _ source: any ChangeSource) {
         self.service = service
@@ -43,7 +45,9 @@ final class Archiver {
             do {
                 let hasBacklog: Bool = try step()
                 if hasBacklog { pause = .zero }
-                if position == nil { pause = min(interval, .milliseconds(200)) }
+                if position == nil {
+                    pause = min(interval, .milliseconds(isFollower ? 1_000 : 200))
+                }
                 service.succeeded(.segment)
             } catch {
                 pause = .seconds(1)
@@ -63,6 +67,7 @@ final class Archiver {
     /// Returns whether more changes are waiting.
     private func step() throws -> Bool {
         let state: BackupSource.State = try source.state()
+        isFollower = state.hasLeader && !state.isLeader
         if let position, !state.isLeader || state.identity ?? position.cluster != position.cluster {
             self.position = nil
             try source.unfollow()
@@ -111,6 +116,9 @@ final class Archiver {
             // Clocks differ between leaders, and may be set back.
             time = max(time, changes[index].milliseconds)
             changes[index].milliseconds = time
+            if PlantedBug.archivesStaleValues.isActive {
+                changes[index].events.removeAll { $0.keyValue.version > 1 }
+            }
             for event in changes[index].events { bytes += event.keyValue.value.count + 192 }
         }
         let segment: Segment = try Segment(changes, cluster: position.cluster, keys: service.keys)

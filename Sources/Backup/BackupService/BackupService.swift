@@ -3,7 +3,7 @@ internal import BackupPolicies
 internal import Dispatch
 internal import Environment
 package import EtcdServer
-internal import FoundationEssentials
+internal import HostSystem
 package import Logging
 internal import Primitives
 internal import Synchronization
@@ -146,7 +146,7 @@ package final class BackupService: Sendable {
         _ = running.wait(timeout: .now() + .seconds(graceSeconds))
     }
 
-    package static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
+    package static var now: Int64 { HostClock.unixMilliseconds }
 
     var isStopping: Bool { phase.load(ordering: .relaxed) >= 1 }
 

@@ -18,6 +18,8 @@ final class SnapshotTaker {
     /// Nil until the location has been listed.
     private var due: Int64?
     private var failures: Int = 0
+    /// Another member takes the snapshots.
+    private var isIdle: Bool = false
     private var audit: LocationAudit = LocationAudit()
     private var retry: ContinuousClock.Instant = .now
 
@@ -37,12 +39,13 @@ final class SnapshotTaker {
                 retry = .now + .milliseconds(service.schedule.retryDelay(failures: failures))
                 service.failed(.snapshot, error)
             }
-        } while service.sleep(milliseconds: Self.pollMilliseconds)
+        } while service.sleep(milliseconds: isIdle ? 1_000 : Self.pollMilliseconds)
     }
 
     func step() throws {
         let state: BackupSource.State = try source.state()
         let isActive: Bool = state.isLeader || !service.isShared
+        isIdle = !isActive && state.hasLeader
         service.report.withLock { report in
             report.isActive = isActive
             if !isActive { (report.problems, report.findings) = ([:], []) }

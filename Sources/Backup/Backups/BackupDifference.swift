@@ -1,3 +1,4 @@
+internal import ClusterRecords
 package import Primitives
 internal import ResourceModel
 package import StoreModel
@@ -26,7 +27,7 @@ package struct BackupDifference: Equatable, Sendable {
     package var namespace: String? { ObjectName(key: key)?.namespace }
 
     /// What servers tell each other begins so. It is another at each start, and nobody's content.
-    private static let ownPrefix = Bytes("/keelson/".utf8)
+    private static let ownPrefix = Bytes(RecordKey.root.utf8)
 
     /// Goes through two backups in the order of keys and reports what differs.
     package static func all(

@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -98,7 +99,7 @@ actor LiveAddresses {
 
     /// The cluster's Service range, if the store has a record of its network.
     private func range() async throws -> IPv4Range? {
-        try await client.object(at: "/keelson/network")["services"].stringValue
+        try await client.object(at: RecordKey.network)["services"].stringValue
             .flatMap { IPv4Range(cidr: $0) }
     }
 

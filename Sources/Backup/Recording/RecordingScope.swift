@@ -1,4 +1,5 @@
 package import Backups
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -26,7 +27,7 @@ package struct RecordedResource: Sendable, Equatable {
 
 /// How far a resource is recorded (docs/internals/formats/recording.md).
 struct Position: Sendable, Equatable {
-    static let prefix: String = "/keelson/recording/positions/"
+    static let prefix: String = RecordKey.recordingPositions
 
     var resource: RecordedResource
     /// Where its watch resumes; empty if it has to be listed.
@@ -62,7 +63,7 @@ struct Position: Sendable, Equatable {
 
 /// Which cluster a recording is of, and which of its objects it has.
 package struct RecordingScope: Sendable, Equatable {
-    static let key: String = "/keelson/recording/scope"
+    static let key: String = RecordKey.recordingScope
     /// They change all the time, and say nothing that a restore could use.
     private static let neverRecorded: [String] = [
         "events", "events.events.k8s.io", "leases.coordination.k8s.io",

@@ -4,6 +4,7 @@ internal import Backups
 internal import Logging
 internal import Primitives
 internal import ResourceModel
+internal import Retries
 internal import Synchronization
 
 /// Keeps one resource of the mirror current, with one watch. Unlike an informer it holds no objects,
@@ -99,7 +100,9 @@ struct ResourceFollower {
         }
         let pause: Duration =
             failure.code == 403 || (failure.code == 401 && failures >= 3)
-            ? .seconds(15) : .milliseconds(min(5_000, 100 << min(failures, 6)))
+            ? .seconds(15)
+            : Backoff(firstMilliseconds: 100, longestMilliseconds: 5_000).delay(
+                retry: failures, jitter: .random(in: 0...1))
         return (try? await Task.sleep(for: pause)) != nil
     }
 

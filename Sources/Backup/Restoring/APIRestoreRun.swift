@@ -3,6 +3,7 @@ internal import Backups
 internal import Objects
 internal import Primitives
 internal import ResourceModel
+internal import Retries
 internal import StoreModel
 
 /// One pass of an `APIDestination`. Objects of one kind are sent concurrently.
@@ -235,7 +236,9 @@ final class APIRestoreRun {
                 (write, taken) = (try await plan(write.item), [])
             } else if failure.code == 404, restoresDefinition(of: name) {
                 // Another API server does not serve the new kind yet.
-                try await Task.sleep(for: .milliseconds(100 << attempt))
+                try await Task.sleep(
+                    for: Backoff(firstMilliseconds: 100, longestMilliseconds: 60_000).delay(
+                        retry: attempt))
             } else {
                 break
             }

@@ -1,8 +1,10 @@
 package import BackupArchive
 package import Backups
+internal import ClusterRecords
 internal import Environment
 internal import EtcdSnapshots
 internal import FoundationEssentials
+internal import HostSystem
 package import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -10,7 +12,7 @@ internal import StoreModel
 /// What a restore is about to change, as an ordinary snapshot with one more key
 /// (docs/internals/formats/restore-point.md).
 package struct RestorePoint {
-    private static let key: Bytes = Bytes("/keelson/restore-point".utf8)
+    private static let key: Bytes = Bytes(RecordKey.restorePoint.utf8)
     private static let directory: String = "restore-points"
     private static let keptSeconds: Int64 = 30 * 86_400
 
@@ -59,7 +61,7 @@ package struct RestorePoint {
     /// temporary directory.
     /// - Returns: its path or URL.
     package func save(beside location: String?, keys: BackupKeys) throws -> String {
-        let now: Int64 = Int64(Date().timeIntervalSince1970 * 1_000)
+        let now: Int64 = HostClock.unixMilliseconds
         let unique: String = SnapshotName.newCluster()
         let name: String =
             "\(Self.directory)/\(ArchiveTime.text(now).replacing(":", with: "-"))-\(unique.prefix(6)).snapshot"

@@ -1,4 +1,5 @@
 internal import BackupPolicies
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -130,7 +131,7 @@ struct NodeRoutes {
         let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
         if !own.settings.policy.isRemote,
-            try await service.keys(under: "/keelson/servers/").count > 1
+            try await service.keys(under: RecordKind.servers.prefix).count > 1
         {
             throw VolumeError("with several servers, volume backups need an s3:// location")
         }

@@ -1,4 +1,5 @@
 internal import BackupPolicies
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 package import StoreModel
@@ -7,7 +8,7 @@ package import VolumeProtocol
 /// What a user has asked for a claim, until its node has done it. It is kept outside the API,
 /// where neither a tenant nor a node can write: only this can name another namespace's data.
 package struct VolumeRequest: Sendable, Equatable {
-    static let prefix: String = "/keelson/volume-requests/"
+    static let prefix: String = RecordKey.volumeRequests
 
     package var id: String = String(UInt64.random(in: 0...(.max)), radix: 36)
     package var action: VolumeOrder.Action

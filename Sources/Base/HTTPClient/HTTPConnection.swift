@@ -24,6 +24,7 @@ package final class HTTPConnection: @unchecked Sendable {
     /// What libcurl says of a failure beside its code.
     private let reason: UnsafeMutablePointer<CChar>
     private let identity: HTTPIdentity
+    private let virtual: (any VirtualConnection)?
     /// Where connections lead that are to be to another name.
     private var route: UnsafeMutablePointer<curl_slist>?
     private var gate: SocketGate?
@@ -40,6 +41,7 @@ package final class HTTPConnection: @unchecked Sendable {
         unsafe reason = .allocate(capacity: Int(CURL_ERROR_SIZE))
         unsafe reason.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
         self.identity = identity
+        virtual = Dialer.virtual?(identity)
     }
 
     deinit {
@@ -62,6 +64,11 @@ package final class HTTPConnection: @unchecked Sendable {
         let wasBusy = isBusy.exchange(true, ordering: .acquiring)
         invariant(!wasBusy, "two exchanges at once on one HTTP connection")
         defer { isBusy.store(false, ordering: .releasing) }
+        if let virtual {
+            return try virtual.perform(
+                request, isStopped: isStopped, onStatus: { onHead(HTTPHead(status: $0, headers: [])) },
+                onPiece: onPiece)
+        }
         let exchange = Exchange(
             followsRedirects: request.redirectsMax > 0, onHead: onHead, onPiece: onPiece)
         let headers = try unsafe prepare(request, exchange)
@@ -94,6 +101,7 @@ package final class HTTPConnection: @unchecked Sendable {
 
     /// Makes a running `perform` ask whether it is stopped. Any thread may call it at any time.
     package func wake() {
+        virtual?.wake()
         unsafe curl_multi_wakeup(UnsafeMutableRawPointer(multi))
     }
 

@@ -32,7 +32,8 @@ package final class HTTPConnectionPool: Sendable {
     /// The same for a long response that is read as fast as it comes, such as a watch. All of them
     /// share one thread, and over HTTP/2 one connection to a server.
     package func stream(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        try await Self.begin(multiplexer.add(request, on: HTTPConnection(identity)))
+        guard Dialer.virtual == nil else { return try await send(request) }
+        return try await Self.begin(multiplexer.add(request, on: HTTPConnection(identity)))
     }
 
     private static func begin(_ transfer: Transfer) async throws(HTTPFailure) -> HTTPAnswer {

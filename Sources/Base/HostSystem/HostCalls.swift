@@ -24,18 +24,6 @@ package enum HostCalls {
     }
 }
 
-/// The times that this module needs.
-///
-/// SAFETY: the kernel fills a local.
-package enum HostClock {
-    /// Nanoseconds since 1970.
-    package static func now() -> Int64 {
-        var time = timespec()
-        unsafe clock_gettime(CLOCK_REALTIME, &time)
-        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
-    }
-}
-
 /// A descriptor that is closed with this object.
 package final class Descriptor: Sendable {
     /// Its number.

@@ -1,7 +1,8 @@
-internal import FoundationEssentials
 internal import Glibc
 internal import HTTPClient
+internal import HostSystem
 package import Primitives
+internal import Retries
 
 /// A blocking S3 client for one thread at a time. It keeps its connection open, and retries
 /// transient failures with exponential back-off.
@@ -198,7 +199,7 @@ package final class S3Client {
         {
             let signature: Signature = Signature(
                 credentials: credentials, region: configuration.region,
-                unixSeconds: Int64(Date().timeIntervalSince1970))
+                unixSeconds: HostClock.unixSeconds)
             headers = signature.sign(
                 method, path: path, query: text, headers: headers,
                 payloadHash: Signature.hash(body ?? []))
@@ -220,9 +221,9 @@ package final class S3Client {
             return role.forget()
         }
         guard error.isTransient, failures < configuration.attemptsMax else { throw error }
-        let longest: Duration = min(
-            .seconds(20), configuration.backoff * (1 << min(failures - 1, 16)))
-        let end: ContinuousClock.Instant = .now + longest * Double.random(in: 0.5...1)
+        let backoff = Backoff(first: configuration.backoff, longest: .seconds(20))
+        let end: ContinuousClock.Instant =
+            .now + backoff.delay(retry: failures - 1, jitter: .random(in: 0...1))
         while ContinuousClock.now < end {
             guard !isStopped() else { throw .stopped }
             usleep(10_000)

@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import HTTPClient
+internal import HostSystem
 internal import JSONModel
 internal import Primitives
 internal import Synchronization
@@ -86,7 +87,8 @@ package enum S3Role: Sendable, Hashable {
             Self.grants.withLock { $0[self] = grant }
             return grant.credentials
         } catch {
-            guard let known, known.expiry > Date() else { throw error }
+            guard let known, Int64(known.expiry.timeIntervalSince1970) > HostClock.unixSeconds
+            else { throw error }
             return known.credentials
         }
     }

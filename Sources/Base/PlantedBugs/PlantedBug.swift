@@ -3,18 +3,18 @@ internal import Synchronization
 /// A deliberate bug that the cluster simulator must find. Only builds with the flag `SIMULATION`
 /// can switch one on. The store has its own, in `Mutation`.
 package enum PlantedBug: String, CaseIterable, Sendable {
-    case resumesWatchesBlindly
-    case ignoresRevertedPods
-    case acceptsEveryClaim
-    case startsStatefulPodsFromDisk
-    case neverRejoins
-    case rejoinsAfterRemoval
-    case cacheDropsDeletions
-    case keepsUnlistedPods
-    case keepsOrphanedSandboxes
-    case forgetsRenewedCertificate
-    case forgetsRevocation
-    case finishesRotationEarly
+    // The node and its cache.
+    case ignoresRevertedPods, keepsUnlistedPods, keepsOrphanedSandboxes
+    case resumesWatchesBlindly, cacheDropsDeletions, startsStatefulPodsFromDisk
+    // Controllers.
+    case deletesWithoutGrace, dropsFailedWork, missesTimers, neverTakesOverLease
+    // Joining.
+    case acceptsEveryClaim, neverRejoins, rejoinsAfterRemoval, forgetsRevocation, neverFailsOver
+    // Rotation and renewal.
+    case forgetsRenewedCertificate, finishesRotationEarly, trustsRetiredCA
+    case letsPeerCertificateExpire, letsAgentCertificateExpire
+    // Restore.
+    case archivesStaleValues, forgetsOtherServers, ignoresSuccessor, rehearsalKeepsCredentials
 
     private static let planted: Mutex<PlantedBug?> = Mutex(nil)
 

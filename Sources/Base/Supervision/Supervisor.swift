@@ -1,5 +1,6 @@
 package import HostSystem
 package import Logging
+internal import Retries
 internal import Synchronization
 
 /// A process that a `Supervisor` keeps running.
@@ -37,10 +38,19 @@ package struct Supervisor {
     private static let startsReported: Int = 4
     /// A process that has answered for so long has recovered.
     private static let recovery: Duration = .seconds(10)
-    private static let known: Mutex<[String: String]> = Mutex([:])
+    private static let known: TaskLocal<Problems> = TaskLocal(wrappedValue: Problems())
+
+    private final class Problems: Sendable {
+        let byName: Mutex<[String: String]> = Mutex([:])
+    }
+
+    /// Keeps the problems of these tasks apart, as if they had a process of their own.
+    package static func isolating(_ body: () async throws -> Void) async rethrows {
+        try await known.withValue(Problems(), operation: body)
+    }
 
     /// Of all processes that this one supervises.
-    package static var problems: [String] { known.withLock { $0.values.sorted() } }
+    package static var problems: [String] { known.get().byName.withLock { $0.values.sorted() } }
 
     private let process: any SupervisedProcess
     private let interval: Duration
@@ -68,7 +78,7 @@ package struct Supervisor {
                 await supervisor.step()
             }
         }
-        known.withLock { $0[process.name] = nil }
+        known.get().byName.withLock { $0[process.name] = nil }
     }
 
     private init(process: any SupervisedProcess, interval: Duration, log: Logger) {
@@ -113,7 +123,9 @@ package struct Supervisor {
 
     private mutating func start() async {
         let backOff: Duration =
-            starts < 2 ? .zero : min(.milliseconds(125) * (1 << min(starts - 2, 8)), .seconds(10))
+            starts < 2
+            ? .zero
+            : Backoff(firstMilliseconds: 125, longestMilliseconds: 10_000).delay(retry: starts - 2)
         guard (try? await Task.sleep(until: lastStart + backOff)) != nil else { return }
         (starts, lastStart) = (starts + 1, .now)
         do {
@@ -131,6 +143,6 @@ package struct Supervisor {
         } else if silence >= Self.silenceReported {
             problem = "no answer from \(process.name); a restart follows"
         }
-        Self.known.withLock { $0[process.name] = problem }
+        Self.known.get().byName.withLock { $0[process.name] = problem }
     }
 }

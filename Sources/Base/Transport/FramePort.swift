@@ -35,7 +35,11 @@ package final class FramePort: @unchecked Sendable {
 
     /// Binds and begins to accept; the future has the port that was bound.
     package func bind(host: String, port: Int, usesTLS: Bool) -> EventLoopFuture<Int> {
-        ServerBootstrap(group: loop)
+        if let virtual = loop as? any VirtualEventLoop {
+            virtual.listen(at: "\(host):\(port)") { try self.accept($0, usesTLS) }
+            return loop.makeSucceededFuture(port)
+        }
+        return ServerBootstrap(group: loop)
             .serverChannelOption(.backlog, value: 128)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -84,6 +88,26 @@ package final class FramePort: @unchecked Sendable {
         setUp: @escaping (FrameConnection) -> Void
     ) -> EventLoopFuture<FrameConnection> {
         let setUp = UncheckedBox(setUp)
+        let initialize: VirtualEventLoop.Initializer = { channel in
+            let pipeline = channel.pipeline.syncOperations
+            if usesTLS {
+                guard let contexts = self.clientContexts else { throw FramePortError.noCertificates }
+                try pipeline.addHandler(TLSHandler(client: contexts.current(), host: host))
+            }
+            self.remember(channel)
+            // Each address of a name is tried over a channel of its own, and those that
+            // came to nothing end after the next one has begun.
+            try pipeline.addHandler(FrameConnection())
+        }
+        let finish: @Sendable (any Channel) throws -> FrameConnection = { channel in
+            let connection = try channel.pipeline.syncOperations.handler(type: FrameConnection.self)
+            setUp.value(connection)
+            return connection
+        }
+        if let virtual = loop as? any VirtualEventLoop {
+            return virtual.connect(to: "\(host):\(port)", timeout: .seconds(timeoutSeconds), initialize)
+                .flatMapThrowing(finish)
+        }
         var bootstrap: ClientBootstrap = ClientBootstrap(group: loop)
         if unixPath == nil {
             bootstrap = bootstrap.channelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -100,31 +124,12 @@ package final class FramePort: @unchecked Sendable {
                     high: FrameConnection.bufferedBytesMax)
             )
             .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    let pipeline = channel.pipeline.syncOperations
-                    if usesTLS {
-                        guard let contexts = self.clientContexts else {
-                            throw FramePortError.noCertificates
-                        }
-                        try pipeline.addHandler(
-                            TLSHandler(client: contexts.current(), host: host))
-                    }
-                    self.remember(channel)
-                    // Each address of a name is tried over a channel of its own, and those that
-                    // came to nothing end after the next one has begun.
-                    try pipeline.addHandler(FrameConnection())
-                }
+                channel.eventLoop.makeCompletedFuture { try initialize(channel) }
             }
         let connected: EventLoopFuture<any Channel> =
             unixPath.map { UnixSocket.connect(bootstrap, path: $0, loop: loop) }
             ?? bootstrap.connect(host: host, port: port)
-        return connected
-            .flatMapThrowing { channel in
-                let pipeline = channel.pipeline.syncOperations
-                let connection = try pipeline.handler(type: FrameConnection.self)
-                setUp.value(connection)
-                return connection
-            }
+        return connected.flatMapThrowing(finish)
     }
 
     /// Stops accepting and hangs up.

@@ -48,6 +48,7 @@ package enum GRPCConnector {
         resolver: (any Resolver & Sendable)?,
         _ done: @escaping (Result<GRPCClientConnection, GRPCConnectFailure>) -> Void
     ) {
+        if loop is any VirtualEventLoop { return done(.failure(.init("no simulated store has a client port"))) }
         let name = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
         // What is no address is a name, which is looked up.
         let address = try? SocketAddress(ipAddress: host, port: port)
@@ -89,19 +90,21 @@ package enum GRPCConnector {
         unixPath: String, tls: ClientTLSFiles?, timeout: TimeAmount, loop: any EventLoop,
         _ done: @escaping (Result<GRPCClientConnection, GRPCConnectFailure>) -> Void
     ) {
-        let bootstrap: ClientBootstrap = ClientBootstrap(group: loop)
-            .connectTimeout(timeout)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    if let tls {
-                        try channel.pipeline.syncOperations.addHandler(
-                            TLSHandler(client: try tls.makeContext(), host: "localhost"))
-                    }
-                    try channel.pipeline.syncOperations.addHandler(
-                        GRPCClientConnection(authority: "localhost", isSecure: tls != nil))
-                }
+        let initialize: VirtualEventLoop.Initializer = { channel in
+            if let tls {
+                try channel.pipeline.syncOperations.addHandler(
+                    TLSHandler(client: try tls.makeContext(), host: "localhost"))
             }
-        UnixSocket.connect(bootstrap, path: unixPath, loop: loop).assumeIsolated()
+            try channel.pipeline.syncOperations.addHandler(
+                GRPCClientConnection(authority: "localhost", isSecure: tls != nil))
+        }
+        let connected: EventLoopFuture<any Channel> =
+            (loop as? any VirtualEventLoop)?.connect(to: unixPath, timeout: timeout, initialize)
+            ?? UnixSocket.connect(
+                ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
+                    channel.eventLoop.makeCompletedFuture { try initialize(channel) }
+                }, path: unixPath, loop: loop)
+        connected.assumeIsolated()
             .whenComplete { result in
                 do {
                     let connection: GRPCClientConnection = try result.get().pipeline

@@ -61,6 +61,13 @@ package final class Listener: @unchecked Sendable {
 
     /// Binds and begins to accept; the future has the port that was bound.
     package func bind(host: String, port: Int) -> EventLoopFuture<Int> {
+        if let virtual = loop as? any VirtualEventLoop {
+            return loop.submit { [self] in
+                let connection = LocalConnection(loop: loop, router: NIOLoopBound(router, eventLoop: loop))
+                virtual.serve(at: "\(host):\(port)", connection, tls: contexts?.files)
+                return port
+            }
+        }
         let bootstrap = makeBootstrap()
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -79,7 +86,10 @@ package final class Listener: @unchecked Sendable {
 
     /// Binds a Unix domain socket, with mode 0600 if `isPrivate`, and begins to accept.
     package func bind(unixPath: String, isPrivate: Bool = true) -> EventLoopFuture<Void> {
-        UnixSocket.bind(makeBootstrap(), path: unixPath, isPrivate: isPrivate, loop: loop)
+        if let virtual = loop as? any VirtualEventLoop {
+            return loop.submit { virtual.listen(at: unixPath) { try self.set(up: $0) } }
+        }
+        return UnixSocket.bind(makeBootstrap(), path: unixPath, isPrivate: isPrivate, loop: loop)
             .map { channel in
                 self.channel = channel
                 self.socketPath = unixPath

@@ -55,7 +55,7 @@ final class TLSContexts {
         case peerClient
     }
 
-    private let files: TLSFiles
+    let files: TLSFiles
     private let role: Role
     private var context: TLSContext
     private var stamps: [FileStamp]

@@ -15,7 +15,7 @@ struct AgentCommand: ParsableCommand {
 
     func run() throws {
         // Before any other thread is there: threads inherit the signal mask.
-        let signals: TerminationSignals = TerminationSignals()
+        let host = LinuxHost()
         guard Set(arguments).isDisjoint(with: ["-h", "--help", "-help"]) else {
             return print(ServerHelp.agent)
         }
@@ -29,7 +29,7 @@ struct AgentCommand: ParsableCommand {
         let log: Logger = LineLog.logger(level: options.logLevel)
         try runToEnd {
             do {
-                try await ClusterAgent.run(options, until: signals, log)
+                try await ClusterAgent.run(options, in: host, log)
             } catch {
                 log.critical("cannot run the agent", metadata: ["reason": "\(error)"])
                 Glibc.exit(1)

@@ -22,12 +22,12 @@ struct ServerCommand: ParsableCommand {
 
     func run() throws {
         // Before any other thread is there: threads take over from this one what they block.
-        let signals = TerminationSignals()
+        let host = LinuxHost()
         let options = parsed()
         try runToEnd {
             let log = LineLog.logger(for: options.store)
             do {
-                try await ClusterServer.run(options, until: signals, log)
+                try await ClusterServer.run(options, in: host, log)
             } catch {
                 log.critical("cannot start", metadata: ["reason": "\(error)"])
                 if case NetworkConflict.mode = error { Glibc.exit(Self.wrongModeExitCode) }

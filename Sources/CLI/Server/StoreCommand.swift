@@ -47,7 +47,7 @@ struct StoreCommand: ParsableCommand {
         let log = LineLog.logger(for: settings)
         // Only `wait` below sees these, on whichever thread they arrive.
         let signals = TerminationSignals()
-        let node = StoreNode.ofProcess(settings, log)
+        let node = StoreNode.ofProcess(settings, log) { Glibc.exit($0) }
         let backups: BackupService?
         do {
             backups = try BackupService(settings, log: log)

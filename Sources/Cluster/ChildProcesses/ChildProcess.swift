@@ -12,8 +12,7 @@ package final class ChildProcess: SupervisedProcess {
     package struct Definition: Sendable {
         /// As in "the node agent".
         var name: String
-        /// The program's name, and the verb that makes it this child.
-        var arguments: [String]
+        var launch: @Sendable () async throws -> any RunningChild
         var memoryBytesMax: Int64
         var api: any APITransport
         /// Given to each process when it begins.
@@ -24,16 +23,17 @@ package final class ChildProcess: SupervisedProcess {
         package var announced: @Sendable (JSON?) async -> Void = { _ in }
 
         package init(
-            name: String, arguments: [String], memoryBytesMax: Int64, api: any APITransport
+            name: String, memoryBytesMax: Int64, api: any APITransport,
+            launch: @escaping @Sendable () async throws -> any RunningChild
         ) {
-            (self.name, self.arguments) = (name, arguments)
+            (self.name, self.launch) = (name, launch)
             (self.memoryBytesMax, self.api) = (memoryBytesMax, api)
         }
     }
 
     private struct State {
-        var run: ChildRun?
-        var ending: ChildRun.Ending?
+        var run: (any RunningChild)?
+        var ending: ChildEnding?
         /// Oldest first. They are forgotten with this process, so an upgrade tries them again.
         var suspects: [Suspect] = []
         var problems: [String] = []
@@ -48,8 +48,8 @@ package final class ChildProcess: SupervisedProcess {
     private let definition: Definition
     private let log: Logger
     private let state: Mutex<State> = Mutex(State())
-    private let runs: AsyncStream<ChildRun>
-    private let started: AsyncStream<ChildRun>.Continuation
+    private let runs: AsyncStream<any RunningChild>
+    private let started: AsyncStream<any RunningChild>.Continuation
 
     package init(_ definition: Definition, log: Logger) {
         (self.definition, self.log) = (definition, log)
@@ -87,7 +87,7 @@ package final class ChildProcess: SupervisedProcess {
         }
     }
 
-    private func attend(_ run: ChildRun) async {
+    private func attend(_ run: any RunningChild) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 var (isBusy, told): (Bool, JSON?) = (true, nil)
@@ -100,7 +100,7 @@ package final class ChildProcess: SupervisedProcess {
             await run.link.serve(respond)
             group.cancelAll()
         }
-        let ending: ChildRun.Ending = await run.finish()
+        let ending: ChildEnding = await run.finish()
         await definition.announced(nil)
         state.withLock { state in
             state.suspects.removeAll { old in ending.suspects.contains { $0.work == old.work } }
@@ -127,10 +127,12 @@ package final class ChildProcess: SupervisedProcess {
     }
 
     package func probe() async -> ProcessHealth {
-        let (run, isStopping): (ChildRun?, Bool) = state.withLock { ($0.run, $0.isStopping) }
+        let (run, isStopping): ((any RunningChild)?, Bool) = state.withLock {
+            ($0.run, $0.isStopping)
+        }
         guard !isStopping else { return .fine }
         guard let run else {
-            let ending: ChildRun.Ending? = state.withLock { $0.ending.take() }
+            let ending: ChildEnding? = state.withLock { $0.ending.take() }
             guard let cause = ending?.cause, let suspect = ending?.suspects.first else {
                 return .absent(ending?.cause)
             }
@@ -153,7 +155,7 @@ package final class ChildProcess: SupervisedProcess {
 
     package func start() async throws {
         guard !state.withLock({ $0.isStopping }) else { return }
-        let run: ChildRun = try await ChildRun(arguments: definition.arguments, log: log)
+        let run: any RunningChild = try await definition.launch()
         log.debug("started \(name)", metadata: ["pid": "\(run.process)"])
         state.withLock { $0.run = run }
         if case .terminated = started.yield(run) { _ = await run.finish() }

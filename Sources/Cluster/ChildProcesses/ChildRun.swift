@@ -2,32 +2,27 @@ internal import CJournal
 internal import CProcess
 internal import Glibc
 internal import HostSystem
-internal import Logging
+package import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Quarantine
 internal import ResourceModel
 
-/// One process of this binary, from its start to its end. It has the link as its standard input,
+/// A child process of this binary. It has the link as its standard input,
 /// the journal as its standard output, and its log as standard error.
 ///
 /// SAFETY: the C functions fill locals, and `Spawn` keeps what the process is started with.
-actor ChildRun {
-    struct Ending: Sendable {
-        /// Nil if it exited with 0.
-        var cause: String?
-        var suspects: [Suspect] = []
-    }
+package actor ChildRun: RunningChild {
 
-    nonisolated let link: ProcessLink
-    nonisolated let process: Int32
+    package nonisolated let link: ProcessLink
+    package nonisolated let process: Int32
     private let output: any Channel
     private let watchdog: Watchdog
     /// Why this process has ended it.
     private var verdict: String?
     private var isReaped: Bool = false
 
-    init(arguments: [String], log: Logger) async throws {
+    package init(arguments: [String], log: Logger) async throws {
         watchdog = try Watchdog()
         let (near, far): (Int32, Descriptor) = try Self.socketPair()
         link = try await ProcessLink(socket: near)
@@ -61,11 +56,10 @@ actor ChildRun {
         return (ends[0], Descriptor(ends[1]))
     }
 
-    var progress: UInt64 { watchdog.progress }
+    package var progress: UInt64 { watchdog.progress }
 
     /// Ends the process if it exceeds a limit: first with a backtrace, and at the next call for good.
-    /// - Returns: whether it has work in hand, or is being ended.
-    func enforceLimits(memoryBytesMax: Int64) -> Bool {
+    package func enforceLimits(memoryBytesMax: Int64) -> Bool {
         guard verdict == nil else {
             kill()
             return true
@@ -79,12 +73,11 @@ actor ChildRun {
         return true
     }
 
-    func kill() {
+    package func kill() {
         if !isReaped { Glibc.kill(process, SIGKILL) }
     }
 
-    /// Ends the process, which has closed its link or is no longer wanted, and waits for that.
-    func finish() async -> Ending {
+    package func finish() async -> ChildEnding {
         var status: Int32 = 0
         kill()
         while unsafe waitpid(process, &status, WNOHANG) == 0 {
@@ -102,12 +95,12 @@ actor ChildRun {
         limit.cancel()
         let signal: Int32 = status & 0x7F
         guard signal != 0 else {
-            return Ending(cause: status == 0 ? nil : "exit code \(status >> 8 & 0xFF)")
+            return ChildEnding(cause: status == 0 ? nil : "exit code \(status >> 8 & 0xFF)")
         }
         let place: String = watchdog.place
         let how: String = verdict ?? (unsafe String(cString: strsignal(signal))).lowercased()
         let cause: String = place.isEmpty ? how : "\(how) in \(place)"
-        return Ending(
+        return ChildEnding(
             cause: cause,
             suspects: watchdog.culprits(wasKilled: signal == SIGKILL).map {
                 Suspect(subject: $0, cause: cause)

@@ -25,8 +25,8 @@ package struct ParentProcess: Sendable {
         return socket
     }
 
-    package init(socket: Int32) async throws {
-        link = try await ProcessLink(socket: socket)
+    package init(_ link: ProcessLink) async throws {
+        self.link = link
         let answer: JSON = try await LinkCall.begin.make(on: link)
         (settings, facts) = (answer["settings"] ?? .null, answer["facts"] ?? .null)
         Quarantine.heed((answer["suspects"].arrayValue ?? []).map(Suspect.init))

@@ -1,5 +1,5 @@
 package import APIClient
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 internal import Primitives
 package import ResourceModel
@@ -29,10 +29,17 @@ package final class ProcessLink: APITransport {
     private let request: Pieces.Continuation
 
     /// - Parameter socket: belongs to the link from now on.
-    package init(socket: Int32) async throws {
+    package convenience init(socket: Int32) async throws {
+        try await self.init(
+            ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).channelOption(
+                .autoRead, value: false
+            ).withConnectedSocket(socket).get())
+    }
+
+    /// - Parameter channel: one that does not read yet.
+    package init(_ channel: any Channel) async throws {
         (requests, request) = Pieces.makeStream()
-        channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .channelOption(.autoRead, value: false).withConnectedSocket(socket).get()
+        self.channel = channel
         try await channel.eventLoop.submit { [self] in
             try channel.pipeline.syncOperations.addHandlers(
                 ByteToMessageHandler(LinkFrame.Decoder()), Receiver<LinkFrame>(self.receive))

@@ -1,6 +1,5 @@
-internal import Dispatch
 internal import Environment
-internal import FoundationEssentials
+internal import HostSystem
 internal import Planning
 public import Reconciliation
 
@@ -8,13 +7,10 @@ extension Clockwork {
     /// The clocks of this machine.
     public static var ofMachine: Clockwork {
         Clockwork(
-            wall: { WallTime(seconds: Int64(Date().timeIntervalSince1970)) },
-            monotonic: {
-                MonotonicInstant(
-                    nanoseconds: Int64(clamping: DispatchTime.now().uptimeNanoseconds))
-            },
+            wall: { WallTime(seconds: HostClock.unixSeconds) },
+            monotonic: { HostClock.instant },
             wait: { instant in
-                let now = Int64(clamping: DispatchTime.now().uptimeNanoseconds)
+                let now = HostClock.instant.nanoseconds
                 let time = Duration.nanoseconds(max(0, instant.nanoseconds - now))
                 // Cancelled while asleep: whoever waits looks for that itself.
                 try? await Task.sleep(for: time)

@@ -1,6 +1,7 @@
 internal import Certificates
 internal import FoundationEssentials
 internal import HealthPages
+internal import HostSystem
 internal import KeelsonOperator
 internal import NIOCore
 internal import Primitives
@@ -120,7 +121,7 @@ package final class WebhookServer: WebhookServing {
         target.clientConfig(path: path, authority: state.withLock { $0.authority })
     }
 
-    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+    private static var now: Int64 { HostClock.unixSeconds }
 
     /// The first replica creates it. A server that is away is waited for.
     private func authority(_ client: KubernetesClient) async throws -> CertificateAuthority {

@@ -1,5 +1,6 @@
 package import Environment
 internal import Planning
+internal import PlantedBugs
 internal import Synchronization
 
 /// How the work on a key has ended.
@@ -85,7 +86,7 @@ package final class ControllerQueue<Key: Hashable & Comparable & Sendable>: Send
                 while !Task.isCancelled, let key = take() {
                     group.addTask { self.finish(key, await work(key)) }
                 }
-                guard let alarm = nextAlarm() else { continue }
+                guard let alarm = nextAlarm(), !PlantedBug.missesTimers.isActive else { continue }
                 group.addTask {
                     await self.clockwork.wait(alarm)
                     self.change { $0.alarms.remove(alarm) }
@@ -133,6 +134,7 @@ package final class ControllerQueue<Key: Hashable & Comparable & Sendable>: Send
             let start: MonotonicInstant = state.startedAt.removeValue(forKey: key) ?? now
             state.metrics.durations.observe(Self.seconds(from: start, to: now))
             switch outcome {
+            case .failed where PlantedBug.dropsFailedWork.isActive: break
             case .done:
                 state.metrics.successes += 1
                 state.queue.forgetFailures(of: key)

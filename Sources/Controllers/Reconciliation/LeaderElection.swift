@@ -2,6 +2,7 @@ public import APIClient
 internal import Environment
 public import Logging
 internal import Planning
+internal import PlantedBugs
 internal import ResourceModel
 
 /// Sees to it that one of several processes is active at a time, by a Lease object, as client-go
@@ -174,7 +175,7 @@ public struct LeaderElection: Sendable {
                 let holder = lease.value(at: "spec.holderIdentity").stringValue ?? ""
                 let isOurs = holder == settings.identity
                 let age = now.nanoseconds(since: seen?.since ?? now) / 1_000_000
-                let isFree = holder.isEmpty || age >= settings.leaseMilliseconds
+                let isFree = holder.isEmpty || age >= settings.leaseMilliseconds && !PlantedBug.neverTakesOverLease.isActive
                 guard isFree || isOurs || settings.isAlone() else {
                     leadership.end()
                     return false

@@ -1,5 +1,6 @@
 package import APIClient
 package import Planning
+internal import PlantedBugs
 package import ResourceModel
 
 /// Does through the API what plans say.
@@ -61,6 +62,8 @@ package struct PlanPerformer: Sendable {
                 "metadata": ["uid": .string(uid)], "spec": ["nodeName": .string(node)],
             ]
             return action.sign(answer: try await client.patch(reference.address, patch))
+        case .delete(let reference, let uid, _, _) where PlantedBug.deletesWithoutGrace.isActive:
+            return try await perform(.remove(reference, uid: uid))
         case .delete(let reference, let uid, let propagation, let version):
             try await client.delete(
                 reference.address, uid: uid, resourceVersion: version,

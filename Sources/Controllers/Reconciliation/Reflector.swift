@@ -2,11 +2,13 @@ package import APIClient
 internal import Environment
 package import Logging
 package import ResourceModel
+internal import Retries
 
 /// Lists one kind, watches it, and resumes after a lost connection. The caches of planners and of
 /// operators are both fed by it.
 package struct Reflector: Sendable {
-    private static let firstPauseMilliseconds: Int64 = 50
+    private static let backoff = Backoff(
+        firstMilliseconds: 50, longestMilliseconds: longestPauseMilliseconds)
     private static let longestPauseMilliseconds: Int64 = 5_000
 
     private let kind: String
@@ -33,7 +35,7 @@ package struct Reflector: Sendable {
         tell: (ObjectEvent) async -> Void
     ) async {
         var version: Int64?
-        var pause: Int64 = Self.firstPauseMilliseconds
+        var retries: Int = 0
         while !Task.isCancelled, await isServed() {
             let before: Int64? = version
             do throws(APIFailure) {
@@ -44,7 +46,7 @@ package struct Reflector: Sendable {
                 defer {
                     events.close()
                     // A watch that has lasted ends the back-off, also if a list has to follow.
-                    if lasting < clockwork.monotonic() { pause = Self.firstPauseMilliseconds }
+                    if lasting < clockwork.monotonic() { retries = 0 }
                 }
                 while let event = try await events.next() {
                     version = max(version ?? 0, event.resourceVersion)
@@ -62,9 +64,10 @@ package struct Reflector: Sendable {
             }
             guard !Task.isCancelled else { return }
             // A watch that told something has worked: what ends it is no reason to wait longer.
-            if let before, let version, version > before { pause = Self.firstPauseMilliseconds }
-            await clockwork.pause(milliseconds: pause)
-            pause = min(2 * pause, Self.longestPauseMilliseconds)
+            if let before, let version, version > before { retries = 0 }
+            await clockwork.pause(
+                milliseconds: Self.backoff.milliseconds(retry: retries, jitter: .random(in: 0...1)))
+            retries += 1
         }
     }
 }

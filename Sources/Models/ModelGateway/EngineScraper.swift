@@ -1,6 +1,6 @@
-internal import FoundationEssentials
 internal import Gateway
 internal import GatewayModel
+internal import HostSystem
 internal import ModelRouting
 
 /// Reads `spec.scaleMetrics` from the replicas on this gateway's node.
@@ -57,6 +57,6 @@ final class EngineScraper {
         }
         guard usage.engineLoad ?? 0 > 0 || usage.engineProblem != nil else { return }
         // Coarse, since each change is a write to the API.
-        usage.engineTime = Int(Date().timeIntervalSince1970) / 10 * 10
+        usage.engineTime = Int(HostClock.unixSeconds) / 10 * 10
     }
 }

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
 package import Gateway
 internal import GatewayModel
+internal import HostSystem
 internal import JSONModel
 internal import ModelRouting
 
@@ -32,7 +32,7 @@ package struct ModelRoutes: GatewayExtension {
     package func metrics(of routes: [LiveRoute]) -> String { Self.text(of: routes) }
 
     private static func text(of routes: [LiveRoute]) -> String {
-        let seconds: Int64 = Int64(Date().timeIntervalSince1970)
+        let seconds: Int64 = HostClock.unixSeconds
         return GatewayMetrics.text(
             routes.map {
                 let codes: GatewayMetrics.Codes = ($0.observer as? TrialObserver)?.codes ?? [:]

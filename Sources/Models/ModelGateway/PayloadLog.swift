@@ -3,6 +3,7 @@ internal import FoundationEssentials
 internal import Gateway
 internal import GatewayModel
 internal import HTTPClient
+internal import HostSystem
 internal import JSONModel
 internal import NIOCore
 internal import Synchronization
@@ -61,7 +62,7 @@ final class PayloadLog: Sendable {
         guard request.head.method == "POST", !request.head.isOpaque,
             let settings = state.withLock({ $0.settings })
         else { return }
-        let now: Date = Date()
+        let now = Date(timeIntervalSince1970: Double(HostClock.now()) / 1e9)
         var metadata: JSON = .emptyObject
         for name in (settings["metadataHeaders"].arrayValue ?? []).compactMap(\.stringValue) {
             metadata[name] = request.head[name.lowercased()].map { [.string($0)] }

@@ -72,7 +72,7 @@ package actor ModelVolumeDriver: VolumeDriver {
             guard unprepared.isEmpty else { continue }
             try? environments.evict(
                 sparing: Set(pods.values.compactMap(\.environments)),
-                nowSeconds: Int(Date().timeIntervalSince1970))
+                nowSeconds: Int(HostClock.unixSeconds))
             try? await offPoolUntilCancelled { [environments] in try HostFiles.removeTree(environments.trash) }
         }
     }

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
 internal import GatewayModel
 internal import Glibc
+internal import HostSystem
 internal import JSONModel
 internal import NIOCore
 internal import NIOPosix
@@ -121,7 +121,7 @@ final class GatewayServer: @unchecked Sendable {
 
     func status() -> GatewayStatus {
         var status: GatewayStatus = GatewayStatus()
-        let seconds: Int64 = Int64(Date().timeIntervalSince1970)
+        let seconds: Int64 = HostClock.unixSeconds
         status.routes = routes.mapValues { $0.report(wallSeconds: seconds) }
         status.addressesInUse = addressesInUse
         status.problems = ports.compactMapValues(\.problem)

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 internal import NIOCore
 
 /// What RFC 9110 and RFC 9112 ask of a gateway, for both HTTP versions.
@@ -97,7 +98,7 @@ extension HeaderField {
         return plain.hasPrefix("x-forwarded-") || plain == "x-real-ip"
     }
 
-    static var secondsSince1970: Int { time(nil) }
+    static var secondsSince1970: Int { Int(HostClock.unixSeconds) }
 
     /// RFC 9110 §5.6.7.
     static func date(secondsSince1970 seconds: Int) -> HeaderField {

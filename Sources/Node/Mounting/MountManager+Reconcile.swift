@@ -4,6 +4,7 @@ internal import Logging
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
+internal import Retries
 
 /// The task of one volume.
 extension MountManager {
@@ -33,7 +34,9 @@ extension MountManager {
                 var times: [MonotonicInstant] =
                     volumes[key]?.uses.values.compactMap(\.republishAt) ?? []
                 if let pauseMax {
-                    times.append(now.adding(milliseconds: min(pauseMax, 50 << min(failures, 10))))
+                    let backoff = Backoff(
+                        firstMilliseconds: 50, longestMilliseconds: min(pauseMax, 51_200))
+                    times.append(now.adding(milliseconds: backoff.milliseconds(retry: failures)))
                 }
                 guard let next = times.min(), alarm.map({ $0 <= now || next < $0 }) ?? true
                 else { continue }

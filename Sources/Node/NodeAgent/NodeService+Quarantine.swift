@@ -5,6 +5,7 @@ internal import Quarantine
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
+internal import VolumeData
 
 /// Each pod's work runs on an executor that notes the pod in the journal. A pod in quarantine has no
 /// worker: its containers go on as they are.
@@ -71,8 +72,10 @@ extension NodeService {
     }
 
     /// Returns when the node has had a turn, which shows that it does not hang.
-    /// - Returns: a check of the machine that hangs.
-    package func respond() -> String? { checks.problem }
+    /// - Returns: its problems, such as a check of the machine that hangs.
+    package func respond() async -> [String] {
+        [checks.problem, await volumes.problem].compactMap { $0 }
+    }
 }
 
 extension Quarantine.Work {

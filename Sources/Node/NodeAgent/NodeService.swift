@@ -29,7 +29,7 @@ package actor NodeService {
     private let driver: (any VolumeDriver)?
     private let devices: DeviceManager
     let recorder: EventRecorder
-    private let volumes: VolumeAgent
+    let volumes: VolumeAgent
     let mounts: MountManager
     let checks: CheckProgress = CheckProgress()
 

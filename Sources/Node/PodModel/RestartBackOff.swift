@@ -1,3 +1,5 @@
+internal import Retries
+
 /// How long a container that keeps ending waits for its next start: nothing at first, then the
 /// base, doubled from start to start up to a bound; from the beginning again once it has run long
 /// enough. Kubelet's rule; one value for each container.
@@ -46,7 +48,7 @@ package struct RestartBackOff: Sendable, Equatable {
     package mutating func restarted(at now: Duration) {
         let isForgotten = now - lastStart > pace.forgetsAfter
         if let wait, !isForgotten {
-            self.wait = min(pace.bound, wait * 2)
+            self.wait = Backoff(first: wait, longest: pace.bound).delay(retry: 1)
         } else {
             wait = pace.base
         }

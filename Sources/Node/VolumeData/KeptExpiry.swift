@@ -22,6 +22,15 @@ actor KeptExpiry {
     private var annotated: String? = ""
     /// Directories without a PersistentVolume, as a restore of the cluster leaves them.
     private var orphans: [String] = []
+    /// In a row, without those of an outage.
+    private var failures: (count: Int, reason: String) = (0, "")
+
+    /// For `keelson status`.
+    var problem: String? {
+        failures.count < Self.settingsChecks
+            ? nil
+            : "kept volumes cannot be reported, so a restore may miss them: \(failures.reason)"
+    }
 
     init(kept: KeptVolumes, node: String, directory: String, client: ObjectClient, log: Logger) {
         (self.kept, self.node, self.directory) = (kept, node, directory)
@@ -55,7 +64,12 @@ actor KeptExpiry {
                     }
                 }
                 try await publish()
+                failures.count = 0
             } catch {
+                let failure: APIFailure? = error as? APIFailure
+                if ![401, 503, 504].contains(failure?.code) {
+                    failures = (failures.count + 1, failure?.message ?? "\(error)")
+                }
                 log.debug("failed to expire kept volumes", metadata: ["reason": "\(error)"])
             }
         }

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import Primitives
 internal import ResourceModel
+internal import Retries
 internal import VolumeProtocol
 
 /// restic's REST back end for one run, on top of the node's connection to its servers. The node
@@ -187,7 +188,8 @@ actor RepositoryRelay {
             guard [429, 500, 503, 504].contains(failure.code), attempt < limit else {
                 throw failure
             }
-            try await Task.sleep(for: .milliseconds(250 << min(attempt, 4)))
+            let backoff = Backoff(firstMilliseconds: 500, longestMilliseconds: 8_000)
+            try await Task.sleep(for: backoff.delay(retry: attempt, jitter: .random(in: 0...1)))
             attempt += 1
         }
     }

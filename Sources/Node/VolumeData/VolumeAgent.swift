@@ -6,6 +6,7 @@ internal import Planning
 package import PodModel
 package import Reconciliation
 package import ResourceModel
+internal import Retries
 package import Runtimes
 internal import VolumeProtocol
 
@@ -23,6 +24,7 @@ package actor VolumeAgent {
 
     package nonisolated let kept: KeptVolumes
     private let expiry: KeptExpiry
+    package var problem: String? { get async { await expiry.problem } }
     private let node: String
     private let directory: String
     private let transport: any APITransport
@@ -284,7 +286,9 @@ package actor VolumeAgent {
             }
         }
         let failures: Int = entries[job.name]?.failures ?? 0
-        return .seconds(failures == 0 ? 1 : min(300, 5 << min(failures, 6)))
+        let backoff = Backoff(first: .seconds(5), longest: .seconds(300))
+        return failures == 0
+            ? .seconds(1) : backoff.delay(retry: failures, jitter: .random(in: 0...1))
     }
 
     private nonisolated func work(_ order: VolumeOrder, _ job: VolumeJob) async throws -> String? {

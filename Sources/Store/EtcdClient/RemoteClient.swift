@@ -1,6 +1,5 @@
 internal import EtcdAPI
 internal import NIOCore
-internal import NIOPosix
 package import Primitives
 package import StoreModel
 internal import Transport
@@ -13,11 +12,11 @@ internal import Wire
 package final class RemoteClient: KeyValueClient {
     let link: RemoteLink
     private let renewals: LeaseRenewals
-    private let group: MultiThreadedEventLoopGroup
+    private let group: any EventLoopGroup
 
     /// Prepares a client; connections are made when they are needed.
     package init(_ settings: RemoteSettings) {
-        group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        group = EventLoops.dedicated()
         link = RemoteLink(settings, loop: group.next())
         renewals = LeaseRenewals(link)
     }

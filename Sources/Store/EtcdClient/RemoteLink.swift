@@ -1,6 +1,7 @@
 internal import EtcdAPI
 internal import NIOCore
 internal import Primitives
+internal import Retries
 internal import StoreModel
 internal import Transport
 internal import Wire
@@ -167,6 +168,11 @@ final class RemoteLink: @unchecked Sendable {
 
 /// Calls with one request and one answer.
 extension RemoteLink {
+    static func pause(retry: Int) -> TimeAmount {
+        let backoff = Backoff(firstMilliseconds: 20, longestMilliseconds: 1_000)
+        return .milliseconds(backoff.milliseconds(retry: retry, jitter: .random(in: 0...1)))
+    }
+
     typealias Answer = Result<ProtobufReader, GRPCEnding>
 
     /// Makes one attempt; `done` is called once.
@@ -200,9 +206,10 @@ extension RemoteLink {
     ) async throws(GRPCEnding) -> ProtobufReader {
         if let relay = settings.relay { return try await call(method, message, through: relay) }
         let deadline = NIODeadline.now() + settings.callTimeout
-        var pause = TimeAmount.milliseconds(20)
+        var retries: Int = 0
         var logins: Int = 0
         while true {
+            let pause: TimeAmount = Self.pause(retry: retries)
             let timeout = max(.milliseconds(1), deadline - NIODeadline.now())
             let answer: Answer = await withCheckedContinuation { continuation in
                 let isIn = gate.enter {
@@ -223,7 +230,7 @@ extension RemoteLink {
             }
             // A cancelled task gets the answer of its last attempt, at once.
             try? await Task.sleep(for: .nanoseconds(pause.nanoseconds))
-            pause = min(.seconds(1), .nanoseconds(2 * pause.nanoseconds))
+            retries += 1
         }
     }
 }

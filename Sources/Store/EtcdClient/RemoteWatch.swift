@@ -40,7 +40,6 @@ final class RemoteWatch: KeyValueWatch {
 /// SAFETY: `@unchecked Sendable` because everything but `mailbox` and `onLoop` belongs to the
 /// link's event loop.
 final class WatchSession: @unchecked Sendable {
-    private static let pauseMax = TimeAmount.seconds(1)
     /// What passes before a question for progress is repeated (as in Kubernetes).
     private static let progressPause = TimeAmount.milliseconds(100)
 
@@ -65,7 +64,7 @@ final class WatchSession: @unchecked Sendable {
     /// Of the present stream, where the settings ask for it.
     private var check: ProgressCheck?
     private var isOver = false
-    private var pause = TimeAmount.milliseconds(20)
+    private var retries: Int = 0
 
     init(_ link: RemoteLink, _ request: WatchRequest) {
         self.link = link
@@ -195,8 +194,8 @@ final class WatchSession: @unchecked Sendable {
         guard !isOver else { return }
         switch KeyValueFailure(ending, mayHaveChanged: false) {
         case .unavailable where !link.isClosed:
-            link.loop.assumeIsolated().scheduleTask(in: pause) { again(self) }
-            pause = min(Self.pauseMax, .nanoseconds(2 * pause.nanoseconds))
+            link.loop.assumeIsolated().scheduleTask(in: RemoteLink.pause(retry: retries)) { again(self) }
+            retries += 1
         case let failure: end(failure)
         }
     }
@@ -242,7 +241,7 @@ extension WatchSession {
             check = ProgressCheck(
                 start: next, current: revision, now: NIODeadline.now().uptimeNanoseconds)
         }
-        pause = .milliseconds(20)
+        retries = 0
         if !hasOpened {
             hasOpened = true
             deliver(WatchBatch(revision: min(revision, next.previous), events: []))

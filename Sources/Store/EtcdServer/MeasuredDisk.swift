@@ -1,7 +1,8 @@
 internal import Environment
-internal import Synchronization
+internal import HostSystem
 internal import Primitives
 internal import PrometheusText
+internal import Synchronization
 
 /// How long syncs of log files took; written where the syncs happen, read for the metrics.
 final class SyncTimes: Sendable {
@@ -78,10 +79,10 @@ private final class MeasuredFile: DiskFile {
     }
 
     func write(_ bytes: Bytes, at offset: Int) throws(DiskError) {
-        let began: MonotonicInstant = Clock.now()
+        let began: MonotonicInstant = HostClock.instant
         try file.write(bytes, at: offset)
         times.writes.withLock {
-            $0.times.observe(nanoseconds: Clock.now().nanoseconds(since: began))
+            $0.times.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
             $0.bytes += bytes.count
         }
     }
@@ -101,9 +102,9 @@ private final class MeasuredFile: DiskFile {
     func truncate(to size: Int) throws(DiskError) { try file.truncate(to: size) }
 
     func sync() throws(DiskError) {
-        let began = Clock.now()
+        let began = HostClock.instant
         try file.sync()
-        times.observe(nanoseconds: Clock.now().nanoseconds(since: began))
+        times.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
     }
 
     func lock() throws(DiskError) { try file.lock() }

@@ -1,4 +1,5 @@
 internal import Environment
+internal import HostSystem
 internal import Logging
 internal import Transport
 
@@ -18,7 +19,7 @@ final class RefusalLog {
     /// - Parameter port: what the listener is for, as in `clients`.
     func handler(for port: String) -> TLSHandler.Refusal {
         { [self] address, error in
-            let now: MonotonicInstant = Clock.now()
+            let now: MonotonicInstant = HostClock.instant
             tick(now)
             periodEnd = periodEnd ?? now.adding(seconds: Self.periodSeconds)
             guard logged.count < Self.linesMax,

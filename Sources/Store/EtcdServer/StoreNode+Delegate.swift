@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Environment
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import Primitives
@@ -29,7 +30,7 @@ extension StoreNode: MemberServiceDelegate {
             switch event {
             case .becameLeader(let term): log.info("became leader", metadata: ["term": "\(term)"])
             case .leaderChanged(let leader, let term):
-                if leader != .zero { leaderSince = Clock.now() }
+                if leader != .zero { leaderSince = HostClock.instant }
                 log.info(
                     leader == .zero ? "lost the leader" : "leader changed",
                     metadata: [
@@ -73,17 +74,17 @@ extension StoreNode: MemberServiceDelegate {
         completion: @escaping (Result<MemberJobResult, MemberFailure>) -> Void
     ) {
         let completion = LoopBound(completion)
-        let began = Clock.now()
+        let began = HostClock.instant
         jobs.async { [self] in
             let result = withReserve(work)
             loop.execute {
                 guard !self.hasEnded else { return }
                 switch result {
                 case .success(.committed):
-                    let nanoseconds = Clock.now().nanoseconds(since: began)
+                    let nanoseconds = HostClock.instant.nanoseconds(since: began)
                     self.metrics.backendCommits.observe(nanoseconds: nanoseconds)
                 case .success(.snapshotInstalled(.success)):
-                    self.metrics.snapshotInstalls.observe(nanoseconds: Clock.now().nanoseconds(since: began))
+                    self.metrics.snapshotInstalls.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
                 default: break
                 }
                 completion.value(result)

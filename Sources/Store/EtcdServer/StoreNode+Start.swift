@@ -1,6 +1,7 @@
 internal import Environment
 internal import EtcdAPI
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -164,16 +165,16 @@ extension StoreNode {
             let own = record.memberID
             record.members.removeAll { $0.0 != own }
             try Member.makeAlone(
-                configuration: configuration, disk: disk, backends: backends, now: Clock.now())
+                configuration: configuration, disk: disk, backends: backends, now: HostClock.instant)
             try folder.write(record)
         }
         let opened = try Member.open(
-            configuration: configuration, disk: disk, backends: backends, now: Clock.now())
+            configuration: configuration, disk: disk, backends: backends, now: HostClock.instant)
         member = MemberService(member: opened, delegate: self)
         member.measured = { [unowned self] in metrics.step(hasApplied: $0, nanoseconds: $1) }
         links = try PeerLinks(
             loop: loop, tls: peerFiles, checksAddresses: !settings.peerTLS.skipsAddressCheck,
-            owner: self, log: log, now: Clock.now())
+            owner: self, log: log, now: HostClock.instant)
         links.port.refused = refusals.handler(for: "peers")
         pages = HTTPPages(node: self)
         router = GRPCRouter(

@@ -1,4 +1,5 @@
 internal import Environment
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import Primitives
@@ -15,7 +16,7 @@ extension StoreNode {
         // with half of their patience used up (etcd's --initial-election-tick-advance).
         let isAlone = member.membership.voters == [member.id]
         let advance = isAlone ? 2 * electionTicks : electionTicks / 2
-        for _ in 0..<advance where !member.isLeader { member.tick(Clock.now()) }
+        for _ in 0..<advance where !member.isLeader { member.tick(HostClock.instant) }
         isLearner = member.membership.learners.contains(member.id)
         publish()
         turn.schedule()
@@ -34,7 +35,7 @@ extension StoreNode {
     private func tick() {
         guard !hasEnded else { return }
         scheduleTick()
-        let now = Clock.now()
+        let now = HostClock.instant
         member.tick(now)
         guard !hasEnded else { return }
         router.expire(NIODeadline.now())

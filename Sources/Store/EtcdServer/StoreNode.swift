@@ -1,9 +1,8 @@
 internal import Dispatch
-internal import EtcdAPI
 package import Environment
+internal import EtcdAPI
 package import Logging
-package import NIOCore
-internal import NIOPosix
+internal import NIOCore
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -108,9 +107,8 @@ package final class StoreNode: @unchecked Sendable {
 
     /// Prepares a node. `onEnd` is called on the event loop if the node ends by itself; the
     /// process should end then.
-    /// - Parameter loops: nil for a thread of its own.
     package init(
-        settings: StoreSettings, disk: any Disk, log: Logger, loops: (any EventLoopGroup)? = nil,
+        settings: StoreSettings, disk: any Disk, log: Logger,
         onEnd: @escaping @Sendable (Ending) -> Void
     ) {
         self.settings = settings
@@ -123,7 +121,7 @@ package final class StoreNode: @unchecked Sendable {
         self.disk = MeasuredDisk(
             disk, measuring: folder.logDirectory(walDirectory: settings.walDirectory), syncTimes,
             reserve: settings.walDirectory.isEmpty ? reserve : nil)
-        group = loops ?? MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        group = EventLoops.dedicated()
         loop = group.next()
         turn = LoopTurn(loop: loop)
         gate = LoopGate(loop)

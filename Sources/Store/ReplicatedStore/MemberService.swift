@@ -1,4 +1,5 @@
 package import Environment
+internal import HostSystem
 internal import MVCC
 internal import Primitives
 package import Raft
@@ -81,11 +82,11 @@ package final class MemberService {
         let (applied, swept): (LogIndex, UInt64) = look {
             ($0.store.appliedIndex, $0.store.compactedRecordCount)
         }
-        let began: MonotonicInstant = MemberThread.now()
+        let began: MonotonicInstant = HostClock.instant
         let value: Value = step(&member)
         let hasApplied: Bool = appliedIndex != applied
         if hasApplied || look({ $0.store.compactedRecordCount }) != swept {
-            measured(hasApplied, MemberThread.now().nanoseconds(since: began))
+            measured(hasApplied, HostClock.instant.nanoseconds(since: began))
         }
         return value
     }
@@ -103,9 +104,9 @@ package final class MemberService {
             let needsSync = handOut(output)
             guard needsSync else { return }
             do {
-                let began: MonotonicInstant = MemberThread.now()
+                let began: MonotonicInstant = HostClock.instant
                 let result: MemberJobResult = try member.perform(.syncLog)
-                member.noteSync(nanoseconds: MemberThread.now().nanoseconds(since: began))
+                member.noteSync(nanoseconds: HostClock.instant.nanoseconds(since: began))
                 output = measuring { $0.step(.jobDone(result)) }
             } catch {
                 fail(error)

@@ -1,6 +1,7 @@
 internal import Dispatch
-package import Environment
+internal import Environment
 internal import Glibc
+internal import HostSystem
 internal import Primitives
 package import Raft
 package import StoreModel
@@ -109,7 +110,7 @@ package final class MemberThread: @unchecked Sendable {
     /// The loop: everything that has arrived, one turn, and a tick when it is due.
     private func run() {
         guard let service else { return }
-        var nextTick = Self.now().nanoseconds
+        var nextTick = HostClock.instant.nanoseconds
         while true {
             var hasJobs = false
             let (items, isStopping) = inbox.withLock { inbox in
@@ -119,7 +120,7 @@ package final class MemberThread: @unchecked Sendable {
             for item in items {
                 take(item, service, &hasJobs)
             }
-            let now = Self.now()
+            let now = HostClock.instant
             if now.nanoseconds >= nextTick {
                 nextTick = now.nanoseconds + tickNanoseconds
                 service.tick(now)
@@ -150,18 +151,10 @@ package final class MemberThread: @unchecked Sendable {
             return inbox.isSleeping
         }
         guard mustSleep else { return }
-        let nanoseconds = max(0, nextTick - Self.now().nanoseconds)
+        let nanoseconds = max(0, nextTick - HostClock.instant.nanoseconds)
         // A signal that comes after the time-out only makes the next sleep short.
         _ = wakeUp.wait(timeout: .now() + .nanoseconds(Int(nanoseconds)))
         inbox.withLock { $0.isSleeping = false }
-    }
-
-    /// The machine's monotonic clock.
-    package static func now() -> MonotonicInstant {
-        var time = timespec()
-        _ = unsafe clock_gettime(CLOCK_MONOTONIC, &time)
-        return MonotonicInstant(
-            nanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
     }
 }
 

@@ -1,5 +1,6 @@
 import Dispatch
 import Environment
+import HostSystem
 import Primitives
 import Raft
 import ReplicatedStore
@@ -46,7 +47,7 @@ struct MemberBenchmark {
         // for the measurements that come after the thread has stopped.
         nonisolated(unsafe) let member = try Member.open(
             configuration: configuration, disk: disk, backends: backends,
-            now: MemberThread.now())
+            now: HostClock.instant)
         let thread = MemberThread(
             member: unsafe member, tickNanoseconds: configuration.tickNanoseconds,
             peers: { _ in }, watches: { _ in })

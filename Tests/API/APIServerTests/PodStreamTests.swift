@@ -1,3 +1,4 @@
+import ClusterRecords
 import NIOCore
 import Primitives
 import ResourceModel
@@ -259,10 +260,10 @@ import Testing
         try await TestServer.run { server in
             let store = FleetingStore(server.store)
             store.interrupt { throw APIFailure.stopping }
-            let way = NodeWay(address: "there", authority: "a", token: "t")
+            let way = NodeEndpoint(address: "there", authority: "a", token: "t")
             try await TestServer.run(on: store, server.parts.service.log, way: way) { other in
                 #expect(try await other.send("GET", Self.pods).status == 200)
-                while try await NodeWay.find("n", other.parts.service.store) != way {}
+                while try await NodeEndpoint.find("n", other.parts.service.store) != way {}
             }
         }
     }

@@ -84,6 +84,10 @@ import Testing
         #expect(transport.requests.count == 2)
     }
 
+    private func areJittered(_ pauses: some Collection<Int64>, from bounds: [Int64]) -> Bool {
+        pauses.elementsEqual(bounds) { ($1 / 2...$1).contains($0) }
+    }
+
     @Test func `failures are paused after, longer each time, until something is told`() async {
         let lost = ScriptedTransport.Answer.failure(.serviceUnavailable("no server"))
         let (requests, _, pauses) = await run(
@@ -92,16 +96,16 @@ import Testing
                 .watch([], .serviceUnavailable("lost")),
             ])
         #expect(requests.count == 13)
-        #expect(pauses[..<8] == [50, 100, 200, 400, 800, 1600, 3200, 5000])
+        #expect(areJittered(pauses[..<8], from: [50, 100, 200, 400, 800, 1600, 3200, 5000]))
         // A watch that told something is as good as new when it ends.
-        #expect(pauses[8...] == [5000, 50, 100])
+        #expect(areJittered(pauses[8...], from: [5000, 50, 100]))
     }
 
     @Test func `a server that ends every watch at once is not asked without a pause`() async {
         let (_, _, pauses) = await run([
             .json(200, .list(10)), .watch([]), .watch([]), .watch([]),
         ])
-        #expect(pauses == [50, 100, 200])
+        #expect(areJittered(pauses, from: [50, 100, 200]))
     }
 
     @Test func `an event without a version does not lead back to the beginning`() async {

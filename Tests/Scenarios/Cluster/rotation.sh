@@ -27,6 +27,8 @@ token() {
 # accepts TOKEN SERVER: as a pod that has read the first CA at its start.
 accepts() { $CURL --cacert "$T/first.crt" -H "Authorization: Bearer $(cat "$T/$1")" "https://10.9.0.$2:6443/api"; }
 
+must k snapshot save "$T/before.snapshot"
+
 step "the token key"
 must token old
 must k certificate rotate token-key
@@ -76,4 +78,12 @@ eventually ready_nodes 5
 eventually k exec on-a1 -- true
 eventually k endpoint health --cluster
 must test "$(containers)" = "$BEFORE"
+
+step "a server follows a restore from before the rotation"
+stop s1; stop s2; stop s3
+rm -r "$T/s1/"{member,pki,cluster.json,kubeconfig}
+start s1 server --api-listen 10.9.0.1:6443 --restore-from "$T/before.snapshot"
+start s2 $(invitation server)
+must grep 'joining it again' "$T/s2.log"
+eventually at 10.9.0.2 get nodes
 passed

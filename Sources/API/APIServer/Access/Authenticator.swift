@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import NIOCore
 internal import Primitives
 internal import ResourceModel
@@ -90,8 +91,8 @@ struct Authenticator: Sendable {
     func checkRegistration(of user: UserInfo) async throws(APIFailure) {
         guard let registration = user.registration, let node = user.node else { return }
         for isLocal in [true, false] {
-            let record: JSON? = try await store.records(.agents).get(node, isLocal: isLocal)
-            if record["registration"].stringValue == registration { return }
+            let record: AgentRecord? = try await store.records(.agents).get(node, isLocal: isLocal)
+            if record?.registration == registration { return }
         }
         guard try await store.records(.revoked).get(registration) == nil else {
             throw .nodeRemoved(node)
@@ -99,7 +100,7 @@ struct Authenticator: Sendable {
         // The cluster's CA signed its certificate, so the store is from before it joined.
         if try await store.records(.waiting).get(node, isLocal: true) == nil {
             _ = try await store.records(.waiting).create(
-                node, ["registration": .string(registration)])
+                node, AgentRecord(registration: registration))
         }
         throw APIFailure(
             401, .unauthorized,

@@ -1,4 +1,5 @@
 internal import Certificates
+internal import ClusterRecords
 internal import HTTPClient
 internal import HostSystem
 internal import Objects
@@ -10,7 +11,7 @@ internal import Synchronization
 /// The background work of aggregation. None of it happens while there is no APIService.
 extension AggregatedAPIs {
     private static let proxyUser: String = "front-proxy-client"
-    private static let authorityKey: Bytes = Bytes("/keelson/front-proxy-ca".utf8)
+    private static let authorityKey: Bytes = Bytes(RecordKey.frontProxyAuthority.utf8)
     private static let daySeconds: Int64 = 86_400
     static let localCondition: JSON = [
         "type": "Available", "status": "True", "reason": "Local",

@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import Transport
@@ -23,7 +24,8 @@ extension AggregatedAPIs {
         trust.serverName = endpoint.serverName
         trust.authorities = WebhookClient.identity(spec).authorities
         trust.skipsVerification = spec["insecureSkipTLSVerify"] == true
-        var target: RequestRelay.Target = NodeWay(address: address, authority: "", token: "").target
+        var target: RequestRelay.Target = NodeEndpoint(address: address, authority: "", token: "")
+            .target
         (target.path, target.mutualTLS) = (path, trust)
         target.backend = RequestRelay.Backend(usesTLS: true, body: [], location: { $0 })
         // The other server believes whatever X-Remote-* says.

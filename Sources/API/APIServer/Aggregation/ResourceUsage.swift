@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 
@@ -34,7 +35,7 @@ struct ResourceUsage: Sendable {
     /// An older report is that of a node that is down.
     private static let reportSecondsMax: Int64 = 90
 
-    static func usageKey(_ node: String) -> Bytes { Bytes("/keelson/usage/\(node)".utf8) }
+    static func usageKey(_ node: String) -> Bytes { Bytes((RecordKey.usage + node).utf8) }
 
     /// A report as it is stored.
     static func record(of given: JSON, at seconds: Int64) throws(APIFailure) -> Bytes {

@@ -1,10 +1,11 @@
 internal import Certificates
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 
 /// The cluster CA and those that it has replaced: `/keelson/ca` (docs/internals/formats/registry.md).
 struct AuthorityRecord: Sendable {
-    static let key: Bytes = Bytes("/keelson/ca".utf8)
+    static let key: Bytes = Bytes(RecordKey.authority.utf8)
     private static let retiredMax: Int = 4
 
     let authority: CertificateAuthority

@@ -93,7 +93,7 @@ extension ClusterService {
             cluster.changing.withLock { $0.strandedAgents = [] }
             return false
         }
-        let known: String? = try await store.records(.servers).get(member)["url"].stringValue
+        let known: String? = try await store.records(.servers).get(member)?.url
         let hasMoved: Bool = known != nil && known != cluster.url
         let stranded: [String] = cluster.changing.withLock { state in
             state.strandedAgents = hasMoved ? agents.filter { state.checkIns[$0] == nil } : []

@@ -1,4 +1,4 @@
-internal import NodeClaims
+internal import ClusterRecords
 internal import Objects
 internal import PlantedBugs
 internal import Primitives
@@ -12,13 +12,13 @@ extension ClusterService {
         of claim: NodeClaim, to node: String, registration: String, _ cluster: ClusterState
     ) async throws(APIFailure) -> ClaimRecord? {
         guard !PlantedBug.acceptsEveryClaim.isActive else { return nil }
-        let records: ClusterRecords = store.records(.claims)
-        let local: ClaimRecord? = ClaimRecord(json: try await records.get(node, isLocal: true))
+        let records: RecordTable<ClaimRecord> = store.records(.claims)
+        let local: ClaimRecord? = try await records.get(node, isLocal: true)
         if var same = local, same.decide(claim, isNodeSilent: false), same == local { return nil }
         for _ in 0..<5 {
             let stored: VersionedObject? = try await store.object(records.key(node))
             // A damaged record is replaced.
-            let old: ClaimRecord? = ClaimRecord(json: try? JSON(parsing: stored?.bytes ?? []))
+            let old: ClaimRecord? = ClaimRecord(stored: stored?.bytes ?? [])
             var new: ClaimRecord = ClaimRecord(registration: registration, holder: claim.claimant)
             if let old, old.registration == registration { new = old }
             guard !claim.isDuplicate else {

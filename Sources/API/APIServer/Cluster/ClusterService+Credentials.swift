@@ -1,5 +1,7 @@
 internal import Certificates
+internal import ClusterRecords
 internal import Joining
+internal import Lifecycle
 internal import Logging
 internal import PlantedBugs
 internal import Primitives
@@ -36,11 +38,8 @@ extension ClusterService {
 
     /// Records what an agent says of its certificates.
     func noteCredentials(of node: String, _ given: JSON?) async throws(APIFailure) {
-        guard let digest = given["authorities"].stringValue, digest.utf8.count <= 64 else { return }
-        var record: JSON = ["authorities": .string(digest)]
-        for name in ["client", "server"] {
-            record[name] = given[name].integerValue.map(JSON.integer)
-        }
+        guard let record = CredentialsRecord(json: given), record.authorities.utf8.count <= 64
+        else { return }
         if try await store.records(.credentials).get(node, isLocal: true) != record {
             try await store.records(.credentials).set(node, record)
         }
@@ -81,19 +80,19 @@ extension ClusterService {
         if try await tokens.rotationSeconds() != nil {
             shared.append(item("previous token-key", nil, note: Self.pending("token-key")))
         }
-        if let proxy = try await store.object(Bytes("/keelson/front-proxy-ca".utf8)) {
+        if let proxy = try await store.object(Bytes(RecordKey.frontProxyAuthority.utf8)) {
             // What cannot be read shows as expired.
             let pem: String = (try? JSON(parsing: proxy.bytes))["certificate"].stringValue ?? ""
             shared.append(item("front-proxy-ca", CertificateAuthority.expiry(of: pem)))
         }
-        let reports: [String: JSON] = try await agentReports()
+        let reports: [String: CredentialsRecord] = try await agentReports()
         for (node, _) in try await store.records(.agents).all() {
             let note: String =
                 reports[node] == nil
                 ? "not reported yet" : outdated.contains(node) ? "has the previous CAs" : ""
             shared.append(
-                item("client", reports[node]["client"].integerValue, node: node, note: note))
-            if let expiry = reports[node]["server"].integerValue {
+                item("client", reports[node]?.client, node: node, note: note))
+            if let expiry = reports[node]?.server {
                 shared.append(item("serving", expiry, node: node))
             }
         }
@@ -106,34 +105,26 @@ extension ClusterService {
 
     /// `POST /keelson/v1/certificates/NAME`.
     func rotate(_ name: String, _ wish: JSON, _ cluster: ClusterState) async throws(APIFailure) {
-        let (finishes, isForced): (Bool, Bool) = (wish["finish"] == true, wish["force"] == true)
-        func require(isRotating: Bool) throws(APIFailure) {
-            guard isRotating != finishes else { return }
-            throw .badRequest(
-                finishes
-                    ? "no rotation is under way; start one with: keelson certificate rotate \(name)"
-                    : "the last rotation is not finished: keelson certificate rotate \(name) --finish"
-            )
-        }
+        let rotation = Rotation(
+            of: name, finishes: wish["finish"] == true, isForced: wish["force"] == true)
+        let finishes: Bool = rotation.finishes
         switch name {
         case "ca":
             var (record, revision): (AuthorityRecord, Revision) = try await storedAuthority()
-            try require(isRotating: record.isRotating)
+            var dependents = Rotation.Dependents()
+            if rotation.waitsForDependents, !PlantedBug.finishesRotationEarly.isActive {
+                // A server that is to follow a restore proves itself by the CA that it has.
+                let awaited: [String] = try await store.records(.awaited).all().filter {
+                    $0.record.role == .server
+                }.map(\.name)
+                dependents = Rotation.Dependents(
+                    agents: try await outdatedAgents(record),
+                    servers: try await outdatedServers(record, cluster) + awaited)
+            }
+            if let why = rotation.refusal(isRotating: record.isRotating, dependents) {
+                throw .badRequest(why)
+            }
             if finishes {
-                let outdated: [String] = isForced ? [] : try await outdatedAgents(record)
-                guard outdated.isEmpty || PlantedBug.finishesRotationEarly.isActive else {
-                    throw .badRequest(
-                        "these agents have no certificate of the new CA yet: "
-                            + "\(outdated.prefix(20).joined(separator: ", ")). Wait until they have "
-                            + "checked in, or use --force and join them again")
-                }
-                let behind: [String] = isForced ? [] : try await outdatedServers(record, cluster)
-                guard behind.isEmpty else {
-                    throw .badRequest(
-                        "the store members of these servers have no certificate of the new CA yet: "
-                            + "\(behind.joined(separator: ", ")). Wait until they run, or use "
-                            + "--force, remove them and join them again")
-                }
                 record.isRotating = false
             } else {
                 // This member must have left the last rotation behind.
@@ -152,13 +143,11 @@ extension ClusterService {
             else { throw APIFailure(409, .conflict, "the CA was changed meanwhile") }
         case "token-key":
             let began: Int64? = try await tokens.rotationSeconds()
-            try require(isRotating: began != nil)
             let left: Int64 = (began ?? 0) + TokenIssuer.tokenSeconds - surroundings.now()
-            guard !finishes || isForced || left <= 0 else {
-                throw .badRequest(
-                    "pods may use tokens of the previous key for \(left / 60 + 1) more minutes. Wait, or use "
-                        + "--force, which cuts them off from the API until their tokens are renewed"
-                )
+            if let why = rotation.refusal(
+                isRotating: began != nil, Rotation.Dependents(tokenSeconds: left))
+            {
+                throw .badRequest(why)
             }
             try await finishes ? tokens.retirePreviousKey() : tokens.rotateKey()
         default: throw .badRequest("expected ca or token-key")
@@ -167,6 +156,21 @@ extension ClusterService {
             finishes ? "finished a rotation" : "began a rotation",
             metadata: ["credential": "\(name)"])
         try await refreshCredentials(cluster)
+    }
+
+    /// An agent renews its own certificate, unless it is away for eight months.
+    func expiredAgentProblems(_ cluster: ClusterState) async -> [String] {
+        let now: Int64 = surroundings.now()
+        guard cluster.changing.withLock({ now >= $0.firstAgentExpiry }) else { return [] }
+        // A store that cannot be read is a problem of its own.
+        guard let reports = try? await store.records(.credentials).all(isLocal: true) else {
+            return []
+        }
+        let first: Int64 = reports.compactMap(\.record.client).reduce(now + 3_600, min)
+        cluster.changing.withLock { $0.firstAgentExpiry = first }
+        return reports.filter { $0.record.client ?? .max <= now }.prefix(20).map {
+            "the certificate of agent \($0.name) has expired. Start it with the command of: keelson token create --role agent"
+        }
     }
 
     private static func pending(_ name: String) -> String {
@@ -186,16 +190,16 @@ extension ClusterService {
         }
     }
 
-    private func agentReports() async throws(APIFailure) -> [String: JSON] {
+    private func agentReports() async throws(APIFailure) -> [String: CredentialsRecord] {
         Dictionary(try await store.records(.credentials).all().map { ($0.name, $0.record) }) { $1 }
     }
 
     private func outdatedAgents(_ record: AuthorityRecord) async throws(APIFailure) -> [String] {
-        let (reports, digest): ([String: JSON], String) = (
+        let (reports, digest): ([String: CredentialsRecord], String) = (
             try await agentReports(), JoinToken.hash(record.trusted)
         )
         return try await store.records(.agents).all().map(\.name)
-            .filter { reports[$0]["authorities"].stringValue != digest }
+            .filter { reports[$0]?.authorities != digest }
     }
 
     private func outdatedServers(
@@ -209,11 +213,11 @@ extension ClusterService {
             cluster.peerCertificate == wanted.certificate
                 || cluster.changing.withLock({ $0.peerAuthorityFailure }) != nil
         else { return [] }
-        let current: [JSON] = try await servers(cluster).filter {
-            $0["peerAuthority"] == .string(JoinToken.hash(wanted.certificate))
+        let current: [ServerRecord] = try await servers(cluster).filter {
+            $0.peerAuthority == JoinToken.hash(wanted.certificate)
         }
         return try await administration.members().filter { member in
-            !current.contains { $0["member"] == .string(member.hexID) }
+            !current.contains { $0.member == member.hexID }
         }.map { $0.name.isEmpty ? $0.hexID : $0.name }
     }
 }

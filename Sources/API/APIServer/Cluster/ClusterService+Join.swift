@@ -1,8 +1,10 @@
 internal import Authorization
 internal import Certificates
+internal import ClusterRecords
 internal import Joining
+internal import Lifecycle
 internal import Logging
-internal import NodeClaims
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -14,7 +16,8 @@ extension ClusterService {
         guard let role = JoinRole(rawValue: request.query["role"] ?? "") else {
             throw .badRequest("role must be server or agent")
         }
-        let token: JSON = try await checkToken(request.header(JoinToken.header) ?? "", for: role)
+        let token: TokenRecord = try await checkToken(
+            request.header(JoinToken.header) ?? "", for: role)
         let name: String = request.query["name"] ?? ""
         guard NameRule.dns1123Subdomain.allows(name) else {
             throw .badRequest("the node name \(GoText.quoted(name)) is not a lower-case DNS name")
@@ -62,7 +65,9 @@ extension ClusterService {
         try await record(given, of: node, digest: request.body.hashValue, cluster)
         let isOutdated: Bool = try await areOutdated(given["credentials"], cluster)
         var result: JSON = try await agentFacts(
-            node, registration: given["renew"] == true || isOutdated ? registration : nil, cluster)
+            node,
+            registration: given["renew"] == true && !PlantedBug.letsAgentCertificateExpire.isActive
+                || isOutdated ? registration : nil, cluster)
         if given["certifyAddress"] == true, let address = given["address"].stringValue {
             result["serving"] = try await servingCertificate(
                 for: node, at: address, request, cluster)
@@ -81,35 +86,38 @@ extension ClusterService {
             return
         }
         try await noteReturn(of: node)
-        let way: [String] = ["address", "authority", "token"].compactMap { given[$0].stringValue }
         // The token becomes a header of the requests that servers relay.
-        if way.count == 3, way[2].utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {
-            let record: NodeWay = NodeWay(address: way[0], authority: way[1], token: way[2])
-            if try await NodeWay.find(node, store) != record {
-                try await record.publish(for: node, store)
-            }
+        if let endpoint = NodeEndpoint(json: given),
+            endpoint.token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
+        {
+            try await endpoint.publish(for: node, store)
         }
         // A full store must not fail the check-in. The next one writes it.
         guard (try? await noteCredentials(of: node, given["credentials"])) != nil else { return }
         cluster.changing.withLock { $0.checkIns[node]?.recorded = (digest, now) }
     }
 
-    private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure) -> JSON {
-        func refusal(_ why: String) -> APIFailure {
-            APIFailure(401, .unauthorized, "\(why); create one with: keelson token create")
+    private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure)
+        -> TokenRecord
+    {
+        // A malformed token matches no record.
+        let token: JoinToken? = try? JoinToken(text)
+        let record: TokenRecord? =
+            if let token { try await store.records(.tokens).get(token.id) } else { nil }
+        switch TokenCheck(
+            record, secretHash: JoinToken.hash(token?.secret ?? ""), for: role,
+            nowSeconds: surroundings.now())
+        {
+        case .valid(let record): return record
+        case .refused(let why):
+            throw APIFailure(401, .unauthorized, "\(why); create one with: keelson token create")
         }
-        guard let token = try? JoinToken(text),
-            let record = try await store.records(.tokens).get(token.id),
-            record["secretHash"].stringValue == JoinToken.hash(token.secret)
-        else { throw refusal("the join token is not valid") }
-        let end: Int64 = record["expires"].integerValue ?? 0
-        guard surroundings.now() < end else {
-            throw refusal("the join token expired at \(Timestamp.text(seconds: end))")
-        }
-        guard role == .agent || record["role"] == "server" else {
-            throw refusal("this token is for agents, and a server needs a server token")
-        }
-        return record
+    }
+
+    private func use(of name: String) async throws(APIFailure) -> NameUse {
+        NameUse(
+            hasNode: try await isNode(name), agent: try await store.records(.agents).get(name),
+            awaited: try await store.records(.awaited).get(name)?.role)
     }
 
     private func nameIsTaken(_ name: String) -> APIFailure {
@@ -123,30 +131,30 @@ extension ClusterService {
         if name == facts.nodeName { return true }
         let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
         if try await store.object(keys.key(namespace: nil, name: name)) != nil { return true }
-        return try await store.records(.nodes).get(name) != nil
+        return try await store.records(.endpoints).get(name) != nil
     }
 
     private func admitAgent(
-        _ name: String, _ request: HTTPRequest, token: JSON, _ cluster: ClusterState
+        _ name: String, _ request: HTTPRequest, token: TokenRecord, _ cluster: ClusterState
     ) async throws(APIFailure) -> JSON {
         guard let secret = request.header(JoinToken.nodeSecretHeader), secret.utf8.count >= 32
         else { throw .badRequest("an agent must send \(JoinToken.nodeSecretHeader)") }
         let registration: String = String(JoinToken.hash(secret).prefix(32))
-        let record: JSON = ["registration": .string(registration)]
-        // An agent that retries its old token by itself must not undo its removal.
-        if request.query["renewal"] != nil,
-            try await store.records(.revoked).get(registration) != nil
+        let record = AgentRecord(registration: registration)
+        switch AgentAdmission(
+            record, name: try await use(of: name), token: token,
+            lastRestore: try await restoreTime(),
+            isRevoked: try await store.records(.revoked).get(registration) != nil,
+            isRenewal: request.query["renewal"] != nil)
         {
-            throw .nodeRemoved(name)
-        }
-        // A token from before the restore must not take the name of an agent that is on its way.
-        if try await isAwaited(name, as: "agent"), try await restoreTime() == token["restoreTime"] {
+        case .refuseRemoved: throw .nodeRemoved(name)
+        case .refuseName: throw nameIsTaken(name)
+        case .renew: break
+        case .replace:
             try await store.records(.agents).set(name, record)
             try await noteReturn(of: name)
-        }
-        if try await store.records(.agents).get(name) != record {
-            guard try await !isNode(name), try await store.records(.agents).create(name, record)
-            else {
+        case .register:
+            guard try await store.records(.agents).create(name, record) else {
                 throw nameIsTaken(name)
             }
         }
@@ -162,7 +170,7 @@ extension ClusterService {
     ) async throws(APIFailure) -> JSON {
         let network: ClusterNetwork = settledNetwork.network
         var result: JSON = [
-            "servers": .array(try await servers(cluster).compactMap { $0["url"] }),
+            "servers": .array(try await servers(cluster).map { .string($0.url) }),
             "network": [
                 "mode": .string(network.mode.rawValue), "pods": .string("\(network.pods)"),
                 "services": .string("\(network.services)"),
@@ -211,26 +219,25 @@ extension ClusterService {
         }
         let members: [StoreMember] = try await administration.members()
         let same: StoreMember? = members.first { $0.peerURLs.sorted() == urls }
-        if let same, !same.name.isEmpty || !same.isLearner {
+        let admission = ServerAdmission(
+            name: try await use(of: name), isMemberName: members.contains { $0.name == name },
+            atAddress: same.map { ($0.name, $0.isLearner) })
+        if let same, admission == .refuseAddress {
             throw APIFailure(
                 409, .alreadyExists,
                 "member \(same.hexID) already has the address \(urls.joined(separator: ",")): "
                     + "remove it first with: keelson node remove \(same.name)")
         }
-        let isAgent: Bool = try await store.records(.agents).get(name) != nil
-        let isFormer: Bool = try await isAwaited(name, as: "server")
-        guard try await !isNode(name) || isFormer, !isAgent,
-            !members.contains(where: { $0.name == name })
-        else { throw nameIsTaken(name) }
+        if admission == .refuseName { throw nameIsTaken(name) }
         try await administration.acceptPeers(at: cluster.way.target.host)
         try await publishServer(cluster)
-        if same == nil { try await administration.addLearner(peerURLs: urls) }
+        if admission == .addLearner { try await administration.addLearner(peerURLs: urls) }
         let authority: CertificateAuthority = await cluster.certificates.cluster
         var result: JSON = [
             "authorityKey": .string(authority.identity.key),
-            "servers": .array(try await servers(cluster).compactMap { $0["url"] }),
+            "servers": .array(try await servers(cluster).map { .string($0.url) }),
         ]
-        result["restoreTime"] = try await restoreTime()
+        result["restoreTime"] = try await restoreTime().map(JSON.integer)
         result["peerAuthority"] = administration.peerAuthority
         var peers: [JSON] = []
         for member in try await administration.members() {

@@ -197,6 +197,7 @@ extension ClusterService {
         // The leader speaks for all servers.
         if status?.leader == status?.id {
             for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }
+            for text in await expiredAgentProblems(cluster) { add(.certificateExpiring, text) }
         }
         if await StockKubernetes.hasObjects(in: store.client) {
             add(.unservedObjects, StockKubernetes.problem)

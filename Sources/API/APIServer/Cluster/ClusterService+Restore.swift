@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
@@ -5,9 +6,10 @@ internal import ResourceModel
 /// The machines of a restored cluster: those that it awaits, and agents that it does not know.
 extension ClusterService {
     /// When `--restore-from` last made this cluster, in milliseconds since 1970.
-    func restoreTime() async throws(APIFailure) -> JSON? {
-        try await store.object(Bytes("/keelson/restore".utf8))
-            .flatMap { try? JSON(parsing: $0.bytes) }["time"]
+    func restoreTime() async throws(APIFailure) -> Int64? {
+        try await store.object(Bytes(RecordKey.lastRestore.utf8)).flatMap {
+            LastRestore(stored: $0.bytes)
+        }?.time
     }
 
     /// `GET /keelson/v1/restore`, from which a server learns that its store is of the old cluster.
@@ -15,12 +17,7 @@ extension ClusterService {
         guard let time = try await restoreTime(), let administration = cluster.hooks.administration
         else { return .emptyObject }
         let members: [JSON] = try await administration.members().map { .string($0.hexID) }
-        return ["time": time, "members": .array(members)]
-    }
-
-    /// Whether a machine may take this name although it has a Node.
-    func isAwaited(_ name: String, as role: String) async throws(APIFailure) -> Bool {
-        try await store.records(.awaited).get(name)["role"].stringValue == role
+        return ["time": .integer(time), "members": .array(members)]
     }
 
     func noteReturn(of name: String) async throws(APIFailure) {
@@ -33,7 +30,7 @@ extension ClusterService {
         guard let record = try await store.records(.waiting).get(name) else {
             throw .badRequest("no agent \(GoText.quoted(name)) is waiting to be admitted")
         }
-        guard try await !servers(cluster).contains(where: { $0["node"].stringValue == name }) else {
+        guard try await !servers(cluster).contains(where: { $0.node == name }) else {
             throw .badRequest("\(name) is a server of this cluster")
         }
         try await store.records(.agents).set(name, record)
@@ -42,12 +39,10 @@ extension ClusterService {
 
     /// Tells the agents of this name that they were removed, so that they stop their pods.
     func revokeAgents(named name: String) async throws(APIFailure) {
-        for kind in [ClusterRecords.Kind.agents, .waiting] {
+        for kind in [RecordKind.agents, .waiting] {
             guard let record = try await store.records(kind).get(name) else { continue }
-            if let registration = record["registration"].stringValue,
-                !PlantedBug.forgetsRevocation.isActive
-            {
-                try await store.records(.revoked).set(registration, .emptyObject)
+            if !PlantedBug.forgetsRevocation.isActive {
+                try await store.records(.revoked).set(record.registration, Revocation())
             }
             try await store.records(kind).delete(name)
         }
@@ -57,7 +52,7 @@ extension ClusterService {
     func awaitedMachineProblems() async -> [String] {
         // A store that cannot be read is a problem of its own.
         let servers: [String] = ((try? await store.records(.awaited).all(isLocal: true)) ?? [])
-            .filter { $0.record["role"] == "server" }.map(\.name)
+            .filter { $0.record.role == .server }.map(\.name)
         let agents: [String] = ((try? await store.records(.waiting).all(isLocal: true)) ?? [])
             .map(\.name)
         let admissions: [String] = agents.map {

@@ -17,7 +17,8 @@ extension ClusterService {
             let records = (try? await store.records(.servers).all(isLocal: true)) ?? []
             let port: String = ":\(cluster.way.target.port)"
             let addresses: [IPv4Address] = records.compactMap { _, record in
-                guard let url = record["url"].stringValue, url != cluster.url, url.hasSuffix(port)
+                let url: String = record.url
+                guard url != cluster.url, url.hasSuffix(port)
                 else { return nil }
                 return IPv4Address(String(url.dropFirst("https://".count).dropLast(port.count)))
             }.filter { !$0.isLoopback }

@@ -1,5 +1,6 @@
 internal import Authorization
 internal import Certificates
+internal import ClusterRecords
 internal import Joining
 internal import Logging
 internal import Primitives
@@ -46,7 +47,7 @@ struct ClusterService: Sendable {
         let result: JSON
         switch route {
         case "GET status": result = try await report(cluster)
-        case "GET servers": result = ["items": .array(try await servers(cluster))]
+        case "GET servers": result = ["items": .array(try await servers(cluster).map(\.json))]
         case "GET restore": result = try await restoreReport(cluster)
         case "GET certificates": result = try await certificateReport(cluster)
         case "POST certificates/":
@@ -78,33 +79,34 @@ struct ClusterService: Sendable {
     }
 
     /// The `url`, `node` and `member` of each server, this one first.
-    func servers(_ cluster: ClusterState) async throws(APIFailure) -> [JSON] {
-        var others: [JSON] = try await store.records(.servers).all(isLocal: true).map(\.record)
-        var own: JSON = ["url": .string(cluster.url)]
-        own["node"] = facts.nodeName.map(JSON.string)
+    func servers(_ cluster: ClusterState) async throws(APIFailure) -> [ServerRecord] {
+        var others: [ServerRecord] = try await store.records(.servers).all(isLocal: true).map(
+            \.record)
+        var own = ServerRecord(url: cluster.url)
+        own.node = facts.nodeName
         if let administration = cluster.hooks.administration {
             let status: MemberStatus = try await administration.status()
-            own["member"] = .string(status.hexID)
-            own["name"] = cluster.hooks.memberName.map(JSON.string)
-            own["peers"] = administration.peerAuthority == nil ? "flags" : "managed"
-            own["peerAuthority"] = cluster.peerCertificate.map { .string(JoinToken.hash($0)) }
-            others.removeAll { $0["member"] == own["member"] }
+            own.member = status.hexID
+            own.name = cluster.hooks.memberName
+            own.peers = administration.peerAuthority == nil ? "flags" : "managed"
+            own.peerAuthority = cluster.peerCertificate.map(JoinToken.hash)
+            others.removeAll { $0.member == own.member }
             // Records outlive members that `member remove` or a restore has taken away.
             if status.leader != 0, !others.isEmpty,
                 let members = try? await administration.members()
             {
                 others.removeAll { record in
-                    !members.contains { $0.hexID == record["member"].stringValue }
+                    !members.contains { $0.hexID == record.member }
                 }
             }
         }
-        return [own] + others.filter { $0["url"] != own["url"] }
+        return [own] + others.filter { $0.url != own.url }
     }
 
     /// Tells the other servers and the agents where this server is.
     func publishServer(_ cluster: ClusterState) async throws(APIFailure) {
-        let own: JSON = try await servers(cluster)[0]
-        let id: String = own["member"].stringValue ?? cluster.way.address
+        let own: ServerRecord = try await servers(cluster)[0]
+        let id: String = own.member ?? cluster.way.address
         try await store.records(.servers).set(id, own)
         // A server without a node is still asked for its uploads.
         try await cluster.way.publish(for: facts.nodeName ?? "@" + id, store)
@@ -129,19 +131,16 @@ struct ClusterService: Sendable {
         }
         // Expired tokens are kept for a while, so that their holders are told why they fail.
         for (id, record) in try await store.records(.tokens).all()
-        where (record["expires"].integerValue ?? 0) < surroundings.now() - 7 * 86_400 {
+        where record.expires < surroundings.now() - 7 * 86_400 {
             try await store.records(.tokens).delete(id)
         }
         let token: JoinToken = JoinToken(
             authority: await cluster.certificates.cluster.identity.certificate)
         let expires: Int64 = surroundings.now() + seconds
-        try await store.records(.tokens).set(
-            token.id,
-            [
-                "role": .string(role.rawValue), "expires": .integer(expires),
-                "secretHash": .string(JoinToken.hash(token.secret)),
-                "restoreTime": try await restoreTime() ?? 0,
-            ])
+        var record = TokenRecord(
+            role: role, expires: expires, secretHash: JoinToken.hash(token.secret))
+        record.restoreTime = try await restoreTime() ?? 0
+        try await store.records(.tokens).set(token.id, record)
         return [
             "token": .string(token.text), "url": .string(cluster.url),
             "expires": .string(Timestamp.text(seconds: expires)),
@@ -152,13 +151,11 @@ struct ClusterService: Sendable {
 
     private func liveTokens() async throws(APIFailure) -> [JSON] {
         var tokens: [JSON] = []
-        for (id, record) in try await store.records(.tokens).all() {
-            guard let end = record["expires"].integerValue, end > surroundings.now() else {
-                continue
-            }
+        for (id, record) in try await store.records(.tokens).all()
+        where record.expires > surroundings.now() {
             tokens.append([
-                "id": .string(id), "role": record["role"] ?? "",
-                "expires": .string(Timestamp.text(seconds: end)),
+                "id": .string(id), "role": .string(record.role.rawValue),
+                "expires": .string(Timestamp.text(seconds: record.expires)),
             ])
         }
         return tokens
@@ -194,14 +191,13 @@ struct ClusterService: Sendable {
     ) async throws(APIFailure) -> JSON {
         var result: JSON = .emptyObject
         if try await store.records(.agents).get(name) != nil { result["agent"] = true }
-        for kind in [ClusterRecords.Kind.waiting, .awaited] {
-            if try await store.records(kind).get(name) != nil { result[kind.rawValue] = true }
-        }
-        let server: JSON? = try await servers(cluster).first { $0["node"].stringValue == name }
+        if try await store.records(.waiting).get(name) != nil { result["waiting"] = true }
+        if try await store.records(.awaited).get(name) != nil { result["awaited"] = true }
+        let server: ServerRecord? = try await servers(cluster).first { $0.node == name }
         if result["agent"] == nil, let administration = cluster.hooks.administration {
             let members: [StoreMember] = try await administration.members()
             let member: StoreMember? =
-                members.first { $0.hexID == server["member"].stringValue }
+                members.first { $0.hexID == server?.member }
                 ?? members.first { $0.name == name }
             if let member {
                 guard members.contains(where: { !$0.isLearner && $0.id != member.id }) else {
@@ -213,16 +209,17 @@ struct ClusterService: Sendable {
         }
         guard !isDryRun else { return result }
         for (id, record) in try await store.records(.servers).all()
-        where record["node"].stringValue == name || id == result["member"].stringValue {
+        where record.node == name || id == result["member"].stringValue {
             try await store.records(.servers).delete(id)
-            try await store.records(.nodes).delete("@" + id)
+            try await store.records(.endpoints).delete("@" + id)
         }
         cluster.changing.withLock { $0.checkIns[name] = nil }
         try await revokeAgents(named: name)
         try await noteReturn(of: name)
-        for kind in [ClusterRecords.Kind.nodes, .credentials, .keptVolumes, .claims] {
-            try await store.records(kind).delete(name)
-        }
+        try await store.records(.endpoints).delete(name)
+        try await store.records(.credentials).delete(name)
+        try await store.records(.claims).delete(name)
+        try await store.deleteRecord(RecordKey.keptVolumes + name)
         return result
     }
 }

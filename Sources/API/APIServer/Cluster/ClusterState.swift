@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -8,12 +9,14 @@ internal import Synchronization
 final class ClusterState: Sendable {
     struct Changing: Sendable {
         /// How other machines reach this server; known once its port is bound.
-        var way: NodeWay = NodeWay(address: "", authority: "", token: "")
+        var way: NodeEndpoint = NodeEndpoint(address: "", authority: "", token: "")
         var transport: LocalTransport?
         /// The CAs that nothing is to trust any more.
         var retiredAuthorities: [String] = []
         /// Why the members' CA could not be replaced.
         var peerAuthorityFailure: String?
+        /// Until then the agents' reports need not be read. Seconds since 1970.
+        var firstAgentExpiry: Int64 = 0
         /// The reasons of the problems that the last check found.
         var problems: [String] = []
         /// By agent, its last check-in at this server.
@@ -46,7 +49,7 @@ final class ClusterState: Sendable {
         self.settings = settings
     }
 
-    var way: NodeWay { changing.withLock { $0.way } }
+    var way: NodeEndpoint { changing.withLock { $0.way } }
     var url: String { "https://" + way.address }
     /// Nil unless Keelson manages the CA of the store's members.
     var peerCertificate: String? { hooks.administration?.peerAuthority["certificate"].stringValue }
@@ -71,56 +74,43 @@ final class ClusterState: Sendable {
 }
 
 /// The JSON records under `/keelson/KIND/` (docs/internals/formats/registry.md).
-struct ClusterRecords: Sendable {
-    enum Kind: String {
-        case tokens, agents, servers, nodes, revoked, waiting, awaited, claims
-        case credentials = "agent-credentials"
-        case keptVolumes = "kept-volumes"
-    }
+struct RecordTable<Record: ClusterRecord>: Sendable {
 
     let store: ObjectStore
-    let kind: Kind
+    let kind: RecordKind<Record>
 
-    func key(_ name: String) -> Bytes { Bytes("/keelson/\(kind.rawValue)/\(name)".utf8) }
+    func key(_ name: String) -> Bytes { Bytes(kind.key(name).utf8) }
 
     /// - Parameter isLocal: reads what this member has, which needs no quorum but may be outdated.
-    func get(_ name: String, isLocal: Bool = false) async throws(APIFailure) -> JSON? {
+    func get(_ name: String, isLocal: Bool = false) async throws(APIFailure) -> Record? {
         try await read(KeyRange(key: key(name)), isLocal: isLocal).first?.record
     }
 
-    func all(isLocal: Bool = false) async throws(APIFailure) -> [(name: String, record: JSON)] {
+    func all(isLocal: Bool = false) async throws(APIFailure) -> [(name: String, record: Record)] {
         try await read(KeyRange(key: key(""), end: key("").dropLast() + [0x30]), isLocal: isLocal)
     }
 
     /// - Returns: false if the name is taken.
-    func create(_ name: String, _ record: JSON) async throws(APIFailure) -> Bool {
-        let value: VersionedObject = VersionedObject(bytes: record.encoded, revision: .zero)
+    func create(_ name: String, _ record: Record) async throws(APIFailure) -> Bool {
+        let value: VersionedObject = VersionedObject(bytes: record.json.encoded, revision: .zero)
         guard case .done = try await store.write(value, to: key(name), expecting: .zero) else {
             return false
         }
         return true
     }
 
-    func set(_ name: String, _ record: JSON) async throws(APIFailure) {
+    func set(_ name: String, _ record: Record) async throws(APIFailure) {
         guard try await get(name) != record else { return }
-        try await perform(.put(PutRequest(key: key(name), value: record.encoded)))
+        try await store.commit(.put(PutRequest(key: key(name), value: record.json.encoded)))
     }
 
     func delete(_ name: String) async throws(APIFailure) {
-        try await perform(.deleteRange(DeleteRangeRequest(KeyRange(key: key(name)))))
-    }
-
-    private func perform(_ operation: TransactionOperation) async throws(APIFailure) {
-        do throws(KeyValueFailure) {
-            _ = try await store.client.transaction(TransactionRequest(success: [operation]))
-        } catch {
-            throw APIFailure(error)
-        }
+        try await store.deleteRecord(kind.key(name))
     }
 
     private func read(
         _ range: KeyRange, isLocal: Bool
-    ) async throws(APIFailure) -> [(name: String, record: JSON)] {
+    ) async throws(APIFailure) -> [(name: String, record: Record)] {
         let found: RangeResponse
         do throws(KeyValueFailure) {
             found = try await store.client.range(RangeRequest(range), isSerializable: isLocal)
@@ -129,17 +119,28 @@ struct ClusterRecords: Sendable {
             throw APIFailure(error)
         }
         let start: Int = key("").count
-        return found.keyValues.map { entry in
-            (
-                String(decoding: entry.key.dropFirst(start), as: UTF8.self),
-                (try? JSON(parsing: entry.value)) ?? .null
-            )
+        return found.keyValues.compactMap { entry in
+            Record(stored: entry.value).map {
+                (String(decoding: entry.key.dropFirst(start), as: UTF8.self), $0)
+            }
         }
     }
 }
 
 extension ObjectStore {
-    func records(_ kind: ClusterRecords.Kind) -> ClusterRecords {
-        ClusterRecords(store: self, kind: kind)
+    func records<Record>(_ kind: RecordKind<Record>) -> RecordTable<Record> {
+        RecordTable(store: self, kind: kind)
+    }
+
+    func deleteRecord(_ key: String) async throws(APIFailure) {
+        try await commit(.deleteRange(DeleteRangeRequest(KeyRange(key: Bytes(key.utf8)))))
+    }
+
+    fileprivate func commit(_ operation: TransactionOperation) async throws(APIFailure) {
+        do throws(KeyValueFailure) {
+            _ = try await client.transaction(TransactionRequest(success: [operation]))
+        } catch {
+            throw APIFailure(error)
+        }
     }
 }

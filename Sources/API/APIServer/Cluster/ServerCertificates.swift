@@ -1,5 +1,6 @@
 internal import Certificates
 internal import Logging
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -233,7 +234,8 @@ actor ServerCertificates {
             trusted.append(cluster.identity.certificate)
         }
         server.certificate += record.chain.joined()
-        trusted += record.retired.prefix(record.isRotating ? 1 : 0)
+        trusted += record.retired.prefix(
+            record.isRotating || PlantedBug.trustsRetiredCA.isActive ? 1 : 0)
         if withKubeconfig { try renewKubeconfig() }
         try PrivateFiles.write(
             server.files(identity.serverStem) + [

@@ -118,7 +118,12 @@ final class NodeHeartbeats: Sendable {
                 }
             } catch {
                 guard !Task.isCancelled else { return }
-                log.warning("failed to store heartbeats", metadata: ["reason": "\(error.message)"])
+                // An error that repeats shows in `keelson status`. A store that is away or full does so by itself.
+                let isOfStore: Bool =
+                    [503, 504].contains(error.code) || error.message.contains("the store is full")
+                log.log(
+                    level: isOfStore ? .warning : .error, "failed to store heartbeats",
+                    metadata: ["reason": "\(error.message)"])
             }
             // Cancelled while asleep: the stream ends.
             try? await surroundings.clock.sleep(for: .seconds(1))

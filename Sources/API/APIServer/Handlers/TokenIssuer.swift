@@ -1,4 +1,5 @@
 internal import Certificates
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -12,9 +13,9 @@ struct TokenIssuer: Sendable {
     let surroundings: Surroundings
 
     /// Where the servers of a store have the key that signs tokens (docs/internals/formats/registry.md).
-    private static let tokenKey = Bytes("/keelson/token-key".utf8)
+    private static let tokenKey = Bytes(RecordKey.tokenKey.utf8)
     /// The key before that, while its tokens are still accepted.
-    private static let previousKey: Bytes = Bytes("/keelson/token-key-previous".utf8)
+    private static let previousKey: Bytes = Bytes(RecordKey.previousTokenKey.utf8)
     /// How long a token is valid if its client does not say, and what it may say.
     static let tokenSeconds: Int64 = 3_600
     private static let tokenSecondsMin: Int64 = 600

@@ -1,7 +1,7 @@
+internal import ClusterRecords
 package import Environment
 package import Logging
 internal import NIOCore
-internal import NIOPosix
 internal import Primitives
 package import ResourceModel
 internal import ServiceModel
@@ -23,7 +23,6 @@ package struct APIServerNode: Sendable {
     private let added: KindExtension
     private let keelsonVersion: String
     private let log: Logger
-    package var virtualListener: VirtualListener?
 
     /// Seconds that requests under way have to finish when the server stops.
     private static let graceSeconds: Int64 = 3
@@ -86,12 +85,11 @@ package struct APIServerNode: Sendable {
         try await certificates.prepare(store, replacesClusterCA: settings.replacesClusterCA)
         let cluster: ClusterState = ClusterState(
             certificates: certificates, hooks: hooks, settings: settings)
-        let group: any EventLoopGroup =
-            virtualListener?.loop ?? MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group: any EventLoopGroup = EventLoops.dedicated()
         do {
             try await serve(
                 group.next(), identity, cluster, authentication,
-                NodeWay(address: outer, authority: "", token: peerToken)
+                NodeEndpoint(address: outer, authority: "", token: peerToken)
             ) { port, connection, network in
                 var server: ServerPresence = ServerPresence()
                 server.network = network
@@ -129,7 +127,7 @@ package struct APIServerNode: Sendable {
 
     private func serve(
         _ loop: any EventLoop, _ identity: ServerIdentity, _ cluster: ClusterState,
-        _ authentication: Authentication, _ way: NodeWay,
+        _ authentication: Authentication, _ way: NodeEndpoint,
         _ ready: @escaping @Sendable (Int, LocalConnection, ClusterNetwork) -> Void
     ) async throws {
         var facts: ServerFacts = ServerFacts(
@@ -156,9 +154,7 @@ package struct APIServerNode: Sendable {
                 limits: limits, connectionsMax: Self.connectionsMax)
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
-        let port: Int =
-            virtualListener == nil
-            ? try await listener.bind(host: host, port: settings.port).get() : settings.port
+        let port: Int = try await listener.bind(host: host, port: settings.port).get()
         // Clients would send a request for 0.0.0.0 to their proxy.
         let dialled: String = settings.host == "0.0.0.0" ? "127.0.0.1" : settings.host
         try await cluster.certificates.writeKubeconfig(serverURL: "https://\(dialled):\(port)")
@@ -166,7 +162,6 @@ package struct APIServerNode: Sendable {
             LocalConnection(
                 loop: loop, router: NIOLoopBound(parts.router.value, eventLoop: loop))
         }.get()
-        virtualListener?.accept(connection, files)
         var way = way
         way.address += ":\(port)"
         cluster.changing.withLock { [way] in $0.way = way }

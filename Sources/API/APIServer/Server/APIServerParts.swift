@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Logging
 internal import NIOCore
 internal import Primitives
@@ -62,7 +63,7 @@ struct APIServerParts: Sendable {
     /// - Parameter way: what other servers are told, as it leads to the pods of this one's node.
     /// - Parameter clientCA: signs the API's client certificates; aggregated servers are told.
     func run(
-        way: NodeWay? = nil, clientCA: String = "", ready: @escaping @Sendable () -> Void
+        way: NodeEndpoint? = nil, clientCA: String = "", ready: @escaping @Sendable () -> Void
     ) async {
         let housekeeper = Housekeeper(service: service, wakes: wakes)
         guard await prepare(housekeeper) else { return }

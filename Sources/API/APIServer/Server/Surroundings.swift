@@ -1,3 +1,4 @@
+internal import Environment
 internal import HostSystem
 internal import Logging
 internal import ResourceModel
@@ -30,6 +31,13 @@ package struct Surroundings: Sendable {
 }
 
 extension Surroundings {
+    /// The machine's clocks and its entropy.
+    package static var ofMachine: Surroundings {
+        Surroundings(
+            now: { HostClock.unixSeconds }, monotonic: { HostClock.instant.nanoseconds },
+            random: { .random(in: 0 ... .max) }, clock: ContinuousClock())
+    }
+
     func uid() -> String { GeneratedName.uid(random(), random()) }
 
     func birth(in namespace: String?) -> ObjectMetadata.Birth {

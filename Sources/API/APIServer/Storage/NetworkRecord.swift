@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -7,7 +8,7 @@ internal import Synchronization
 /// The cluster network as the store keeps it (docs/internals/formats/registry.md). A cluster
 /// without the record is in loopback mode.
 struct NetworkRecord: Equatable {
-    static let key: Bytes = Bytes("/keelson/network".utf8)
+    static let key: Bytes = Bytes(RecordKey.network.utf8)
 
     var network: ClusterNetwork
     /// Set until all Services and Nodes fit `network`, so that an interrupted migration resumes.

@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -17,7 +18,7 @@ struct SlotClaim: Sendable {
         guard let identity = PodSlot.identity(of: pod["metadata"]) else { return nil }
         (self.identity, self.podKey) = (identity, podKey)
         key = Bytes(
-            "/keelson/slots/\(namespace)/\(OpenAPIDocument.hash(of: Bytes(identity.utf8)))".utf8)
+            "\(RecordKey.slots)\(namespace)/\(OpenAPIDocument.hash(of: Bytes(identity.utf8)))".utf8)
     }
 
     var condition: Compare { Compare(KeyRange(key: key), .equal, .mod(revision)) }

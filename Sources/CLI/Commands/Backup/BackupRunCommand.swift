@@ -3,6 +3,7 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import ClusterAccess
 internal import ClusterHost
+internal import ControllerHost
 internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
@@ -272,7 +273,7 @@ struct BackupRunCommand: ClusterCommand {
         log.info("waiting for the leader lease", metadata: ["lease": "\(leaderElect)"])
         return LeaderElection(
             settings, client: ObjectClient(transport, manager: "keelson-recorder"),
-            clockwork: ProcessClocks.clockwork, log: log)
+            clockwork: .ofMachine, log: log)
     }
 
     private func metricsAddress() throws -> (host: String, port: Int)? {

@@ -66,7 +66,7 @@ struct BackupSourceOptions: ParsableArguments {
         }
         let server: ReadOnlyServer = try MultiThreadedEventLoopGroup.singleton.any()
             .makeFutureWithTask {
-                var surroundings: Surroundings = ProcessClocks.surroundings
+                var surroundings: Surroundings = .ofMachine
                 // Ages are those of then.
                 if moment != nil { surroundings.now = { backup.state.milliseconds / 1_000 } }
                 return try await ReadOnlyServer.start(

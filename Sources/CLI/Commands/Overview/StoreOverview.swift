@@ -2,7 +2,7 @@ internal import ClusterAccess
 internal import EtcdAPI
 internal import EtcdClient
 internal import NIOCore
-internal import NIOPosix
+internal import Transport
 internal import Wire
 
 /// The members of a store as `status` shows them.
@@ -26,7 +26,7 @@ struct StoreOverview: Sendable {
         }
         guard !places.isEmpty else { throw CommandFailure("--endpoints is empty") }
         let settings = settings(places, variables)
-        let loop = MultiThreadedEventLoopGroup.singleton.any()
+        let loop = EventLoops.shared()
         return try loop.makeFutureWithTask { await overview(settings) }.wait()
     }
 

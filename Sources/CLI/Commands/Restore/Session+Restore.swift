@@ -3,11 +3,11 @@ internal import BackupArchive
 internal import Backups
 internal import ClusterAccess
 internal import NIOCore
-internal import NIOPosix
 internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
+internal import Transport
 internal import VolumeProtocol
 
 /// The requests block. That holds up nothing: the restore is the command's only task.
@@ -43,7 +43,7 @@ extension Session {
     func perform(_ work: @escaping () async throws -> Void) throws {
         // SAFETY: this thread waits for the task, so what the work captures has one user at a time.
         nonisolated(unsafe) let work: () async throws -> Void = work
-        try MultiThreadedEventLoopGroup.singleton.any().makeFutureWithTask {
+        try EventLoops.shared().makeFutureWithTask {
             try await unsafe work()
         }.wait()
     }

@@ -2,6 +2,7 @@ internal import Console
 internal import Dispatch
 internal import FoundationEssentials
 internal import Glibc
+internal import HostSystem
 
 /// The streams of the process.
 enum Standard {
@@ -73,5 +74,5 @@ enum Standard {
     }
 
     /// Seconds since 1970.
-    static var nowSeconds: Int64 { Int64(Date().timeIntervalSince1970) }
+    static var nowSeconds: Int64 { HostClock.unixSeconds }
 }

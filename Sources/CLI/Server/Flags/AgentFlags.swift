@@ -1,11 +1,11 @@
 internal import APIServer
-internal import ClusterHost
+package import ClusterHost
 internal import Joining
 internal import ServiceModel
 
 /// The flags of `keelson agent`.
 extension AgentSettings {
-    init(_ given: [String]) throws {
+    package init(_ given: [String]) throws {
         var arguments: [String] = try DefaultRuntime.resolved(in: given) {
             try Self.ranProcesses(in: $0 ?? "agent.keelson")
         }

@@ -1,4 +1,4 @@
-internal import ClusterHost
+package import ClusterHost
 internal import Containerd
 internal import FoundationEssentials
 internal import MachineChecks
@@ -9,7 +9,7 @@ internal import StoreCommands
 /// The flags that a server and an agent share.
 extension MachineSettings {
     /// Takes them out of the arguments.
-    init(taking arguments: inout [String]) throws {
+    package init(taking arguments: inout [String]) throws {
         let given: [String] = arguments
         let (runtime, remaining): (RuntimeSettings, [String]) = try RuntimeFlags.take(
             from: arguments)

@@ -1,5 +1,5 @@
 internal import APIServer
-internal import ClusterHost
+package import ClusterHost
 internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
@@ -15,7 +15,7 @@ extension ServerSettings {
     ]
 
     /// Nil if help is asked for.
-    init?(_ given: [String]) throws {
+    package init?(_ given: [String]) throws {
         var arguments: [String] = try DefaultRuntime.resolved(in: given) {
             try NodeFile.ranProcesses(in: $0 ?? APIServerSettings().dataDirectory)
         }

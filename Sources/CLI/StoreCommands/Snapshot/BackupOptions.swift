@@ -4,7 +4,7 @@ internal import Backups
 internal import Console
 package import Encryption
 internal import Environment
-internal import FoundationEssentials
+internal import HostSystem
 internal import NIOCore
 internal import Primitives
 internal import Storage
@@ -121,7 +121,7 @@ func pastTime(_ text: String, flag: String) throws -> Int64 {
     return nowMilliseconds - age * 1_000
 }
 
-var nowMilliseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
+var nowMilliseconds: Int64 { HostClock.unixMilliseconds }
 
 /// Turns what a user names (a file, an object, a directory or a bucket prefix) into a snapshot that
 /// can be read.

@@ -1,4 +1,5 @@
 internal import Backups
+internal import ClusterRecords
 internal import EtcdServer
 internal import FoundationEssentials
 internal import ResourceModel
@@ -16,20 +17,20 @@ enum JoinedDirectory {
 
     /// Refuses the backup of a joined cluster: its servers would never find each other.
     static func check(_ image: BackupImage, from source: String) throws {
-        var reader: BackupReader = BackupReader(image, range: .prefix("/keelson/servers/"))
-        var servers: [JSON?] = []
-        while let next = reader.next() { servers.append(try? JSON(parsing: next.value)) }
+        var reader: BackupReader = BackupReader(image, range: .prefix(RecordKind.servers.prefix))
+        var servers: [ServerRecord?] = []
+        while let next = reader.next() { servers.append(ServerRecord(stored: next.value)) }
         let advice: String =
             "restore one server with `keelson server --restore-from \(source)`, and start the "
             + "others with the --join command that it prints"
-        guard !servers.contains(where: { $0["peers"] == "managed" }) else {
+        guard !servers.contains(where: { $0?.peers == "managed" }) else {
             throw CommandFailure(
                 message: "this backup is of a cluster formed with --join, and the data directory "
                     + "has no peer certificates: \(advice). For servers with their own peer "
                     + "flags, add --static-members")
         }
         // Earlier versions did not say.
-        if servers.count > 1, servers.allSatisfy({ $0["peers"] == nil }) {
+        if servers.count > 1, servers.allSatisfy({ $0?.peers == nil }) {
             complain("Warning: if the cluster was formed with --join, \(advice)")
         }
     }

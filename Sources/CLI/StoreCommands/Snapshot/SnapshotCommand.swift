@@ -1,8 +1,8 @@
 package import ArgumentParser
-internal import EtcdServer
 internal import Environment
-internal import FoundationEssentials
+internal import EtcdServer
 internal import Glibc
+internal import HostSystem
 internal import Storage
 internal import StoreModel
 internal import Wire
@@ -74,4 +74,4 @@ func endOnFault(_ exitCode: Int32 = 1) -> @Sendable (BackendError) -> Never {
 }
 
 /// The wall clock in seconds since 1970.
-var nowSeconds: Int64 { Int64(Date().timeIntervalSince1970) }
+var nowSeconds: Int64 { HostClock.unixSeconds }

@@ -1,8 +1,8 @@
 internal import APIClient
 internal import APIServer
-internal import ChildProcesses
+package import ChildProcesses
 internal import FoundationEssentials
-internal import Logging
+package import Logging
 internal import NetworkAgent
 internal import Quarantine
 internal import ResourceModel
@@ -24,13 +24,23 @@ package enum Component: String, Sendable {
         machine: @escaping @Sendable ([String]) throws -> MachineSettings
     ) throws -> @Sendable () async throws -> Void {
         // Signals that go to all of a service's processes leave the order of stopping to the parent.
-        _ = TerminationSignals()
+        let environment = LinuxHost()
         OpenFiles.allowMany()
         let socket: Int32 = try ParentProcess.adoptStreams()
-        return { await run(try ComponentContext(try await ParentProcess(socket: socket), machine)) }
+        return {
+            let handler = LineLog(outputs: LogOutputs(), writesJSON: true)
+            try await run(
+                over: try await ProcessLink(socket: socket), in: environment, machine: machine,
+                Logger(label: "keelson") { _ in handler })
+        }
     }
 
-    private func run(_ context: ComponentContext) async {
+    /// Returns when the parent has stopped it, or is gone.
+    package func run(
+        over link: ProcessLink, in environment: any HostEnvironment,
+        machine: ([String]) throws -> MachineSettings, _ log: Logger
+    ) async throws {
+        let context = try ComponentContext(try await ParentProcess(link), environment, machine, log)
         let work: any ComponentWork =
             self == .node ? NodeComponent(context) : ControllerComponent(context)
         let (stopping, stop) = AsyncStream<Void>.makeStream()
@@ -71,6 +81,7 @@ protocol ComponentWork: Sendable {
 /// What a component knows of its server or agent, which `ControlPlane` has sent.
 final class ComponentContext: Sendable {
     let parent: ParentProcess
+    let environment: any HostEnvironment
     let machine: MachineSettings
     let dataDirectory: String
     let log: Logger
@@ -79,16 +90,18 @@ final class ComponentContext: Sendable {
     /// Whether the pods, the gateway and the DNS server end with this process.
     let endsPods: Atomic<Bool> = Atomic(false)
 
-    init(_ parent: ParentProcess, _ read: ([String]) throws -> MachineSettings) throws {
+    init(
+        _ parent: ParentProcess, _ environment: any HostEnvironment,
+        _ read: ([String]) throws -> MachineSettings, _ given: Logger
+    ) throws {
         let settings: JSON = parent.settings
         var machine: MachineSettings = try read(settings["flags"].strings ?? [])
         machine.nodeName = settings["nodeName"].stringValue ?? ""
         machine.memberName = settings["memberName"].stringValue ?? ""
-        (self.parent, self.machine) = (parent, machine)
+        (self.parent, self.environment, self.machine) = (parent, environment, machine)
         dataDirectory = settings["dataDirectory"].stringValue ?? ""
         facts = Mutex(parent.facts)
-        let handler: LineLog = LineLog(outputs: LogOutputs(), writesJSON: true)
-        var log: Logger = Logger(label: "keelson") { _ in handler }
+        var log: Logger = given
         log.logLevel = Logger.Level(rawValue: settings["logLevel"].stringValue ?? "") ?? .info
         self.log = log
     }

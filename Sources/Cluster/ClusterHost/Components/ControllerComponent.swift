@@ -1,4 +1,5 @@
 internal import APIClient
+internal import ControllerHost
 internal import Controllers
 internal import Logging
 internal import ModelControllers
@@ -23,7 +24,7 @@ final class ControllerComponent: ComponentWork {
     func run(until stop: AsyncStream<Void>) async {
         let (api, log): (any APITransport, Logger) = (context.api, context.log)
         let (instance, clockwork): (String, Clockwork) = (
-            context.machine.instance, ControlPlane.clockwork
+            context.machine.instance, .ofMachine
         )
         let network: ServiceAgentSettings = context.network
         var cluster: ClusterFacts = ClusterFacts(network)

@@ -1,5 +1,5 @@
 internal import APIServer
-internal import FoundationEssentials
+internal import HostSystem
 internal import NodeAgent
 internal import ResourceModel
 internal import Synchronization
@@ -24,7 +24,7 @@ final class KubeletEndpoint: Sendable {
 
     /// - Parameter expiries: by `client` and `server`, in seconds since 1970.
     static func metrics(ofExpiries expiries: JSON?) -> String {
-        let now: Int64 = Int64(Date().timeIntervalSince1970)
+        let now: Int64 = HostClock.unixSeconds
         return ["client", "server"].compactMap { role in
             let name: String = "kubelet_certificate_manager_\(role)_ttl_seconds"
             return expiries[role].integerValue.map {

@@ -4,6 +4,11 @@ internal import PodModel
 
 /// What the machine says of itself.
 enum Machine {
+    /// The binary that the gateway and the shims are started from. This process may have been
+    /// started after an upgrade replaced the file.
+    static let program: String = (HostFiles.link("/proc/self/exe") ?? "/proc/self/exe").replacing(
+        #/ \(deleted\)$/#, with: "")
+
     static var id: String { line(of: "/etc/machine-id") }
 
     static var osImage: String {

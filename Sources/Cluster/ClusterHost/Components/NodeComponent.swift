@@ -2,10 +2,9 @@ internal import APIClient
 internal import APIServer
 internal import ChildProcesses
 internal import Containerd
-internal import EtcdServer
+internal import ControllerHost
 internal import FoundationEssentials
 internal import Gateway
-internal import Glibc
 internal import HTTPClient
 internal import HostSystem
 internal import Logging
@@ -27,11 +26,7 @@ struct NodeComponent: ComponentWork {
     private let context: ComponentContext
     private let pods: LocalPods = LocalPods()
     private let kubelet: KubeletEndpoint = KubeletEndpoint()
-    private let clockwork: Clockwork = ControlPlane.clockwork
-    /// The binary that the gateway and the shims are started from. This process may have been
-    /// started after an upgrade replaced the file.
-    private let program: String = (HostFiles.link("/proc/self/exe") ?? "/proc/self/exe")
-        .replacing(#/ \(deleted\)$/#, with: "")
+    private let clockwork: Clockwork = .ofMachine
 
     private let cache: NodeCache
 
@@ -41,12 +36,13 @@ struct NodeComponent: ComponentWork {
             CacheDisk(directory: context.nodeDirectory + "/cache", secret: $0 + Machine.id)
         }
         cache = NodeCache(
-            context.api, disk: disk, clockwork: ControlPlane.clockwork, log: context.log)
+            context.api, disk: disk, clockwork: .ofMachine, log: context.log)
     }
 
     private var machine: MachineSettings { context.machine }
     private var directory: String { context.nodeDirectory }
     private var log: Logger { context.log }
+    private var environment: any HostEnvironment { context.environment }
 
     func run(until stop: AsyncStream<Void>) async {
         await removeOrphanedPods()
@@ -55,7 +51,8 @@ struct NodeComponent: ComponentWork {
         var policy: ModelRoutePolicy = ModelRoutePolicy(node: machine.nodeName)
         policy.sink = { sinks.sink(of: $0) }
         let gateway: GatewayAgent = GatewayAgent(
-            api, node: machine.nodeName, directory: directory + "/gateway", program: program,
+            api, node: machine.nodeName, directory: directory + "/gateway",
+            program: Machine.program,
             policy: policy, clockwork: clockwork, log: log)
         pods.forward(through: gateway)
         let services: ServiceAgent = ServiceAgent(
@@ -67,11 +64,13 @@ struct NodeComponent: ComponentWork {
         await withDiscardingTaskGroup { group in
             group.addTask { await cache.run() }
             group.addTask { await servePort() }
-            group.addTask { await services.run() }
-            group.addTask { await gateway.run(beside: services) }
-            group.addTask {
-                await sinks.run(outbound, node: machine.nodeName) {
-                    await gateway.refresh(services)
+            if environment.hasDataPlane {
+                group.addTask { await services.run() }
+                group.addTask { await gateway.run(beside: services) }
+                group.addTask {
+                    await sinks.run(outbound, node: machine.nodeName) {
+                        await gateway.refresh(services)
+                    }
                 }
             }
             group.addTask { await runNode(services, settings.on(network)) }
@@ -85,18 +84,18 @@ struct NodeComponent: ComponentWork {
     }
 
     func respond() async -> [String] {
-        let hanging: String? = await (try? pods.node())?.respond()
+        let own: [String] = await (try? pods.node())?.respond() ?? []
         let cacheProblem: String? = await cache.diskProblem.map {
             "the node's cache cannot be written: \($0)"
         }
-        return [hanging, cacheProblem].compactMap { $0 }
+        return own + [cacheProblem].compactMap { $0 }
     }
 
     func shutDown() async { await pods.shutDown(within: machine.shutdownGracePeriod) }
 
     private func removeOrphanedPods() async {
-        do throws(RuntimeFailure) {
-            if try await OrphanedPods.remove(nodeDirectory: directory) {
+        do {
+            if try await environment.removeOrphanedPods(nodeDirectory: directory) {
                 log.warning("removed the pods of an earlier node whose data directory is gone")
             }
         } catch {
@@ -129,7 +128,7 @@ struct NodeComponent: ComponentWork {
             : .server(dataDirectory: context.dataDirectory)
         let server: PodStreamServer = PodStreamServer(
             node: machine.nodeName, certificate: certificate, api: context.api, podStreams: pods,
-            surroundings: ControlPlane.surroundings, log: log)
+            surroundings: .ofMachine, log: log)
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 try await server.run(hosts: hosts.map(\.octets), port: port) {
@@ -149,25 +148,16 @@ struct NodeComponent: ComponentWork {
     }
 
     private func runNode(_ services: ServiceAgent, _ settings: NodeSettings) async {
-        let processes: ProcessRuntime = ProcessRuntime(dataFolder: directory, shimProgram: program)
-        {
-            UUID().uuidString.lowercased()
-        }
-        var engine: (runtime: CRIRuntime, daemon: ContainerdDaemon?)?
+        let runtime: NodeRuntime
         do {
-            try await processes.recover()
-            if machine.runtime.usesContainerd {
-                engine = try ContainerdHost.open(
-                    nodeDirectory: directory, endpoint: machine.runtime.endpoint,
-                    settings: machine.runtime.containerd, hosts: processes, log: log)
-            }
+            runtime = try await environment.openRuntime(
+                machine.runtime, nodeDirectory: directory, log)
         } catch {
             log.error("failed to start the container runtime", metadata: ["reason": "\(error)"])
             // The supervisor tries again, and reports it.
-            if !Task.isCancelled { exit(1) }
+            if !Task.isCancelled { environment.exit(1) }
             return
         }
-        let runtime: any ContainerRuntime = engine?.runtime ?? processes
         var bounds: ModelShelf.Bounds = ModelShelf.Bounds(
             bytesMax: machine.modelBytesMax ?? 64 << 30)
         bounds.followsDisk = machine.modelBytesMax == nil
@@ -176,28 +166,22 @@ struct NodeComponent: ComponentWork {
             clockwork: clockwork, log: log,
             uploads: UploadService.directory(in: context.dataDirectory))
         let node: NodeService = NodeService(
-            settings, cache, runtime: runtime,
+            settings, cache, runtime: runtime.containers,
             driver: ModelVolumeDriver(
                 models, cache, network: services, node: machine.nodeName,
                 environments: directory + "/python"),
-            services: services, clockwork: clockwork, log: log)
-        pods.serve(node, runtime, engine?.daemon)
+            services: environment.hasDataPlane ? services : nil, clockwork: clockwork, log: log)
+        pods.serve(node, runtime.containers, runtime.daemon)
         await kubelet.awaitFirstAttempt()
-        await withDiscardingTaskGroup { [engine] group in
-            group.addTask { await engine?.runtime.run() }
+        await withDiscardingTaskGroup { group in
+            group.addTask { await runtime.upkeep() }
             await node.run()
         }
     }
 
     private var settings: NodeSettings {
-        let info: ProcessInfo = ProcessInfo.processInfo
-        var settings: NodeSettings = NodeSettings(
-            name: machine.nodeName, dataFolder: directory, processors: info.activeProcessorCount,
-            memoryBytes: Int64(clamping: info.physicalMemory), version: ServerVersion.keelson,
-            kernelVersion: Machine.line(of: "/proc/sys/kernel/osrelease"),
-            architecture: Machine.architecture, machineID: Machine.id,
-            bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
-        settings.osImage = Machine.osImage
+        var settings: NodeSettings = environment.nodeSettings(
+            name: machine.nodeName, directory: directory)
         settings.startSeconds = clockwork.wall().seconds
         settings.kubeletPort = { kubelet.port }
         settings.addedMetrics = [

@@ -1,8 +1,8 @@
 internal import Certificates
 internal import EtcdServer
-internal import FoundationEssentials
 internal import HostSystem
 internal import Logging
+internal import PlantedBugs
 internal import ResourceModel
 internal import ServiceModel
 
@@ -15,7 +15,7 @@ struct PeerIdentity: Sendable {
 
     private var authorityStem: String { dataDirectory + "/pki/peer-ca" }
     private var stem: String { dataDirectory + "/pki/peer" }
-    private var now: Int64 { Int64(Date().timeIntervalSince1970) }
+    private var now: Int64 { HostClock.unixSeconds }
 
     /// The CA's `certificate` and `key`, for a joining server. Each check-in of an agent asks whether
     /// there is one, so they are not parsed.
@@ -105,6 +105,10 @@ struct PeerIdentity: Sendable {
 
     private func renewIfDue(host: IPv4Address) throws {
         let present: String = try PrivateFiles.read(stem + ".crt") ?? ""
-        if CertificateAuthority.needsRenewal(present, now: now) { try issue(for: host) }
+        if CertificateAuthority.needsRenewal(present, now: now),
+            present.isEmpty || !PlantedBug.letsPeerCertificateExpire.isActive
+        {
+            try issue(for: host)
+        }
     }
 }

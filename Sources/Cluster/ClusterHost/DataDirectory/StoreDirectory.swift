@@ -1,8 +1,8 @@
 internal import Certificates
 internal import EtcdServer
+internal import Lifecycle
 internal import Logging
 internal import ResourceModel
-internal import Startup
 internal import Storage
 
 /// The embedded store's part of a data directory: `member`, and the stores that it has replaced.

@@ -1,7 +1,7 @@
 internal import APIServer
 internal import Console
-internal import FoundationEssentials
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import Synchronization
 
@@ -20,7 +20,7 @@ struct QueuedAudit: AuditSink {
             })
     }
 
-    var nowMicroseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1_000_000) }
+    var nowMicroseconds: Int64 { HostClock.now() / 1_000 }
 
     func append(_ line: [UInt8]) { queue.append(line) }
 }

@@ -1,18 +1,25 @@
+package import Logging
 internal import Synchronization
 
 /// Tells a background job that keeps failing from its log: the same error twice within three
 /// minutes. Jobs retry at least once a minute.
-enum FailingJobs {
+package final class FailingJobs: Sendable {
     private struct Failure {
         var last: ContinuousClock.Instant
         var reason: String
         var isRepeated: Bool
     }
 
-    private static let window: Duration = .seconds(180)
-    private static let failures: Mutex<[String: Failure]> = Mutex([:])
+    private let window: Duration = .seconds(180)
+    private let failures: Mutex<[String: Failure]> = Mutex([:])
 
-    static func note(_ message: String, reason: String) {
+    package init() {}
+
+    package func note(_ event: LogEvent) {
+        guard event.level == .error else { return }
+        let message: String = "\(event.message)"
+        let reason: String =
+            (event.metadata?["reason"] ?? event.metadata?["error"]).map { "\($0)" } ?? ""
         // Alarms are reported by themselves, and for just as long as they are raised.
         guard message.firstRange(of: " alarm of member ") == nil else { return }
         failures.withLock { failures in
@@ -23,7 +30,7 @@ enum FailingJobs {
         }
     }
 
-    static func current() -> [String] {
+    var current: [String] {
         failures.withLock { $0 }.filter { $0.value.isRepeated && .now - $0.value.last < window }
             .map { "\($0.key): \($0.value.reason) (see the server's log)" }.sorted()
     }

@@ -1,11 +1,14 @@
 internal import Console
 internal import Glibc
+internal import HostSystem
 package import Logging
 
 /// Writes a line for each message to standard error: time, level, message, facts as `name=value`.
 ///
 /// SAFETY: the C functions fill in values that outlive the calls.
 package struct LineLog: LogHandler {
+    static let failingJobs = FailingJobs()
+
     package var logLevel = Logger.Level.info
     package var metadata: Logger.Metadata = [:]
     var outputs: LogOutputs
@@ -18,10 +21,7 @@ package struct LineLog: LogHandler {
 
     package func log(event: LogEvent) {
         let facts = metadata.merging(event.metadata ?? [:]) { $1 }
-        if event.level == .error {
-            FailingJobs.note(
-                "\(event.message)", reason: (facts["reason"] ?? facts["error"]).map { "\($0)" } ?? "")
-        }
+        Self.failingJobs.note(event)
         outputs.write(
             Self.line(
                 event.level, "\(event.message)", facts, error: event.error, writesJSON: writesJSON))
@@ -70,10 +70,9 @@ package struct LineLog: LogHandler {
     }
 
     private static func time() -> String {
-        var now = timespec()
-        _ = unsafe clock_gettime(CLOCK_REALTIME, &now)
+        var (seconds, milliseconds) = Int(HostClock.unixMilliseconds).quotientAndRemainder(dividingBy: 1_000)
         var parts = unsafe tm()
-        _ = unsafe gmtime_r(&now.tv_sec, &parts)
+        _ = unsafe gmtime_r(&seconds, &parts)
         func digits(_ number: some BinaryInteger, _ count: Int) -> String {
             let text = String(number)
             return String(repeating: "0", count: max(0, count - text.count)) + text
@@ -85,7 +84,7 @@ package struct LineLog: LogHandler {
         let clock = unsafe [
             digits(parts.tm_hour, 2), digits(parts.tm_min, 2), digits(parts.tm_sec, 2),
         ].joined(separator: ":")
-        return "\(date)T\(clock).\(digits(now.tv_nsec / 1_000_000, 3))Z"
+        return "\(date)T\(clock).\(digits(milliseconds, 3))Z"
     }
 }
 

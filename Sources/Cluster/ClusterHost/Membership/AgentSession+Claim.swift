@@ -1,7 +1,8 @@
+internal import ClusterRecords
 internal import Console
 internal import Joining
+internal import Lifecycle
 internal import Logging
-internal import NodeClaims
 internal import ResourceModel
 
 /// Finds out whether this machine or another one is the node.
@@ -11,7 +12,8 @@ extension AgentSession {
     func post(claiming given: JSON) async throws(APIFailure) -> JSON? {
         let server: String = state["servers"].arrayValue?.compactMap(\.stringValue).min() ?? ""
         let host: String = String(server.trimmingPrefix("https://").prefix { $0 != ":" })
-        if let address = options.environment.sourceAddress(host) {
+        // Without a route the request fails too.
+        if let address = try? LocalAddress.toward(host).description {
             claim.claimant.move(to: address)
         }
         var body: JSON = given
@@ -22,7 +24,7 @@ extension AgentSession {
             response = try await transport.post("/keelson/v1/node", body)
         } catch {
             challenge?.interrupt()
-            if !error.message.hasSuffix(Self.removalSuffix) {
+            if !error.message.hasSuffix(CheckInFailure.removalSuffix) {
                 gate.set(.offline(reason: error.message))
             }
             throw error
@@ -54,7 +56,7 @@ extension AgentSession {
 
     /// A duplicate stays in `keelson status` until its task is cancelled. It never takes the node
     /// over: a holder that falls silent may still run the pods.
-    package func standBy() async {
+    func standBy() async {
         repeat {
             // The next round tries again.
             _ = try? await transport.post("/keelson/v1/node", ["claim": claim.json])

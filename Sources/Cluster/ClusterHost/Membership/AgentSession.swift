@@ -1,31 +1,31 @@
 internal import APIServer
 internal import Certificates
+internal import ClusterRecords
 internal import Console
 internal import FoundationEssentials
+internal import HostSystem
 internal import Joining
-package import Logging
-internal import NodeClaims
+internal import Lifecycle
+internal import Logging
 internal import PlantedBugs
-package import ResourceModel
+internal import ResourceModel
 internal import ServiceModel
 
 /// An agent's membership: its credentials and the servers that it knows, kept in `agent.json`
 /// (docs/internals/formats/registry.md) so that it starts while servers are down.
-package actor AgentSession {
+actor AgentSession {
     /// Why the machine must stop its pods.
-    package enum Dismissal: Sendable {
+    enum Dismissal: Sendable {
         case removed
         /// Another machine is this node.
         case duplicate
     }
 
     private static let rejoinInterval: Duration = .seconds(15)
-    /// The end of a server's message to a node that was removed.
-    static let removalSuffix: String = "from the cluster"
     static let checkInInterval: Duration = .seconds(10)
     private static let joinAdvice: String = "run the command that keelson token create prints"
 
-    package nonisolated let gate: NodeGate
+    nonisolated let gate: NodeGate
     nonisolated let transport: FailoverTransport
     let options: AgentSettings
     let log: Logger
@@ -36,7 +36,7 @@ package actor AgentSession {
     private var servingCertificate: String = ""
     /// By `client` and `server`, in seconds since 1970.
     private(set) var certificateExpiries: JSON = .emptyObject
-    package internal(set) var dismissal: Dismissal?
+    var dismissal: Dismissal?
     var claim: NodeClaim
     /// While the servers take another machine for this node.
     var challenge: Challenge?
@@ -45,17 +45,14 @@ package actor AgentSession {
 
     /// Joins the cluster, unless the data directory has a certificate for it. One whose certificate is
     /// of no use, and that cannot join, still runs the pods that it has.
-    package static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
+    static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
         let state: JSON =
             try state(in: options.dataDirectory)
             ?? ["version": 1, "secret": .string(JoinToken.randomHex(64))]
-        guard let certificate = state["certificate"].stringValue else {
-            guard let join = options.join else {
-                throw LifecycleError("this machine is not in a cluster: \(joinAdvice)")
-            }
-            return AgentSession(try await enroll(state, join, options, log), options, log)
-        }
-        let isExpired: Bool = CertificateAuthority.expiry(of: certificate) <= now
+        let certificate: AgentStartup.Certificate =
+            state["certificate"].stringValue.map {
+                CertificateAuthority.expiry(of: $0) <= now ? .expired : .valid
+            } ?? .missing
         // A token from before or after a rotation is for the same cluster.
         let known: [String] = [
             state["authority"].stringValue ?? "",
@@ -63,10 +60,15 @@ package actor AgentSession {
                 $0.hasSuffix("\n") ? String($0) : $0 + "\n"
             } ?? "",
         ]
-        if let join = options.join, isExpired || !known.contains(where: join.pins) {
+        let startup = AgentStartup(
+            certificate, isTokenOfKnownCA: options.join.map { known.contains(where: $0.pins) })
+        guard startup != .refuse else {
+            throw LifecycleError("this machine is not in a cluster: \(joinAdvice)")
+        }
+        if let join = options.join, startup != .resume {
             do {
                 return AgentSession(try await enroll(state, join, options, log), options, log)
-            } catch let error as JoinError {
+            } catch let error as JoinError where startup == .joinOrResume {
                 log.warning("cannot join again", metadata: ["reason": "\(error)"])
             }
         }
@@ -75,7 +77,7 @@ package actor AgentSession {
                 "\(options.dataDirectory) belongs to another node: start with --node-name "
                     + (state["node"].stringValue ?? ""))
         }
-        if isExpired {
+        if certificate == .expired {
             log.warning(
                 "the node's certificate has expired",
                 metadata: ["hint": "check this machine's clock; if it is right, \(joinAdvice)"])
@@ -98,8 +100,6 @@ package actor AgentSession {
         // The secret is saved first, so that a join that is cut short can be repeated.
         try PrivateFiles.write([(path, old.encodedText + "\n")])
         let isRenewal: Bool = old["certificate"] != nil && old["token"] == .string(join.tokenID)
-        var join: JoinClient = join
-        join.dialer = options.environment.dialer
         let (authority, response): (String, JSON) = try await join.join(
             as: .agent,
             [("name", name), ("networkMode", options.networkMode.rawValue)]
@@ -118,7 +118,7 @@ package actor AgentSession {
     }
 
     /// Known to this agent alone, and another one in another cluster.
-    package var secret: String {
+    var secret: String {
         (state["secret"].stringValue ?? "") + (state["authority"].stringValue ?? "")
     }
 
@@ -139,8 +139,7 @@ package actor AgentSession {
         transport = FailoverTransport(
             servers: Self.servers(in: state), authority: Self.authorities(in: state),
             certificate: state["certificate"].stringValue ?? "",
-            key: state["key"].stringValue ?? "",
-            dialer: options.environment.dialer
+            key: state["key"].stringValue ?? ""
         ) { server, reason in
             log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
         }
@@ -148,7 +147,9 @@ package actor AgentSession {
         claim = NodeClaim(
             Claimant(
                 process: JoinToken.randomHex(16),
-                machine: JoinToken.hash(options.environment.machineID() + options.dataDirectory),
+                machine: JoinToken.hash(
+                    Machine.id + Machine.line(of: "/sys/class/dmi/id/product_uuid")
+                        + options.dataDirectory),
                 address: ""))
     }
 
@@ -216,7 +217,7 @@ package actor AgentSession {
     /// Keeps the servers informed and the certificate renewed, until the machine is dismissed or the
     /// task cancelled.
     /// - Parameter ready: is called after the first check-in that succeeds.
-    package func checkInUntilDismissed(
+    func checkInUntilDismissed(
         _ node: AgentReport, ready: @Sendable (_ way: JSON) -> Void
     ) async throws {
         let network: JSON? = state["network"]
@@ -238,7 +239,9 @@ package actor AgentSession {
                 let isServing: Bool = way != .emptyObject && challenge == nil
                 if !isReady, isServing { ready(way) }
                 (isReady, problem) = (isServing, nil)
-            } catch let failure as APIFailure where failure.message.hasSuffix(Self.removalSuffix) {
+            } catch let failure as APIFailure
+                where failure.message.hasSuffix(CheckInFailure.removalSuffix)
+            {
                 log.error("\(failure.message); stopping its pods")
                 dismissal = .removed
                 state["certificate"] = nil
@@ -284,20 +287,21 @@ package actor AgentSession {
         do {
             return try await checkIn(body)
         } catch let failure as APIFailure {
-            let isRemoved: Bool = failure.message.hasSuffix(Self.removalSuffix)
-            let isDecision: Bool = isRemoved || failure.message.contains("is not admitted")
-            guard transport.takeDistrust() || failure.code == 401, hasNewToken || !isDecision,
+            let cause = CheckInFailure(
+                code: failure.code, message: failure.message,
+                hasMetUnknownCA: transport.takeDistrust())
+            guard cause.callsForJoin(isTokenNew: hasNewToken),
                 var join = options.join, nextRejoin <= .now, !PlantedBug.neverRejoins.isActive
             else { throw failure }
             (nextRejoin, join.retryTime) = (.now + Self.rejoinInterval, .zero)
             var old: JSON = state
-            if isRemoved { old["secret"] = .string(JoinToken.randomHex(64)) }
+            if cause == .removed { old["secret"] = .string(JoinToken.randomHex(64)) }
             // Earlier releases did not note their token.
             old["token"] = old["token"] ?? .string(join.tokenID)
             do {
                 state = try await Self.enroll(old, join, options, log)
             } catch let error as JoinError {
-                guard !error.description.hasSuffix(Self.removalSuffix) else {
+                guard !error.description.hasSuffix(CheckInFailure.removalSuffix) else {
                     throw APIFailure(401, .unauthorized, error.description)
                 }
                 log.warning("cannot join again", metadata: ["reason": "\(error)"])
@@ -359,5 +363,5 @@ package actor AgentSession {
         return [first] + others.filter { $0 != first }.sorted()
     }
 
-    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+    private static var now: Int64 { HostClock.unixSeconds }
 }

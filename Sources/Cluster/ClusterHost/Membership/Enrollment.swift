@@ -2,10 +2,10 @@ internal import BackupArchive
 internal import EtcdServer
 internal import HostNetwork
 internal import Joining
+internal import Lifecycle
 internal import Logging
 internal import ResourceModel
 internal import ServiceModel
-internal import Startup
 
 /// Carries out what `Startup` decides about the data directory, and completes the settings of the
 /// embedded store from what is there afterwards.
@@ -17,7 +17,8 @@ struct Enrollment {
         let directory: StoreDirectory = settings.storeDirectory
         var target: Startup.JoinTarget?
         if let join = settings.join {
-            let isSuperseded: Bool = await Succession(settings: settings).isSuperseded(by: join.url)
+            let isSuperseded: Bool = await Succession(settings: settings, trustsToken: true)
+                .isSuperseded(by: join.url)
             target = isSuperseded ? .successor : .server
         }
         let startup: Startup = Startup(

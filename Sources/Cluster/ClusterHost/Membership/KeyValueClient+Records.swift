@@ -1,8 +1,13 @@
+internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
 extension KeyValueClient {
+    func records<Record>(_ kind: RecordKind<Record>) async throws -> [String: Record] {
+        try await records(kind.prefix).compactMapValues { Record(json: $0) }
+    }
+
     /// The JSON values under a prefix, by the rest of their keys. It needs no quorum, and waits for
     /// an external store that is away, as the API server would.
     func records(_ prefix: String) async throws -> [String: JSON] {

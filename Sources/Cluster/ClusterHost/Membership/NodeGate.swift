@@ -1,10 +1,10 @@
-package import APIClient
-package import ResourceModel
+internal import APIClient
+internal import ResourceModel
 internal import Synchronization
 
 /// The node agent's way to the API. It opens once a server has accepted this machine as the node, so
 /// that a clone never learns of the original's pods.
-package final class NodeGate: APITransport {
+final class NodeGate: APITransport {
     enum State: Equatable {
         /// Requests wait for a server's decision.
         case undecided
@@ -23,7 +23,7 @@ package final class NodeGate: APITransport {
     /// An outage does not close an open gate.
     func set(_ new: State) { state.withLock { if $0 != .open || new == .undecided { $0 = new } } }
 
-    package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
+    func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         repeat {
             switch state.withLock({ $0 }) {
             case .open: return try await upstream.send(request)

@@ -1,5 +1,6 @@
 internal import APIServer
 internal import Certificates
+internal import ClusterRecords
 internal import FoundationEssentials
 internal import Logging
 internal import MachineChecks
@@ -63,17 +64,17 @@ struct NodeNaming {
     private func earlierNames(_ store: any KeyValueClient, _ hooks: ClusterHooks) async throws
         -> [String]
     {
-        let servers: [String: JSON] = try await store.records("/keelson/servers/")
+        let servers: [String: ServerRecord] = try await store.records(.servers)
         let member: UInt64? = try await hooks.administration?.status().id
-        if let member, let own = servers[String(member, radix: 16)]["node"].stringValue {
+        if let member, let own = servers[String(member, radix: 16)]?.node {
             return [own]
         }
-        var others: Set<String> = Set(try await store.records("/keelson/agents/").keys)
+        var others: Set<String> = Set(try await store.records(.agents).keys)
         let all: [String: JSON] = try await store.records("/registry/core/nodes/")
         if all[machine.nodeName] != nil, !others.contains(machine.nodeName) {
             return [machine.nodeName]
         }
-        if member != nil { others.formUnion(servers.values.compactMap { $0["node"].stringValue }) }
+        if member != nil { others.formUnion(servers.values.compactMap(\.node)) }
         let nodes: [String: JSON] = all.filter { name, node in
             !others.contains(name)
                 && node["status"]["nodeInfo"]["kubeletVersion"].stringValue?.hasSuffix("-keelson")

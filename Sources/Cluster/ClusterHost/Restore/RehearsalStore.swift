@@ -1,27 +1,25 @@
 internal import BackupPolicies
 internal import Backups
-internal import FoundationEssentials
+internal import ClusterRecords
+internal import HostSystem
 internal import ModelKinds
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
 /// Makes a restored store that of a rehearsal, before its API serves. It can be repeated.
 struct RehearsalStore {
-    /// All other records are credentials or addresses of the original: its CAs, its key for service
-    /// account tokens, join tokens, machines, and the store of its Events.
-    private static let keptRecords: [String] = [
-        "/keelson/network", "/keelson/restore", ClusterLineage.key,
-    ]
 
     let client: any KeyValueClient
     let settings: ServerSettings
 
     /// - Parameter location: the one that it was restored from.
     func isolate(from location: String) async throws {
-        try await edit("/keelson/") { stored in
+        try await edit(RecordKey.root) { stored in
             let key: String = String(decoding: stored.key, as: UTF8.self)
-            return Self.keptRecords.contains(key)
+            return RecordKey.keptInRehearsal.contains(key)
+                || PlantedBug.rehearsalKeepsCredentials.isActive
                 ? nil : .deleteRange(DeleteRangeRequest(KeyRange(key: stored.key)))
         }
         var rehearsal: Rehearsal = Rehearsal(settings)
@@ -50,7 +48,7 @@ struct RehearsalStore {
         var secret: StoredDocument = try await client.document(BackupSecret.key(name))
         let key: JSON? = secret.value["data"][BackupSecret.encryptionKey]
         let own: JSON? = try BackupSecret.fromEnvironment(
-            name, for: location, unlessIn: nil, nowSeconds: Int64(Date().timeIntervalSince1970))
+            name, for: location, unlessIn: nil, nowSeconds: HostClock.unixSeconds)
         secret.value = secret.value ?? own
         secret.value?["data"] = own["data"] ?? .emptyObject
         secret.value?["data"][BackupSecret.encryptionKey] = key

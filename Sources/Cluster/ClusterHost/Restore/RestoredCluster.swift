@@ -1,10 +1,12 @@
 internal import APIClient
 internal import APIServer
 internal import BackupPolicies
+internal import ClusterRecords
 internal import Console
 internal import EtcdServer
 internal import FoundationEssentials
 internal import HostNetwork
+internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -24,10 +26,10 @@ struct RestoredCluster {
             return false
         }
         let isRehearsal: Bool = marker["isRehearsal"] == true
-        let servers: [JSON] = Array(try await client.records("/keelson/servers/").values)
+        let servers: [ServerRecord] = Array(try await client.records(.servers).values)
         if !isRehearsal { try adoptAddress(among: servers) }
         var names: Set<String> = Set(
-            servers.compactMap { ($0["node"] ?? $0["name"]).stringValue })
+            servers.compactMap { $0.node ?? $0.name })
         // A first server that was still alone has a Node and no record.
         for (name, node) in try await client.records("/registry/core/nodes/")
         where node["status"]["nodeInfo"]["kubeletVersion"].stringValue?.hasSuffix("-keelson")
@@ -35,14 +37,18 @@ struct RestoredCluster {
         {
             names.insert(name)
         }
-        let agents: [String: JSON] = try await client.records("/keelson/agents/")
+        let agents: [String: AgentRecord] = try await client.records(.agents)
+        if PlantedBug.forgetsOtherServers.isActive { names = [] }
         names.formUnion(agents.keys)
         names.subtract([settings.machine.nodeName, settings.store.name])
         var operations: [TransactionOperation] = names.sorted().map {
-            .put("/keelson/awaited/" + $0, ["role": agents[$0] == nil ? "server" : "agent"])
+            .put(
+                RecordKind.awaited.key($0),
+                AwaitedMachine(role: agents[$0] == nil ? .server : .agent).json)
         }
-        operations.append(.delete("/keelson/awaited/" + settings.machine.nodeName))
-        operations.append(.put("/keelson/restore", ["time": marker["time"] ?? 0]))
+        operations.append(.delete(RecordKind.awaited.key(settings.machine.nodeName)))
+        operations.append(
+            .put(RecordKey.lastRestore, LastRestore(time: marker["time"].integerValue ?? 0).json))
         let reports: String = "/registry/core/configmaps/kube-system/keelson-backup-"
         for (name, report) in try await client.records(reports)
         where report["metadata"]["labels"]["keelson.dev/backup-status"] != nil {
@@ -71,18 +77,18 @@ struct RestoredCluster {
     }
 
     /// Without `--api-listen`, serves where kubeconfigs and agents knew a server of this machine.
-    private mutating func adoptAddress(among servers: [JSON]) throws {
+    private mutating func adoptAddress(among servers: [ServerRecord]) throws {
         guard !settings.hasAPIAddress,
             var file = try MembershipFile(in: settings.api.dataDirectory),
             file.apiHost == nil
         else { return }
         let own: [(host: IPv4Address, isNamed: Bool)] = servers.compactMap { server in
-            guard let url = try? ServerURL(server["url"].stringValue ?? ""),
+            guard let url = try? ServerURL(server.url),
                 url.port == settings.api.port,
                 let host = IPv4Address(url.host), !StaleAddress.isMissing(host)
             else { return nil }
             return (
-                host, (server["node"] ?? server["name"]).stringValue == settings.machine.nodeName
+                host, (server.node ?? server.name) == settings.machine.nodeName
             )
         }
         guard let found = own.first(where: \.isNamed) ?? own.first(where: { !$0.host.isLoopback })

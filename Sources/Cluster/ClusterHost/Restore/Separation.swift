@@ -1,7 +1,9 @@
 internal import BackupArchive
 internal import BackupPolicies
-internal import FoundationEssentials
+internal import Backups
+internal import ClusterRecords
 internal import HostNetwork
+internal import HostSystem
 internal import Joining
 internal import Primitives
 internal import ResourceModel
@@ -45,12 +47,10 @@ struct Separation {
             node["status"]["addresses"] = nil
             try await write([.put(nodes + name, node)])
         }
-        var operations: [TransactionOperation] = ["/keelson/servers", "/keelson/nodes"].map {
-            .deleteRange(
-                DeleteRangeRequest(
-                    KeyRange(key: Bytes(($0 + "/").utf8), end: Bytes(($0 + "0").utf8))))
-        }
-        let now: Int64 = Int64(Date().timeIntervalSince1970)
+        var operations: [TransactionOperation] = [
+            RecordKind.servers.prefix, RecordKind.endpoints.prefix,
+        ].map { .deleteRange(DeleteRangeRequest(.prefix($0))) }
+        let now: Int64 = HostClock.unixSeconds
         let policy: JSON? = try await client.document(BackupPolicy.key).value
         var lineage: ClusterLineage = ClusterLineage(record.value)
         lineage.fork(

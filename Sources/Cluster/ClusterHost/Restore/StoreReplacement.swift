@@ -1,8 +1,8 @@
 package import BackupArchive
 internal import Certificates
 package import EtcdServer
-internal import FoundationEssentials
 internal import HostNetwork
+internal import HostSystem
 internal import Joining
 internal import Logging
 internal import ResourceModel
@@ -48,7 +48,7 @@ struct StoreReplacement: Sendable {
         log.info("restoring", metadata: ["from": "\(source.location)"])
         let moment: Int64 = try source.perform(
             keys: keys, settings: store, earlierRestores: directory.formerCount)
-        let now: Int64 = Int64(Date().timeIntervalSince1970 * 1_000)
+        let now: Int64 = HostClock.unixMilliseconds
         try staged.write(marker: [
             "request": .string(source.text), "restoredTo": .string(ArchiveTime.text(moment)),
             "location": .string(try source.directory()),

@@ -7,7 +7,6 @@ package struct AgentSettings: Sendable {
     package var machine: MachineSettings
     package let dataDirectory: String
     package var join: JoinClient?
-    package var environment: AgentEnvironment = AgentEnvironment()
     package var keepsCacheOnDisk: Bool = true
     package var logLevel: String = "info"
     package var networkMode: ClusterNetwork.Mode = .loopback

@@ -1,4 +1,5 @@
 package import APIServer
+internal import ControllerHost
 internal import Controllers
 package import EtcdClient
 internal import EtcdServer
@@ -18,7 +19,7 @@ package enum TestAPIServer {
         let client: RemoteClient = RemoteClient(store)
         let server: APIServerNode = APIServerNode(
             settings: settings, store: RetryingClient(client),
-            surroundings: ControlPlane.surroundings,
+            surroundings: .ofMachine,
             keelsonVersion: ServerVersion.keelson, log: log)
         let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -43,14 +44,14 @@ package enum TestAPIServer {
             transport.acting(as: .controllers), instance: "envtest",
             cluster: ClusterFacts(
                 network: server.network, apiAddress: { server.host }, apiPort: server.port),
-            isAlone: { true }, clockwork: ControlPlane.clockwork, log: log)
+            isAlone: { true }, clockwork: .ofMachine, log: log)
         controllers.addedPlanners = [IdleNodePlanner(count: choice.nodes)]
         controllers.isSelected = { choice.controllers.contains($0) }
         controllers.addedWork = { _ in
             guard choice.controllers.contains("serviceaccount-controller") else { return }
             await ServerCAPublisher(
                 transport, instance: "envtest", authorities: server.authorities,
-                clockwork: ControlPlane.clockwork, log: log
+                clockwork: .ofMachine, log: log
             ).run()
         }
         await controllers.run()

@@ -1,4 +1,5 @@
 package import Environment
+package import Retries
 
 /// Which keys are to be worked on next, with client-go's guarantees: a key that is added several
 /// times is handed out once; no key is handed out again before it is done; a key that is added
@@ -6,27 +7,6 @@ package import Environment
 ///
 /// As keys are told apart, the queue holds no more than there are objects.
 package struct WorkQueue<Key: Hashable & Comparable & Sendable>: Sendable {
-    /// How long a key waits that fails again and again: doubled each time, up to the cap.
-    package struct Backoff: Sendable {
-        /// The first delay.
-        package var firstMilliseconds: Int64
-        /// The longest delay.
-        package var longestMilliseconds: Int64
-
-        /// Describes delays.
-        package init(firstMilliseconds: Int64 = 5, longestMilliseconds: Int64 = 1_000_000) {
-            self.firstMilliseconds = firstMilliseconds
-            self.longestMilliseconds = longestMilliseconds
-        }
-
-        /// The delay after so many failures.
-        func milliseconds(afterFailures count: Int) -> Int64 {
-            let (delay, overflow) = firstMilliseconds.multipliedReportingOverflow(
-                by: 1 << min(count, 40))
-            return overflow ? longestMilliseconds : min(delay, longestMilliseconds)
-        }
-    }
-
     private let backoff: Backoff
     /// Keys in the order in which they were added; those before `nextPlace` are handed out.
     private var queue: [Key] = []
@@ -38,7 +18,7 @@ package struct WorkQueue<Key: Hashable & Comparable & Sendable>: Sendable {
     private var delayed = DelayedKeys<Key>()
 
     /// An empty queue.
-    package init(backoff: Backoff = Backoff()) {
+    package init(backoff: Backoff = Backoff(firstMilliseconds: 5, longestMilliseconds: 1_000_000)) {
         self.backoff = backoff
     }
 
@@ -57,7 +37,7 @@ package struct WorkQueue<Key: Hashable & Comparable & Sendable>: Sendable {
     package mutating func addAfterFailure(_ key: Key, now: MonotonicInstant) {
         let count = failures[key, default: 0]
         failures[key] = count + 1
-        add(key, at: now.adding(milliseconds: backoff.milliseconds(afterFailures: count)))
+        add(key, at: now.adding(milliseconds: backoff.milliseconds(retry: count)))
     }
 
     /// Forgets that a key failed.

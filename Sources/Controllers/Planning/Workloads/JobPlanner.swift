@@ -1,4 +1,5 @@
 package import ResourceModel
+internal import Retries
 
 /// Runs pods until enough of them have succeeded, or too many have failed.
 package struct JobPlanner: Planner {
@@ -377,7 +378,8 @@ extension JobStep {
         let ended = pods.filter(\.isFinished).sorted { ($0.end, $0.name) < ($1.end, $1.name) }
         let failures = ended.reversed().prefix { $0.phase == .failed }
         guard let last = failures.first else { return 0 }
-        let delay = min(Self.backoffSecondsMax, 10 << min(failures.count - 1, 10))
+        let delay = Backoff(first: .seconds(10), longest: .seconds(Self.backoffSecondsMax))
+            .delay(retry: failures.count - 1).components.seconds
         return max(0, last.end.adding(seconds: delay).seconds(since: now))
     }
 }

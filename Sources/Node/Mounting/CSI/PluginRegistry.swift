@@ -5,6 +5,7 @@ internal import Logging
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
+internal import Retries
 internal import Runtimes
 
 /// Finds the CSI drivers that announce themselves with a socket in `plugins_registry`, and lists
@@ -111,7 +112,9 @@ actor PluginRegistry {
                 hasNew = true
             } catch {
                 announcement.failures += 1
-                announcement.pause = 1 << min(announcement.failures - 1, 5)
+                let backoff = Backoff(first: .seconds(1), longest: .seconds(32))
+                announcement.pause = Int(
+                    backoff.delay(retry: announcement.failures - 1).components.seconds)
                 // A socket exists a moment before it listens, and outlives a killed driver.
                 guard announcement.failures == (MountFailure(error).code == .unavailable ? 5 : 1)
                 else { continue }

@@ -1,4 +1,5 @@
 internal import ResourceModel
+internal import Retries
 
 /// What is known of a container beyond what the runtime has.
 struct ContainerLife: Sendable {
@@ -166,7 +167,8 @@ extension PodLife {
             sandbox.failures += 1
             failure = .delay(
                 reason: "FailedCreatePodSandBox", message: "Failed to create pod sandbox: \(text)",
-                milliseconds: min(30_000, 500 << min(sandbox.failures, 6)))
+                milliseconds: Backoff(firstMilliseconds: 500, longestMilliseconds: 30_000)
+                    .milliseconds(retry: sandbox.failures))
         }
         let name: String = launch.name
         switch failure {
@@ -211,7 +213,8 @@ extension PodLife {
         case .failed(let reason):
             let failures: Int = self[name].pullFailures
             self[name].pullFailures = failures + 1
-            self[name].refusedUntil = now + min(pace.bound, pace.base * (1 << min(failures, 16)))
+            self[name].refusedUntil =
+                now + Backoff(first: pace.base, longest: pace.bound).delay(retry: failures)
             self[name].pull = .failed(reason: reason, backOffAt: now + pace.base / 2)
             self[name].waiting = ("ErrImagePull", reason)
             record(.warning("Failed", "Failed to pull image \(quoted): \(reason)"))

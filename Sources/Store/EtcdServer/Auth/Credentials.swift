@@ -1,6 +1,7 @@
 internal import Certificates
 internal import Dispatch
 internal import Environment
+internal import HostSystem
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -39,8 +40,8 @@ final class Credentials {
     /// Tokens that clients have shown, so that each is hashed or verified once.
     private var byToken: [String: Session] = [:]
     private var byCertificate: [(certificate: Bytes, caller: Caller)] = []
-    private var now: MonotonicInstant = Clock.now()
-    private var nextSweep: MonotonicInstant = Clock.now()
+    private var now: MonotonicInstant = HostClock.instant
+    private var nextSweep: MonotonicInstant = HostClock.instant
 
     /// - Throws: what is wrong with `--auth-token` or its keys.
     init(_ settings: AuthSettings) throws(SettingsError) {
@@ -77,7 +78,7 @@ final class Credentials {
         var session: Session?
         if let signer {
             guard let claims = signer.verify(token) else { return nil }
-            let seconds: Int64 = min(claims.expiry - Clock.unixSeconds(), 86_400)
+            let seconds: Int64 = min(claims.expiry - HostClock.unixSeconds, 86_400)
             guard seconds > 0 else { return nil }
             session = Session(claims.caller, expiry: now.adding(seconds: seconds), isRenewed: false)
         } else {

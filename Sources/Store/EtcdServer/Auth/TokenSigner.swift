@@ -1,6 +1,7 @@
 internal import CCredentials
 internal import EtcdGateway
 internal import FoundationEssentials
+internal import HostSystem
 internal import JSONModel
 internal import Primitives
 internal import StoreModel
@@ -95,7 +96,7 @@ final class TokenSigner: @unchecked Sendable {
     /// A token for a user; nil if it cannot be signed.
     func sign(user: Bytes, revision: UInt64) -> String? {
         var claims: JSONWriter = JSONWriter()
-        claims.write(raw: "{\"exp\":\(Clock.unixSeconds() + ttlSeconds),")
+        claims.write(raw: "{\"exp\":\(HostClock.unixSeconds + ttlSeconds),")
         claims.write(raw: "\"revision\":\(revision),\"username\":")
         claims.write(string: user)
         claims.write(raw: "}")

@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import EtcdAPI
+internal import HostSystem
 package import Primitives
 internal import ReplicatedStore
 package import StoreModel
@@ -74,7 +75,7 @@ package struct BackupSource: Sendable {
             node.wait { [unowned node] in
                 switch patience.verdict(
                     durable: node.member.durableIndex, waitsForSpace: node.member.waitsForSpace,
-                    Clock.now())
+                    HostClock.instant)
                 {
                 case .waits: return false
                 case .isHopeless:

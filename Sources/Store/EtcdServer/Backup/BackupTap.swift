@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+internal import HostSystem
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -23,7 +23,7 @@ struct RevisionTimes {
 
     mutating func note(_ revision: Revision) {
         guard revision != samples.last?.revision else { return }
-        note(revision, milliseconds: Int64(Date().timeIntervalSince1970 * 1_000))
+        note(revision, milliseconds: HostClock.unixMilliseconds)
     }
 
     mutating func note(_ revision: Revision, milliseconds: Int64) {

@@ -1,5 +1,6 @@
 internal import Certificates
 internal import Environment
+internal import HostSystem
 internal import Primitives
 internal import Transport
 
@@ -26,7 +27,7 @@ extension StoreNode {
         generated.certificate = directory + "/cert.pem"
         generated.key = directory + "/key.pem"
         if !isValid(generated.certificate) {
-            let now: Int64 = Clock.unixSeconds()
+            let now: Int64 = HostClock.unixSeconds
             let validity: ClosedRange<Int64> =
                 (now - 3_600)...(now + Int64(settings.selfSignedYears) * 365 * 86_400)
             let hosts: [String] = urls.map(\.bindHost)
@@ -56,7 +57,7 @@ extension StoreNode {
             let text: Bytes = try file.read(at: 0, count: file.size())
             let end: Int64? = try CertificateSubject.end(
                 of: PEM.bytes("CERTIFICATE", in: String(decoding: text, as: UTF8.self)))
-            return (end ?? 0) > Clock.unixSeconds()
+            return (end ?? 0) > HostClock.unixSeconds
         } catch {
             return false
         }

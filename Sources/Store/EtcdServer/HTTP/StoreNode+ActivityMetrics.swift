@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdAPI
+internal import HostSystem
 internal import Primitives
 internal import PrometheusText
 internal import Raft
@@ -25,7 +26,7 @@ extension StoreNode {
         }
         if let start = began, !member.isCompacting {
             metrics.compactions.observe(nanoseconds: now.nanoseconds(since: start) * 1_000)
-            metrics.lastCompactionSeconds = Int64(Clock.unixSeconds())
+            metrics.lastCompactionSeconds = Int64(HostClock.unixSeconds)
             began = nil
         }
         metrics.compaction = (member.compactRevision, began)

@@ -4,6 +4,7 @@ internal import NIOCore
 internal import Primitives
 internal import PrometheusText
 internal import ReplicatedStore
+internal import Retries
 internal import Transport
 
 /// The outgoing connection to one other member: connects, introduces itself, sends, and connects
@@ -20,9 +21,7 @@ final class PeerLink {
         case ended
     }
 
-    /// Milliseconds between attempts: the first, and the most after failures.
-    private static let firstPauseMilliseconds: Int64 = 100
-    private static let pauseMillisecondsMax: Int64 = 1_000
+    private static let backoff = Backoff(firstMilliseconds: 100, longestMilliseconds: 1_000)
     private static let connectSeconds: Int64 = 3
 
     /// The member at the other end.
@@ -190,8 +189,7 @@ final class PeerLink {
         }
         lastProblem = reason
         hasLost = false
-        let pause = min(
-            Self.pauseMillisecondsMax, Self.firstPauseMilliseconds << Int64(min(failures, 8)))
+        let pause = Self.backoff.milliseconds(retry: failures, jitter: .random(in: 0...1))
         failures += 1
         state = .waiting(until: owner.now.adding(milliseconds: pause))
         owner.reportUnreachable(peer)

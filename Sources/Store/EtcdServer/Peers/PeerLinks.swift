@@ -164,8 +164,8 @@ final class PeerLinks {
         if !problems.contains(text) {
             problems.append(text)
             if problems.count > 100 { problems.removeFirst() }
-            log.error(
-                "peer refused the connection",
+            log.log(
+                level: refusal.level, "peer refused the connection",
                 metadata: [
                     "peer": "\(hex(peer))", "url": "\(url)", "reason": "\(refusal.text)",
                 ])
@@ -243,8 +243,8 @@ extension PeerLinks {
                 connection.flush()
             }
         } catch {
-            log.error(
-                "refused a connection on the peer port",
+            log.log(
+                level: error.level, "refused a connection on the peer port",
                 metadata: [
                     "address": "\(connection.remoteAddress)", "reason": "\(error.text)",
                 ])
@@ -311,5 +311,12 @@ extension PeerLinks {
                 connection?.close("malformed message")
             }
         }
+    }
+}
+
+extension PeerRefusal {
+    /// A replaced server is dialled under its old identity for a while, which is no failing job.
+    fileprivate var level: Logger.Level {
+        [.otherMember, .otherCluster, .removed].contains(reason) ? .warning : .error
     }
 }

@@ -1,4 +1,5 @@
 internal import Environment
+internal import HostSystem
 package import Primitives
 internal import ReplicatedStore
 package import Wire
@@ -58,7 +59,7 @@ extension StoreNode {
     func status(of error: RequestError) -> GRPCStatus {
         guard error == .timedOut else { return error.status }
         let election = Int64(settings.electionMilliseconds) * 1_000_000
-        let start = Clock.now().nanoseconds - 5_000_000_000 - 2 * election
+        let start = HostClock.instant.nanoseconds - 5_000_000_000 - 2 * election
         let timeout = ProposalTimeout(
             startNanoseconds: start, electedNanoseconds: leaderSince?.nanoseconds,
             electionNanoseconds: election, own: member.id, leader: member.leader,

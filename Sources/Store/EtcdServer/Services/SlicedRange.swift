@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdAPI
+internal import HostSystem
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -162,7 +163,7 @@ final class SlicedRange: SlicedRead, GRPCMessageReceiver {
     }
 
     private func noteRoom() {
-        if !isOver, !call.isWritable { blockedSince = Clock.now() }
+        if !isOver, !call.isWritable { blockedSince = HostClock.instant }
     }
 
     func abort() {

@@ -1,4 +1,5 @@
 internal import Environment
+internal import HostSystem
 internal import NIOCore
 internal import Primitives
 internal import ReplicatedStore
@@ -23,11 +24,11 @@ struct SliceBudget {
     private static let bytesMax: Int = 1 << 20
     private static let nanosecondsMax: Int64 = 1_000_000
 
-    private let began: MonotonicInstant = Clock.now()
+    private let began: MonotonicInstant = HostClock.instant
     var bytes: Int = 0
 
     var isSpent: Bool {
-        bytes >= Self.bytesMax || Clock.now().nanoseconds(since: began) >= Self.nanosecondsMax
+        bytes >= Self.bytesMax || HostClock.instant.nanoseconds(since: began) >= Self.nanosecondsMax
     }
 }
 

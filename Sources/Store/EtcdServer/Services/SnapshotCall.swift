@@ -1,6 +1,7 @@
 internal import Dispatch
 internal import Environment
 internal import EtcdAPI
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import Primitives
@@ -19,7 +20,7 @@ final class SnapshotCall: StreamHandler {
     private var hasAsked = false
     private var isFull = false
     private let room = PartRoom()
-    private let start: MonotonicInstant = Clock.now()
+    private let start: MonotonicInstant = HostClock.instant
 
     override func received(_ message: ProtobufReader) {
         guard !hasAsked else { return }
@@ -37,7 +38,7 @@ final class SnapshotCall: StreamHandler {
             guard let self, !self.call.isOver else { return true }
             let member = self.node.member!
             switch patience.verdict(
-                durable: member.durableIndex, waitsForSpace: member.waitsForSpace, Clock.now())
+                durable: member.durableIndex, waitsForSpace: member.waitsForSpace, HostClock.instant)
             {
             case .waits: return false
             case .isDurable: self.begin()
@@ -102,7 +103,7 @@ final class SnapshotCall: StreamHandler {
         guard !call.isOver else { return }
         switch result {
         case .success:
-            node.metrics.snapshots.observe(nanoseconds: Clock.now().nanoseconds(since: start))
+            node.metrics.snapshots.observe(nanoseconds: HostClock.instant.nanoseconds(since: start))
             finish(.ok)
         case .failure(let error):
             node.log.error("snapshot failed", metadata: ["error": "\(error)"])

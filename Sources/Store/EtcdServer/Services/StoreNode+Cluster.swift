@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdAPI
+internal import HostSystem
 internal import Logging
 internal import Primitives
 internal import Raft
@@ -82,7 +83,7 @@ extension StoreNode {
 
     private func addMember(_ call: GRPCCall, _ request: WireMemberAddRequest, _ urls: [String]) {
         let id = ClusterIdentity.memberID(
-            peerURLs: urls, token: "", addedAtSeconds: Clock.unixSeconds())
+            peerURLs: urls, token: "", addedAtSeconds: HostClock.unixSeconds)
         let attributes = MemberAttributes(peerURLs: urls)
         let added = MemberDescription(
             id: id, attributes: attributes, isLearner: request.isLearner)
@@ -188,7 +189,7 @@ extension StoreNode {
     /// The members and who can be reached of them.
     private func reconfiguration(_ members: [MemberDescription]) -> Reconfiguration {
         let settled: Set<PeerID> = links.connected(
-            since: Clock.now().adding(seconds: -settings.settleSeconds))
+            since: HostClock.instant.adding(seconds: -settings.settleSeconds))
         var check: Reconfiguration = Reconfiguration(
             members: members, connected: links.connected.union([member.id]))
         check.recent = links.connected.subtracting(settled)

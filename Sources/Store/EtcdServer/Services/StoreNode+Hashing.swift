@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdAPI
+internal import HostSystem
 internal import NIOCore
 internal import Primitives
 internal import PrometheusText
@@ -24,12 +25,12 @@ extension StoreNode {
         times: WritableKeyPath<ServerMetrics, Histogram>,
         _ encode: @escaping (WireHash, inout ProtobufWriter) -> Void
     ) throws {
-        let began: MonotonicInstant = Clock.now()
+        let began: MonotonicInstant = HostClock.instant
         try hash(through: revision, isOver: { call.isOver }) { [unowned self] result in
             switch result {
             case .failure(let error): call.finish(error.status)
             case .success(let answer):
-                metrics[keyPath: times].observe(nanoseconds: Clock.now().nanoseconds(since: began))
+                metrics[keyPath: times].observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
                 // Clients compare hashes by the header, and others may have written since this
                 // one began.
                 answerNow(call, at: revision <= .zero ? answer.hashRevision : nil) {

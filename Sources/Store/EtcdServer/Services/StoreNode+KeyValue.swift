@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdAPI
+internal import HostSystem
 internal import Primitives
 internal import PrometheusText
 internal import ReplicatedStore
@@ -32,8 +33,8 @@ extension StoreNode {
             return rangeAtOnce(call, .range(request, isSerializable: isSerializable), isStream)
         }
         let begin: (StoreNode) throws -> Void = { node in
-            let began: MonotonicInstant = Clock.now()
-            defer { node.metrics.rangeTimes.observe(nanoseconds: Clock.now().nanoseconds(since: began)) }
+            let began: MonotonicInstant = HostClock.instant
+            defer { node.metrics.rangeTimes.observe(nanoseconds: HostClock.instant.nanoseconds(since: began)) }
             let whole: ClientRequest = .range(request, isSerializable: isSerializable)
             // The other way has the waiting and the refusals.
             guard !node.member.isInstalling, node.refusal(whole, for: .client(call)) == nil else {
@@ -49,9 +50,9 @@ extension StoreNode {
 
     private func rangeAtOnce(_ call: GRPCCall, _ request: ClientRequest, _ isStream: Bool) {
         guard isStream else {
-            let began: MonotonicInstant = Clock.now()
+            let began: MonotonicInstant = HostClock.instant
             return relay(call, request) { [unowned self] answer, writer in
-                metrics.rangeTimes.observe(nanoseconds: Clock.now().nanoseconds(since: began))
+                metrics.rangeTimes.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
                 if case .range(let response) = answer.body { response.encode(into: &writer) }
             }
         }
@@ -147,7 +148,7 @@ extension StoreNode {
             if call.isOver { return true }
             let durable = self.member.isCompacting ? LogIndex.zero : self.member.durableIndex
             switch patience.verdict(
-                durable: durable, waitsForSpace: self.member.waitsForSpace, Clock.now())
+                durable: durable, waitsForSpace: self.member.waitsForSpace, HostClock.instant)
             {
             case .waits: return false
             case .isDurable: self.answer(call, response) { _, _ in }

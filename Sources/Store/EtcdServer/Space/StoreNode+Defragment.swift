@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import Environment
+internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import PrometheusText
@@ -9,7 +10,7 @@ extension StoreNode {
     /// Rewrites the backend's file without its free space and without compacted values. Commits
     /// wait meanwhile; reads and writes go on. `done` is told what went wrong, if anything.
     func defragment(_ done: @escaping (_ failure: String?) -> Void) {
-        let began: MonotonicInstant = Clock.now()
+        let began: MonotonicInstant = HostClock.instant
         metrics.runningDefragmentations += 1
         wait { [unowned self] in
             if member.waitsForSpace {
@@ -41,11 +42,11 @@ extension StoreNode {
     ) {
         guard !hasEnded else { return }
         metrics.runningDefragmentations -= 1
-        metrics.defragmentations.observe(nanoseconds: Clock.now().nanoseconds(since: began))
+        metrics.defragmentations.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
         do throws(MemberFailure) {
             if let failure { throw failure }
             try member.refreshBackend()
-            let milliseconds: Int64 = Clock.now().nanoseconds(since: began) / 1_000_000
+            let milliseconds: Int64 = HostClock.instant.nanoseconds(since: began) / 1_000_000
             log.info("defragmented", metadata: ["milliseconds": "\(milliseconds)"])
             done(nil)
         } catch {

@@ -1,6 +1,7 @@
 internal import CMalloc
 internal import Dispatch
 internal import Environment
+internal import HostSystem
 internal import Logging
 internal import Primitives
 internal import ReplicatedStore
@@ -103,7 +104,7 @@ extension StoreNode {
             upkeep.isRecovering = true
             defragment { [unowned self] failure in
                 upkeep.isRecovering = false
-                if failure != nil { upkeep.nextRecovery = Clock.now().adding(seconds: 60) }
+                if failure != nil { upkeep.nextRecovery = HostClock.instant.adding(seconds: 60) }
             }
         } else if status.compactRevision < status.revision {
             log.warning("compacting all history: the store has reached its quota")

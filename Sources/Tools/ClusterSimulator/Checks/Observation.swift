@@ -6,63 +6,86 @@ struct Observation {
     let claims: [JSON]
     let jobs: [JSON]
     let workloads: [JSON]
+    let slices: [JSON]
     let pods: [JSON]
 
-    init(_ cluster: Cluster) async throws {
-        nodes = try await cluster.list(Workloads.nodes)
-        claims = try await cluster.list(Workloads.claims)
-        jobs = try await cluster.list(Workloads.jobs)
-        workloads = [
-            try await cluster.request("GET", Workloads.deployments + "/web"),
-            try await cluster.request("GET", Workloads.statefulSets + "/db"),
-        ]
-        pods = try await cluster.list(Workloads.pods)
+    init(_ desk: Workstation, _ setup: Setup) throws {
+        nodes = try desk.list(Workloads.nodes)
+        claims = try desk.list(Workloads.claims)
+        jobs = try desk.list(Workloads.jobs)
+        let extras: [String] =
+            (setup.hasModel ? [Workloads.models] : [])
+            + (setup.hasDaemonSet ? [Workloads.daemonSets] : [])
+        workloads = try ([Workloads.deployments, Workloads.statefulSets] + extras).flatMap(
+            desk.list)
+        slices = try desk.list(Workloads.slices)
+        pods = try desk.list(Workloads.pods)
     }
 
     var versions: [String] {
-        [nodes, claims, jobs, workloads, pods].joined().map {
+        [nodes, claims, jobs, workloads, slices, pods].joined().map {
             $0.string("metadata.resourceVersion")
         }
     }
 
-    func hasFinishedJobs(_ intent: Intent) -> Bool {
-        Set(jobs.map(\.itemName)).isSuperset(of: intent.jobs)
-            && jobs.allSatisfy { $0["status"]["completionTime"] != nil }
+    /// And the pods of deleted ones are gone.
+    var hasFinishedJobs: Bool {
+        let names: [String] = jobs.map(\.itemName) + [""]
+        return jobs.allSatisfy { $0["status"]["completionTime"] != nil }
+            && pods.allSatisfy { names.contains($0.string("metadata.labels.job-name")) }
+    }
+
+    static func isWeb(_ object: JSON, of intent: Intent) -> Bool {
+        let command: JSON? = object.value(at: "spec.template.spec.containers").arrayValue?.first?[
+            "command"]
+        return command == ["web", .string("v\(intent.web)")]
+            && object["spec"]["replicas"].integerValue == Int64(intent.replicas)
     }
 
     /// Where the machines differ from the manifests or from the API.
-    func flaws(_ intent: Intent, _ agents: [Machine]) -> [String] {
-        guard !agents.isEmpty else {
-            // No pod becomes ready, so a rollout stops at its surge.
-            let count: Int = pods.count { $0.string("metadata.labels.app") == "web" }
-            return (0...1).contains(count - intent.replicas) ? [] : ["web has \(count) pods"]
-        }
+    /// - Parameter ofKnownNodes: leaves out the machines that the cluster cannot know of.
+    func flaws(_ intent: Intent, _ cluster: Cluster, ofKnownNodes: Bool = false) -> [String] {
+        let names: [String] = nodes.map(\.itemName)
         var flaws: [String] = []
         var unseen: [JSON] = pods.filter { !$0.hasEnded }
         var commands: [String] = []
-        for machine in agents {
+        for machine in cluster.machines
+        where !ofKnownNodes
+            || names.contains(machine.node) && (machine.isSound || !cluster.hasClone(machine))
+        {
             for run in machine.runtime.running {
-                if run.command.first != "work" {
-                    commands.append(run.command.joined(separator: " "))
-                }
-                let index: Int? = unseen.firstIndex {
-                    $0.itemUID == run.uid && $0.string("spec.nodeName") == machine.node
-                        && !$0.isBeingDeleted
-                }
-                if let index {
-                    unseen.remove(at: index)
-                } else {
+                if run.app != "work" { commands.append(run.command.joined(separator: " ")) }
+                guard
+                    let index = unseen.firstIndex(where: {
+                        $0.itemUID == run.uid && $0.string("spec.nodeName") == machine.node
+                            && !$0.isBeingDeleted
+                    })
+                else {
                     flaws.append("\(machine.name) runs \(run.pod), which it should not")
+                    continue
+                }
+                let pod: JSON = unseen.remove(at: index)
+                if run.app == "model", !pod.encodedText.contains("data:,v\(intent.model)") {
+                    flaws.append("\(run.pod) has another model")
                 }
             }
         }
         flaws += unseen.map { "pod \($0.itemName) does not run" }
-        let wanted: [String] =
-            ["db v1", "db v1"] + Array(repeating: "web v\(intent.version)", count: intent.replicas)
+        let counts: [(String, Int)] = [
+            ("daemon v1", cluster.setup.hasDaemonSet ? names.count : 0),
+            ("db v\(intent.database)", 2),
+            ("model", cluster.setup.hasModel ? 1 : 0), ("web v\(intent.web)", intent.replicas),
+        ]
+        let wanted: [String] = counts.flatMap { Array(repeating: $0, count: $1) }
         if commands.sorted() != wanted { flaws.append("\(commands.sorted()) run, not \(wanted)") }
+        let endpoints: Int = slices.filter { $0.itemName.hasPrefix("web") }.flatMap {
+            $0["endpoints"].arrayValue ?? []
+        }.count { $0["conditions"]["ready"] == true }
+        if endpoints != intent.replicas {
+            flaws.append("Service web has \(endpoints) ready endpoints")
+        }
         return flaws
-            + intent.nodes.subtracting(nodes.map(\.itemName)).sorted().map {
-                "node \($0) is missing"
-            }
+            + (ofKnownNodes
+                ? [] : intent.nodes.subtracting(names).sorted().map { "node \($0) is missing" })
     }
 }

@@ -1,171 +1,119 @@
-internal import APIClient
-internal import APIServer
 internal import ClusterHost
-internal import Controllers
-internal import EtcdServer
-internal import HostSystem
-internal import Joining
 internal import Logging
-internal import NodeAgent
-internal import NodeCache
-internal import Reconciliation
-internal import ResourceModel
-internal import ServiceModel
-internal import Storage
+internal import Retries
+internal import Server
 
-/// Assembles a server and agents from the product's parts, on simulated machines.
+/// The machines, with the service manager that runs `keelson server` or `keelson agent` on each.
 ///
 /// SAFETY: `@unchecked Sendable` because a run has one thread.
 final class Cluster: @unchecked Sendable {
-    let server: Machine = Machine("s1", address: "10.0.0.1")
-    private(set) var agents: [Machine] = []
-    let network: Network
+    static let backups: String = Machine.root + "backups"
+
+    let setup: Setup
+    let network = Network()
     let story: Story
     let safety: Safety
-    private var api: (process: SimulatedProcess, transport: LocalTransport)?
-    private var lastHost: Int = 1
+    /// That of the store which the operator means.
+    var id: Substring?
+    private var lastHost: UInt32 = 0
 
-    init(_ story: Story) {
-        (self.story, network, safety) = (story, Network(server: server), Safety(story))
+    init(_ setup: Setup, _ story: Story) {
+        (self.setup, self.story, safety) = (setup, story, Safety(story))
+        network.install()
+        network.onDial = { source, target in
+            if source.role == .rehearsal, source !== target {
+                story.fail("rehearsal", "it connects to \(target.name)")
+            }
+        }
     }
 
-    var isServing: Bool { api?.process.state == .running }
+    var machines: [Machine] { network.machines.filter { $0.role != .rehearsal } }
+    var servers: [Machine] { machines.filter { $0.role == .server } }
+    /// Those that have not followed a restore do not count.
+    var hasQuorum: Bool { 2 * servers.count(where: works) > servers.count { $0.clusterID == id } }
 
-    func newAddress() -> String {
+    func works(_ machine: Machine) -> Bool {
+        machine.isSound && (machine.role == .agent || machine.clusterID == id)
+    }
+
+    func hasClone(_ machine: Machine) -> Bool { machines.count { $0.node == machine.node } > 1 }
+
+    func newHostNumber() -> UInt32 {
         lastHost += 1
-        return "10.0.0.\(lastHost)"
+        return lastHost
     }
 
-    func addAgent(_ name: String, node: String? = nil) -> Machine {
-        let machine: Machine = Machine(name, node: node, address: newAddress())
-        machine.runtime.willStart = { self.safety.start($0, on: machine, among: self.agents) }
-        machine.runtime.willStop = { self.safety.stop($0, on: machine) }
-        agents.append(machine)
+    func add(_ name: String, _ role: Machine.Role, node: String? = nil) -> Machine {
+        let machine = Machine(name, role, node: node, hostNumber: newHostNumber())
+        network.machines.append(machine)
+        guard role != .rehearsal else { return machine }
+        machine.runtime.willStart = { self.safety.start($0, on: machine, among: self.machines) }
+        machine.runtime.willStop = {
+            if !self.hasClone(machine) { self.safety.stop($0, grace: $1, on: machine) }
+        }
         return machine
     }
 
     func discard(_ machine: Machine) {
         machine.powerOff()
-        agents.removeAll { $0 === machine }
+        network.machines.removeAll { $0 === machine }
     }
 
-    /// Powers the machine on, and starts or resumes its process.
-    func start(_ machine: Machine) {
-        machine.process?.state = .running
-        guard machine.process == nil else { return }
-        let process: SimulatedProcess = SimulatedProcess()
-        process.clockOffset = machine.clockOffset
-        (machine.isOn, machine.process, machine.exitReason) = (true, process, nil)
-        Scheduler.shared.spawn(in: process) { [self] in
-            do {
-                try HostFiles.makeFolder(machine.directory + "/node")
-                try await machine === server ? runServer() : runAgent(machine)
-            } catch {
-                exit(machine, "\(error)")
-            }
-        }
-    }
-
-    /// An administrator's request.
-    @discardableResult
-    func request(_ method: String, _ path: String, _ body: JSON? = nil) async throws -> JSON {
-        guard let api, isServing else { throw APIFailure.serviceUnavailable("the server is away") }
-        let type: String = method == "PATCH" ? "application/merge-patch+json" : "application/json"
-        let request: APIRequest = APIRequest(
-            method, path, contentType: body == nil ? "" : type, body: body?.encoded ?? [])
-        return try await api.process.call { () -> Result<JSON, any Error> in
-            do {
-                return .success(
-                    try await ObjectClient(api.transport, manager: "admin").call(request))
-            } catch {
-                return .failure(error)
-            }
-        }.get()
-    }
-
-    func list(_ path: String) async throws -> [JSON] {
-        let list: JSON = try await request("GET", path)
-        story.hash(list.encoded)
-        return list["items"].arrayValue ?? []
-    }
-
-    private func exit(_ machine: Machine, _ reason: String) {
-        story.tell("\(machine.name) exits: \(reason)")
-        machine.exitReason = reason
-        machine.kill()
-    }
-
-    private func runServer() async throws {
-        let (log, loop): (Logger, SeededEventLoop) = (story.log(of: server.name), SeededEventLoop())
-        var member: StoreSettings = .embedded(
-            dataDirectory: server.directory, segmentBytes: 256 << 10)
-        (member.heartbeatMilliseconds, member.electionMilliseconds) = (500, 2_500)
-        member.quietCommitMilliseconds = 120_000
-        let store: StoreNode = StoreNode(settings: member, disk: PosixDisk(), log: log, loops: loop)
-        {
-            self.story.fail("store", "the member has ended: \($0)")
-        }
-        try loop.blocking { try store.start() }
-        var settings: APIServerSettings = APIServerSettings()
-        (settings.host, settings.dataDirectory) = (server.address, server.directory)
-        var node: APIServerNode = APIServerNode(
-            settings: settings, store: store.client, surroundings: ProcessClocks.surroundings,
-            keelsonVersion: "simulated", log: log)
-        let process: SimulatedProcess = Scheduler.shared.current
-        node.virtualListener = VirtualListener(loop: SeededEventLoop()) {
-            self.network.listener = (process, $0, $1)
-        }
-        try await node.run(disk: PosixDisk()) { _, transport in
-            self.api = (process, transport)
-            let presence: ServerPresence = transport.server
-            let controllers: ControllerService = ControllerService(
-                transport.acting(as: .controllers), instance: "s1",
-                cluster: ClusterFacts(
-                    network: presence.network, apiAddress: { presence.host }, apiPort: presence.port
-                ),
-                isAlone: { true }, clockwork: ProcessClocks.clockwork, log: log)
-            Scheduler.shared.spawn(in: process) { await controllers.run() }
-        }
-    }
-
-    private func runAgent(_ machine: Machine) async throws {
-        let (log, clockwork): (Logger, Clockwork) = (
-            story.log(of: machine.name), ProcessClocks.clockwork
+    /// Powers the machine on, and starts or resumes its processes.
+    func start(_ machine: Machine, failures: Int = 0) {
+        for process in machine.processes { process.resume() }
+        guard machine.host?.process.state != .running else { return }
+        let host = SimulatedHost(on: machine, network, story)
+        let (flags, log): ([String], Logger) = (
+            flags(of: machine), story.log(of: machine, host.failingJobs)
         )
-        var options: AgentSettings = AgentSettings(
-            machine: MachineSettings(nodeName: machine.node), dataDirectory: machine.directory)
-        options.join = try machine.token.map {
-            try JoinClient(url: "https://\(server.address):6443", token: $0)
+        (machine.isOn, machine.host) = (true, host)
+        host.process.whenEnded { self.ended(host, on: machine, failures) }
+        host.start {
+            if machine.role == .agent {
+                try await ClusterAgent.run(try AgentSettings(flags), in: host, log)
+            } else if let settings = try ServerSettings(flags) {
+                try await ClusterServer.run(settings, in: host, log)
+            }
         }
-        options.environment.dialer = network.dialer(of: machine)
-        options.environment.machineID = { machine.node }
-        options.environment.sourceAddress = { _ in machine.address }
-        let session: AgentSession = try await AgentSession.open(options, log)
-        let directory: String = machine.directory + "/node"
-        let cache: NodeCache = NodeCache(
-            session.gate,
-            disk: CacheDisk(directory: directory + "/cache", secret: await session.secret),
-            clockwork: clockwork, log: log)
-        var settings: NodeSettings = NodeSettings(
-            name: machine.node, dataFolder: directory, processors: 4, memoryBytes: 8 << 30,
-            version: "0", kernelVersion: "0", architecture: "amd64", machineID: machine.node,
-            bootID: machine.name)
-        settings.currentAddress = { machine.address }
-        settings.hasDevicePlugins = false
-        let node: NodeService = NodeService(
-            settings, cache, runtime: machine.runtime, clockwork: clockwork, log: log)
-        do {
-            async let _: Void = cache.run()
-            async let _: Void = node.run()
-            try await session.checkInUntilDismissed(AgentReport { nil }) { _ in }
+    }
+
+    private func ended(_ host: SimulatedHost, on machine: Machine, _ failures: Int) {
+        guard machine.host === host else { return }
+        guard host.process.exitCode != 0 else {
+            machine.joinFlags = []
+            return story.tell("  \(machine.name) exits, since it was removed")
         }
-        machine.runtime.killAll()
-        try HostFiles.removeTree(directory + "/cache")
-        guard await session.dismissal == .removed else {
-            story.tell("\(machine.name) gives way to another machine")
-            return await session.standBy()
+        if failures == 0 {
+            story.tell(
+                "  \(machine.name) "
+                    + (host.process.exitCode == nil ? "crashes" : "exits: \(machine.lastError)"))
         }
-        machine.token = nil
-        exit(machine, "it was removed")
+        let delay: Duration = Backoff(first: .seconds(2), longest: .seconds(30)).delay(
+            retry: failures)
+        Scheduler.shared.add(
+            (
+                SimulatedProcess(on: nil),
+                { if machine.host === host { self.start(machine, failures: failures + 1) } }
+            ), after: delay.nanoseconds)
+    }
+
+    private func flags(of machine: Machine) -> [String] {
+        var flags: [String] =
+            ["--data-dir", machine.directory, "--node-name", machine.node] + machine.joinFlags
+            + machine.restoreFlags
+        guard machine.role != .agent else { return flags }
+        flags += ["--api-listen", machine.address + ":6443", "--wal-segment-bytes", "262144"]
+        // A tenth of the usual rate, to save CPU.
+        flags += ["--heartbeat-interval", "1000", "--election-timeout", "5000"]
+        guard machine.role == .server else { return flags }
+        if !setup.serversRunPods { flags += ["--roles", "store,api,controllers"] }
+        if setup.hasBackups, machine.name == "s1" {
+            flags += [
+                "--backup-dir", Self.backups, "--backup-continuous", "--backup-segment-interval",
+                "4s",
+            ]
+        }
+        return flags
     }
 }

@@ -1,3 +1,4 @@
+internal import ClusterHost
 internal import Console
 internal import Glibc
 internal import Logging
@@ -12,7 +13,7 @@ struct Story: Sendable {
         write(text)
     }
 
-    func hash(_ bytes: Bytes) { Scheduler.shared.trace.combine(bytes) }
+    private func hash(_ bytes: Bytes) { Scheduler.shared.trace.combine(bytes) }
 
     func fail(_ invariant: String, _ text: String) -> Never {
         end("FAILED \(invariant): \(text)", 1)
@@ -22,12 +23,12 @@ struct Story: Sendable {
         end("ok after \(Scheduler.shared.now / 1_000_000_000) simulated seconds", 0)
     }
 
-    func log(of machine: String) -> Logger {
-        Logger(label: machine) { Handler(story: self, machine: $0) }
+    func log(of machine: Machine, _ jobs: FailingJobs) -> Logger {
+        Logger(label: machine.name) { _ in Handler(story: self, machine: machine, jobs: jobs) }
     }
 
     private func end(_ verdict: String, _ code: Int32) -> Never {
-        StandardStream.output.offer(
+        emit(
             "\(verdict) (trace \(String(Scheduler.shared.trace.value, radix: 16)))\n")
         _exit(code)
     }
@@ -37,12 +38,20 @@ struct Story: Sendable {
         let time: [String] = [seconds / 3_600, seconds / 60 % 60, seconds % 60].map {
             $0 < 10 ? "0\($0)" : "\($0)"
         }
-        StandardStream.output.offer("\(time.joined(separator: ":"))  \(text)\n")
+        emit("\(time.joined(separator: ":"))  \(text)\n")
+    }
+
+    private func emit(_ text: String) {
+        let process: SimulatedProcess = Scheduler.shared.current
+        let captured: Bytes? = process.output.take()
+        StandardStream.output.offer(text)
+        process.output = captured
     }
 
     private struct Handler: LogHandler {
         let story: Story
-        let machine: String
+        let machine: Machine
+        let jobs: FailingJobs
         var logLevel: Logger.Level = .info
         var metadata: Logger.Metadata = [:]
 
@@ -53,7 +62,11 @@ struct Story: Sendable {
 
         func log(event: LogEvent) {
             let facts: [String] = (event.metadata ?? [:]).map { " \($0.key)=\($0.value)" }.sorted()
-            let line: String = "      [\(machine)] \(event.message)\(facts.joined())"
+            let line: String = "      [\(machine.name)] \(event.message)\(facts.joined())"
+            jobs.note(event)
+            if event.level == .critical || event.message == "cannot join again" {
+                machine.lastError = "\(event.message)\(facts.joined())"
+            }
             story.hash(Bytes(line.utf8))
             if story.showsLogs { story.write(line) }
         }

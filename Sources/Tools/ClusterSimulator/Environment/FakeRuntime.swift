@@ -16,13 +16,15 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
         let pod: String
         let uid: String
         let command: [String]
+
+        var app: String { command.first ?? "" }
     }
 
     var records: Records = Records()
     var willStart: (Run) -> Void = { _ in }
-    var willStop: (Run) -> Void = { _ in }
+    var willStop: (Run, _ grace: Duration) -> Void = { _, _ in }
     let images: (any ImageStore)? = nil
-    private let kernel: SimulatedProcess = SimulatedProcess()
+    private let kernel: SimulatedProcess = SimulatedProcess(on: nil)
     private var notify: (String) -> Void = { _ in }
     private var now: Int64 { Scheduler.shared.wallNanoseconds }
     private var newID: String { String(Scheduler.shared.random.next(), radix: 16) }
@@ -90,7 +92,7 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
 
     func stopContainer(_ id: String, grace: Duration) async {
         guard let index = index(id), records.containers[index].state.isRunning else { return }
-        willStop(run(records.containers[index]))
+        willStop(run(records.containers[index]), grace)
         await pass(min(grace, .seconds(2)))
         end(id, 143, .error)
     }

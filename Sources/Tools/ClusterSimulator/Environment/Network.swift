@@ -1,174 +1,106 @@
 internal import CVirtualHost
+internal import Glibc
 internal import HTTPClient
 internal import HostSystem
-internal import Joining
+internal import NIOCore
 internal import Primitives
 internal import Transport
 
-/// Carries agents' requests to the server. Certificate chains are verified; nothing is encrypted.
+/// Knows the machines and what listens on them.
 ///
 /// SAFETY: a run has one thread, and strings are lent to C for one call.
 final class Network: @unchecked Sendable {
-    typealias Listener = (process: SimulatedProcess, connection: LocalConnection, tls: TLSFiles)
+    typealias Service = (process: SimulatedProcess, connection: LocalConnection, tls: TLSFiles?)
 
-    let server: Machine
-    var listener: Listener?
-    private var open: [Exchange] = []
+    static var latency: Duration { .microseconds(100 + Scheduler.shared.random.below(3_000)) }
+
+    var machines: [Machine] = []
+    /// Both by `key`.
+    var streams: [String: (loop: SeededEventLoop, accept: VirtualEventLoop.Initializer)] = [:]
+    var services: [String: Service] = [:]
+    var onDial: (_ from: Machine, _ to: Machine) -> Void = { _, _ in }
     private var verdicts: [[String]: Bool] = [:]
-    /// DER by PEM.
-    private var decoded: [Bytes: Bytes] = [:]
 
-    init(server: Machine) { self.server = server }
+    /// Takes the place of NIO's threads and of libcurl.
+    func install() {
+        EventLoops.virtualize { SeededEventLoop(self) }
+        Dialer.virtualize { HTTPLink(self, as: $0) }
+    }
 
-    func dialer(of client: Machine) -> Dialer {
-        Dialer { identity in
-            { (request, _) async throws(HTTPFailure) in
-                try await self.send(request, as: identity, from: client)
+    /// A listener takes connections to all addresses of its machine.
+    func key(of address: String, on machine: Machine?) -> String {
+        address.hasPrefix("/") ? address : (machine?.name ?? "") + address.drop { $0 != ":" }
+    }
+
+    /// Nil if no packet gets there.
+    func route(from source: Machine, to address: String) -> Machine? {
+        if address.hasPrefix("/") { return source }
+        guard let target = machines.first(where: { address.hasPrefix($0.address + ":") }) else {
+            return nil
+        }
+        onDial(source, target)
+        return source.reaches(target) ? target : nil
+    }
+
+    func connect(
+        from loop: SeededEventLoop, to address: String, timeout: TimeAmount,
+        _ initializer: @escaping VirtualEventLoop.Initializer
+    ) -> EventLoopFuture<any Channel> {
+        guard let source = loop.process.machine, let target = route(from: source, to: address),
+            target.reaches(source)
+        else {
+            return loop.scheduleTask(in: timeout) { throw ChannelError.connectTimeout(timeout) }
+                .futureResult
+        }
+        return loop.scheduleTask(in: TimeAmount(Self.latency)) { [self] in
+            guard let listener = streams[key(of: address, on: target)],
+                listener.loop.process.state != .dead
+            else {
+                throw IOError(errnoCode: ECONNREFUSED, reason: "connect")
             }
-        }
+            let (near, far): (VirtualChannel, VirtualChannel) = VirtualChannel.pair(
+                loop, listener.loop)
+            listener.loop.submit {
+                try listener.accept(far)
+                far.startReading()
+            }.whenFailure { _ in far.close(promise: nil) }
+            try initializer(near)
+            near.startReading()
+            return near
+        }.futureResult
     }
 
-    /// The kernel of a server whose process has died resets its connections.
-    func resetConnections() {
-        for exchange in open { exchange.transmit(.failure(.lost("connection reset"))) }
-    }
-
-    private func send(_ request: HTTPRequest, as identity: HTTPIdentity, from client: Machine)
-        async throws(HTTPFailure) -> any ServerResponse
-    {
-        await pass(.microseconds(200 + Scheduler.shared.random.below(10_000)))
-        guard server.isOn, client.link != .cut else {
-            await pass(request.connectTimeout)
-            throw .unreachable(server.address, "no route to host")
-        }
-        guard let listener, listener.process.state != .dead else { throw .refused(server.address) }
-        let connection: LocalConnection = try handshake(identity, listener)
-        let head: RequestHead = RequestHead(
-            method: request.method,
-            target: String(request.address.trimmingPrefix("https://").drop { $0 != "/" }),
-            headers: request.headers.map { ($0.name.lowercased(), $0.value) }, version: 2)
-        let exchange: Exchange = Exchange(
-            client, timeout: request.stallTimeout ?? request.timeout ?? .seconds(60))
-        open = open.filter { !$0.isOver } + [exchange]
-        Scheduler.shared.spawn(in: listener.process) {
-            await exchange.relay(connection.open(head, request.body ?? []))
-        }
-        _ = try await exchange.next()
-        return exchange
-    }
-
-    private func handshake(_ identity: HTTPIdentity, _ listener: Listener) throws(HTTPFailure)
+    /// Verifies both chains as TLS would, without its key exchange.
+    func handshake(_ identity: HTTPIdentity, _ service: Service, host: String) throws(HTTPFailure)
         -> LocalConnection
     {
         let trusted: String = String(decoding: identity.authorities ?? [], as: UTF8.self)
-        guard identity.trustsAnyone || verify(HostFiles.text(listener.tls.certificate), trusted)
+        guard
+            identity.trustsAnyone
+                || verify(HostFiles.text(service.tls?.certificate ?? ""), trusted, host)
         else { throw .untrusted("no valid chain to a known CA") }
-        var connection: LocalConnection = listener.connection
+        var connection: LocalConnection = service.connection
         guard let shown = identity.certificate else { return connection }
         let isValid: Bool = verify(
             String(decoding: shown, as: UTF8.self),
-            HostFiles.text(listener.tls.trustedAuthorities ?? ""))
-        if decoded[shown] == nil {
-            let lines: [ArraySlice<UInt8>] = shown.split(separator: 0x0A).dropFirst().dropLast()
-            decoded[shown] = Base64.decode(String(decoding: Bytes(lines.joined()), as: UTF8.self))
+            HostFiles.text(service.tls?.trustedAuthorities ?? ""), "")
+        let lines: [ArraySlice<UInt8>] = shown.split(separator: 0x0A).dropFirst().prefix {
+            $0.first != 0x2D
         }
-        connection.peer = isValid ? (decoded[shown], false) : (nil, true)
+        connection.peer =
+            isValid
+            ? (Base64.decode(String(decoding: Bytes(lines.joined()), as: UTF8.self)), false)
+            : (nil, true)
         return connection
     }
 
-    private func verify(_ chain: String?, _ authorities: String?) -> Bool {
-        let minute: Int64 = Scheduler.shared.wallNanoseconds / 60_000_000_000
-        let key: [String] = [chain ?? "", authorities ?? "", "\(minute)"]
-        if verdicts[key] == nil { verdicts[key] = unsafe virtual_host_verify(key[0], key[1]) }
-        return verdicts[key] == true
-    }
-}
-
-/// One response on its way. Its first, empty piece stands for the head.
-private final class Exchange: ServerResponse, @unchecked Sendable {
-    typealias Piece = Result<Bytes?, HTTPFailure>
-
-    private(set) var status: Int = 0
-    /// Nothing more is transmitted, be it after the end or after a loss.
-    private(set) var isOver: Bool = false
-    private let machine: Machine
-    private let client: SimulatedProcess = Scheduler.shared.current
-    private let timeout: Duration
-    private var inFlight: [Piece] = []
-    private var arrived: [Piece] = []
-    private var reader: CheckedContinuation<Void, Never>?
-    private var reads: Int = 0
-
-    init(_ machine: Machine, timeout: Duration) {
-        (self.machine, self.timeout) = (machine, timeout)
-    }
-
-    /// In the server's process.
-    func relay(_ answer: LocalAnswer) async {
-        defer { answer.close() }
-        do {
-            let (code, whole): (Int, Bytes?) = try await answer.head()
-            status = code
-            transmit(.success([]))
-            if let whole { transmit(.success(whole)) }
-            while whole == nil, !isOver, let piece = try await answer.next() {
-                transmit(.success(piece))
-            }
-            transmit(.success(nil))
-        } catch {
-            transmit(.failure(.lost("stream reset")))
-        }
-    }
-
-    func transmit(_ piece: Piece) {
-        if machine.link != .up || client.state == .dead { isOver = true }
-        guard !isOver else { return }
-        if case .success(let bytes?) = piece {
-            Scheduler.shared.trace.combine(bytes)
-        } else {
-            isOver = true
-        }
-        inFlight.append(piece)
-        Scheduler.shared.add(
-            (client, { self.receive(self.inFlight.removeFirst()) }),
-            after: Int64(Scheduler.shared.random.below(10_000_000)))
-    }
-
-    func next() async throws(HTTPFailure) -> Bytes? {
-        if arrived.isEmpty {
-            let read: Int = reads
-            Scheduler.shared.add(
-                (client, { if self.reads == read { self.fail(.timedOut) } }),
-                after: timeout.nanoseconds)
-            await withTaskCancellationHandler {
-                await withCheckedContinuation {
-                    if arrived.isEmpty { reader = $0 } else { $0.resume() }
-                }
-            } onCancel: {
-                close()
-            }
-        }
-        reads += 1
-        guard let bytes = try arrived[0].get() else { return nil }
-        arrived.removeFirst()
-        return bytes
-    }
-
-    func body(bytesMax: Int) async throws(HTTPFailure) -> Bytes {
-        var body: Bytes = []
-        while let piece = try await next() { body += piece }
-        return body
-    }
-
-    func close() { client.post { self.fail(.stopped) } }
-
-    private func fail(_ failure: HTTPFailure) {
-        isOver = true
-        receive(.failure(failure))
-    }
-
-    private func receive(_ piece: Piece) {
-        arrived.append(piece)
-        reader.take()?.resume()
+    private func verify(_ chain: String?, _ authorities: String?, _ host: String) -> Bool {
+        let key: [String] = [
+            chain ?? "", authorities ?? "", host, "\(Scheduler.shared.skippedDays)",
+        ]
+        if let known = verdicts[key] { return known }
+        let isValid: Bool = unsafe virtual_host_verify(key[0], key[1], host)
+        verdicts[key] = isValid
+        return isValid
     }
 }

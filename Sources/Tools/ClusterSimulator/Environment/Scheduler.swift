@@ -1,4 +1,5 @@
 internal import CVirtualHost
+internal import Dispatch
 internal import Primitives
 @_spi(ExperimentalCustomExecutors) @_spi(ExperimentalScheduling) internal import _Concurrency
 
@@ -7,21 +8,26 @@ internal import Primitives
 ///
 /// SAFETY: a run has one thread, and the runtime keeps a job until it has run, once.
 final class Scheduler: TaskExecutor, SchedulingExecutor, @unchecked Sendable {
-    typealias Work = (process: SimulatedProcess, body: () -> Void)
+    struct Work {
+        let process: SimulatedProcess
+        let body: () -> Void
+    }
 
     static let shared: Scheduler = Scheduler()
     /// Jobs take time, so that a fault can fall between any two.
     private static let jobNanoseconds: Int64 = 20_000
     private static let wallEpoch: Int64 = 1_800_000_000_000_000_000
 
-    private(set) var current: SimulatedProcess = SimulatedProcess()
+    private(set) var current: SimulatedProcess = SimulatedProcess(on: nil)
+    /// By which all wall clocks have leapt.
+    var skippedDays: Int64 = 0
     /// Nanoseconds since the start.
     private(set) var now: Int64 = 0
     /// Of all jobs' times, messages and log lines.
     var trace: StableHasher = StableHasher()
     var random: SplitMix64 = SplitMix64(seed: 0)
     private var ready: [Work] = []
-    /// The next one last.
+    /// A binary heap, with the next one first.
     private var timers: [(due: Int64, work: Work)] = []
 
     private struct Factory: ExecutorFactory {
@@ -29,23 +35,40 @@ final class Scheduler: TaskExecutor, SchedulingExecutor, @unchecked Sendable {
         static var defaultExecutor: any TaskExecutor { Scheduler.shared }
     }
 
-    var wallNanoseconds: Int64 { Self.wallEpoch + now + current.clockOffset.nanoseconds }
+    var wallNanoseconds: Int64 {
+        Self.wallEpoch + now + (skippedDays * 86_400 + (current.machine?.skewSeconds ?? 0))
+            * 1_000_000_000
+    }
 
-    /// Takes the real process over. `main` must end it.
-    func run(seed: UInt64, main: @escaping @Sendable () async -> Void) -> Never {
+    var seconds: Int { Int(now / 1_000_000_000) }
+
+    /// Takes the real process over. `main` may block, and must end it.
+    func run(seed: UInt64, in process: SimulatedProcess, main: @escaping @Sendable () -> Void)
+        -> Never
+    {
         random = SplitMix64(seed: seed)
         _createExecutors(factory: Factory.self)
-        virtual_host_enter(random.next()) { block in
-            Scheduler.shared.current.post { virtual_host_run(block) }
-        }
-        spawn(in: current, main)
+        unsafe virtual_host_enter(
+            random.next(),
+            { wait, delay in
+                Scheduler.shared.add(
+                    (SimulatedProcess.with(id: wait.process), { virtual_host_resume(wait) }),
+                    after: delay)
+            },
+            { bytes, count in
+                Scheduler.shared.current.output?.append(
+                    contentsOf: unsafe Bytes(UnsafeRawBufferPointer(start: bytes, count: count)))
+                    != nil
+            })
+        process.post { DispatchQueue.global().async(execute: main) }
         while true {
             if ready.isEmpty {
-                guard let next = timers.last else { invariantBroken("all tasks wait for ever") }
+                guard let next = timers.first else { invariantBroken("all tasks wait for ever") }
                 now = max(now, next.due)
             }
-            while let next = timers.last, next.due <= now { ready.append(timers.removeLast().work) }
-            ready.swapAt(random.below(ready.count), ready.count - 1)
+            while let next = timers.first, next.due <= now { ready.append(takeTimer()) }
+            // Mostly the newest, whose data is still in the cache.
+            if random.next() % 4 == 0 { ready.swapAt(random.below(ready.count), ready.count - 1) }
             let work: Work = ready.removeLast()
             guard work.process.state == .running else {
                 work.process.held.append(work)
@@ -53,20 +76,38 @@ final class Scheduler: TaskExecutor, SchedulingExecutor, @unchecked Sendable {
             }
             (current, now) = (work.process, now + Self.jobNanoseconds)
             trace.combine(now)
-            virtual_host_set_time(now + 1_000_000_000_000, wallNanoseconds)
+            virtual_host_switch(
+                current.id, current.machine?.addressBits ?? 0, now + 1_000_000_000_000,
+                wallNanoseconds)
             work.body()
+            work.process.jobsLeft -= 1
+            if work.process.jobsLeft == 0 { work.process.end(code: nil) }
         }
     }
 
-    func add(_ work: Work, after nanoseconds: Int64 = 0) {
+    func add(_ job: (SimulatedProcess, () -> Void), after nanoseconds: Int64 = 0) {
+        let work = Work(process: job.0, body: job.1)
         guard nanoseconds > 0 else { return ready.append(work) }
         let due: Int64 = now + min(nanoseconds, 1 << 61)
-        var (low, high): (Int, Int) = (0, timers.count)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if timers[middle].due > due { low = middle + 1 } else { high = middle }
+        var index: Int = timers.count
+        timers.append((due, work))
+        while index > 0, timers[(index - 1) / 2].due > due {
+            timers.swapAt(index, (index - 1) / 2)
+            index = (index - 1) / 2
         }
-        timers.insert((due, work), at: low)
+    }
+
+    private func takeTimer() -> Work {
+        timers.swapAt(0, timers.count - 1)
+        let next: Work = timers.removeLast().work
+        var index: Int = 0
+        while case var child = 2 * index + 1, child < timers.count {
+            if child + 1 < timers.count, timers[child + 1].due < timers[child].due { child += 1 }
+            guard timers[child].due < timers[index].due else { break }
+            timers.swapAt(index, child)
+            index = child
+        }
+        return next
     }
 
     func spawn(in process: SimulatedProcess, _ body: @escaping @Sendable () async -> Void) {
@@ -82,48 +123,24 @@ final class Scheduler: TaskExecutor, SchedulingExecutor, @unchecked Sendable {
         add(work(UnownedJob(job)), after: delay.nanoseconds)
     }
 
-    private func work(_ job: UnownedJob) -> Work {
-        (current, { unsafe job.runSynchronously(on: self.asUnownedTaskExecutor()) })
-    }
-}
-
-/// The owner of jobs. Those of a dead one are kept and never run, so none of its clean-up happens.
-final class SimulatedProcess: @unchecked Sendable {
-    enum State {
-        case running, paused, dead
-    }
-
-    var clockOffset: Duration = .zero
-    var state: State = .running {
-        didSet {
-            guard state == .running else { return }
-            for work in exchange(&held, with: []) { Scheduler.shared.add(work) }
+    private func work(_ job: UnownedJob) -> (SimulatedProcess, () -> Void) {
+        let run: @Sendable () -> Void = {
+            unsafe job.runSynchronously(on: self.asUnownedTaskExecutor())
         }
-    }
-    fileprivate var held: [Scheduler.Work] = []
-    private var inbox: [() -> Void] = []
-
-    /// Runs `body` in this process, after all that was posted before.
-    func post(_ body: @escaping () -> Void) {
-        inbox.append(body)
-        Scheduler.shared.add((self, { self.inbox.removeFirst()() }))
-    }
-
-    /// Runs `body` in this process, and returns in the caller's.
-    func call<Value: Sendable>(_ body: @escaping @Sendable () async -> Value) async -> Value {
-        let caller: SimulatedProcess = Scheduler.shared.current
-        return await withCheckedContinuation { continuation in
-            Scheduler.shared.spawn(in: self) {
-                let value: Value = await body()
-                caller.post { continuation.resume(returning: value) }
-            }
-        }
+        guard current.hasBlockingTasks else { return (current, run) }
+        return (current, { DispatchQueue.global().async(execute: run) })
     }
 }
 
 extension Duration {
-    var nanoseconds: Int64 { Int64(clamping: attoseconds / 1_000_000_000) }
+    var nanoseconds: Int64 {
+        let (seconds, fraction): (Int64, Int64) = components
+        return min(seconds, 1 << 31) * 1_000_000_000 + fraction / 1_000_000_000
+    }
 }
 
 /// Returns early only if the task is cancelled.
 func pass(_ time: Duration) async { try? await Task.sleep(for: time) }
+
+/// Blocks the current fiber.
+func block(for time: Duration) { virtual_host_park(0, time.nanoseconds) }

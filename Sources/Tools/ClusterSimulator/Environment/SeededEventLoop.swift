@@ -1,38 +1,50 @@
 internal import Dispatch
 internal import NIOCore
+internal import Transport
 
-/// An event loop of the current simulated process.
+/// An event loop of a simulated process.
 ///
 /// SAFETY: `@unchecked Sendable` because a run has one thread.
-final class SeededEventLoop: EventLoop, @unchecked Sendable {
-    private let process: SimulatedProcess = Scheduler.shared.current
+final class SeededEventLoop: VirtualEventLoop, @unchecked Sendable {
+    let process: SimulatedProcess
+    private let network: Network
     private(set) var inEventLoop: Bool = false
-    private var isBlocked: Bool = false
     private var tasks: [() -> Void] = []
     private var timers: [Int: () -> Void] = [:]
     private var lastTimer: Int = 0
 
     var now: NIODeadline { .now() }
 
-    /// For code that waits for what it submits: there is no other thread, so that runs at once.
-    func blocking(_ body: () throws -> Void) rethrows {
-        (inEventLoop, isBlocked) = (true, true)
-        defer { (inEventLoop, isBlocked) = (false, false) }
-        try body()
+    init(_ network: Network, in process: SimulatedProcess = Scheduler.shared.current) {
+        (self.network, self.process) = (network, process)
+    }
+
+    func listen(at address: String, _ initializer: @escaping Initializer) {
+        network.streams[qualified(address)] = (self, initializer)
+    }
+
+    func serve(at address: String, _ connection: LocalConnection, tls: TLSFiles?) {
+        network.services[qualified(address)] = (process, connection, tls)
+    }
+
+    func connect(to address: String, timeout: TimeAmount, _ initializer: @escaping Initializer)
+        -> EventLoopFuture<any Channel>
+    {
+        network.connect(from: self, to: address, timeout: timeout, initializer)
+    }
+
+    private func qualified(_ address: String) -> String {
+        network.key(of: address, on: process.machine)
+    }
+
+    func run(after nanoseconds: Int64, _ task: @escaping () -> Void) {
+        Scheduler.shared.add((process, { self.enter(task) }), after: nanoseconds)
     }
 
     func execute(_ task: @escaping @Sendable () -> Void) {
         tasks.append(task)
-        Scheduler.shared.add((process, { self.enter(self.tasks.removeFirst()) }))
-    }
-
-    func submit<T>(_ task: @escaping @Sendable () throws -> T) -> EventLoopFuture<T> {
-        let promise: EventLoopPromise<T> = makePromise()
-        let body: @Sendable () -> Void = {
-            promise.assumeIsolated().completeWith(Result(catching: task))
-        }
-        if isBlocked { body() } else { execute(body) }
-        return promise.futureResult
+        guard tasks.count == 1 else { return }
+        run(after: 0) { for task in exchange(&self.tasks, with: []) { task() } }
     }
 
     func scheduleTask<T>(deadline: NIODeadline, _ task: @escaping @Sendable () throws -> T)
@@ -48,9 +60,7 @@ final class SeededEventLoop: EventLoop, @unchecked Sendable {
         lastTimer += 1
         let id: Int = lastTimer
         timers[id] = { promise.assumeIsolated().completeWith(Result(catching: task)) }
-        Scheduler.shared.add(
-            (process, { self.enter(self.timers.removeValue(forKey: id) ?? {}) }),
-            after: delay.nanoseconds)
+        run(after: delay.nanoseconds) { self.timers.removeValue(forKey: id)?() }
         return Scheduled(promise: promise) { self.timers[id] = nil }
     }
 
@@ -58,11 +68,6 @@ final class SeededEventLoop: EventLoop, @unchecked Sendable {
         queue: DispatchQueue, _ callback: @escaping @Sendable ((any Error)?) -> Void
     ) {
         callback(nil)
-    }
-
-    // swift-format-ignore
-    func _preconditionSafeToWait(file: StaticString, line: UInt) {
-        precondition(isBlocked, "a wait would stop the only thread", file: file, line: line)
     }
 
     private func enter(_ task: () -> Void) {

@@ -1,100 +1,152 @@
-internal import Commands
 internal import HostSystem
 internal import ResourceModel
 
 /// The end of a run: the faults stop, and the cluster has to come to rest.
 extension Operator {
-    private static let roundSeconds: Int = 10
-    /// A watch on a machine without power is given up after a minute, and `status` may lag as long.
-    private static let delayRounds: Int = 12
     /// Longer than the longest back-off of a container or a Job.
-    private static let roundsMax: Int = 60
+    private static let recoverySeconds: Int = 720
+    /// A watch on a machine without power is given up after a minute.
+    private static let patienceSeconds: Int = 70
 
-    mutating func recover() async throws {
+    func recover() throws {
         story.tell("the faults end")
-        await startServer()
-        for machine in [cluster.server] + cluster.agents {
-            (machine.link, machine.clockOffset) = (.up, .zero)
-            cluster.start(machine)
-        }
-        try await cluster.request(
-            "PATCH", Workloads.cronJobs + "/cron", ["spec": ["suspend": true]])
-        if let node = intent.cordoned.take() {
-            let path: String = "\(Workloads.nodes)/\(node)"
-            if try await cluster.request("GET", path)["spec"]["unschedulable"] != true {
-                story.fail("undone", "\(node) is no longer cordoned")
+        for machine in cluster.machines {
+            (machine.link, machine.skewSeconds) = (.up, 0)
+            for process in machine.processes { process.jobsLeft = .max }
+            // No server hears of a stray machine whose certificate is void.
+            if machine.role == .agent,
+                !intent.nodes.contains(machine.node) || machine.name != machine.node,
+                hasVoidedCredentials
+            {
+                cluster.discard(machine)
+            } else {
+                cluster.start(machine)
             }
-            try await cluster.request("PATCH", path, ["spec": ["unschedulable": false]])
         }
-        try await settle()
-        guard !cluster.agents.isEmpty else { return }
+        if !cluster.servers.contains(where: { $0.clusterID == cluster.id }) {
+            try restore(on: cluster.servers[0], stopsOthers: true)
+        }
+        monitor.noteStep(intent)
+        guard wait(seconds: 120, for: { desk.findServer() }) else {
+            story.fail("recovery", "no server serves")
+        }
+        try desk.request("PATCH", Workloads.cronJobs + "/cron", ["spec": ["suspend": true]])
+        try uncordon()
+        try settle(quietSeconds: 20)
+        if intent.hasRetiredCA, let firstIdentity, let server = acceptor(of: firstIdentity) {
+            story.fail("undone", "\(server.name) accepts a certificate of the retired CA")
+        }
         // A node that has stopped following the API looks well until something changes.
         story.tell("delete all pods")
-        try await cluster.request("DELETE", Workloads.pods)
-        try await settle(quietRounds: 1)
+        cluster.safety.causes.formUnion(intent.nodes)
+        try desk.request("DELETE", Workloads.pods)
+        monitor.noteStep(intent)
+        try settle(quietSeconds: 0)
     }
 
-    private mutating func settle(quietRounds: Int = 5) async throws {
-        var (quiet, unreported, reported): (Int, Int, Int) = (0, 0, 0)
-        var (versions, flaws, problems): ([String], [String], [String]) = ([], [], [])
-        for _ in 0..<Self.roundsMax {
-            await pass(.seconds(Self.roundSeconds))
-            let state: Observation = try await Observation(cluster)
-            cluster.safety.check(state, intent, cluster.agents)
-            flaws = state.flaws(intent, cluster.agents)
-            problems = cluster.agents.isEmpty ? [] : try await status(state)
-            let isStill: Bool = exchange(&versions, with: state.versions) == state.versions
-            quiet = flaws.isEmpty && problems.isEmpty && isStill ? quiet + 1 : 0
-            if quiet >= (cluster.agents.isEmpty ? 1 : quietRounds) {
-                return story.tell("the cluster matches its manifests and is at rest")
+    private func settle(quietSeconds: Int) throws {
+        let start: Int = now
+        var (versions, stillSince, asked): ([String], Int, Int) = ([], now, now)
+        var (flaws, problems): ([String], [String]) = ([], [])
+        while now - start < Self.recoverySeconds {
+            block(for: .seconds(10))
+            guard let state = try monitor.check(intent, expectsService: false) else {
+                flaws = ["no server serves"]
+                continue
             }
-            unreported = !flaws.isEmpty && problems.isEmpty ? unreported + 1 : 0
-            if unreported > Self.delayRounds {
-                story.fail("status", "it says that all is well, but \(flaws[0])")
+            flaws =
+                state.flaws(intent, cluster)
+                + cluster.servers.filter { !cluster.works($0) || !desk.isServing($0) }.map {
+                    "\($0.name) does not serve"
+                }
+            if !state.hasFinishedJobs { flaws.append("a Job does not finish") }
+            if exchange(&versions, with: state.versions) != state.versions { stillSince = now }
+            let isAtRest: Bool = flaws.isEmpty && now - stillSince >= quietSeconds
+            guard
+                isAtRest && problems.isEmpty
+                    || (isAtRest || mayRepair || intent.model > 1) && now - asked >= 20
+            else { continue }
+            (problems, asked) = (try desk.problems(), now)
+            if isAtRest, problems.isEmpty {
+                return story.tell("the cluster matches its manifests, is at rest, and all is well")
             }
-            if !state.hasFinishedJobs(intent), !cluster.agents.isEmpty { quiet = -1 }
-            reported = problems.isEmpty ? 0 : reported + 1
-            guard reported % 7 == 6, hasDiskFault else { continue }
-            for problem in problems { try await remedy(problem, state) }
+            // Any fault may fail a version that is on trial.
+            for problem in problems where problem.contains("was rolled back") && isDue("model") {
+                story.tell("status: \(problem)")
+                cluster.safety.causes.insert("model")
+                try desk.keelson(String(problem.split(separator: " keelson ").last ?? ""))
+            }
+            guard mayRepair else { continue }
+            let isOverdue: Bool = now - start >= Self.patienceSeconds
+            for problem in problems { try follow(problem, isOverdue: isOverdue) }
+            for machine in cluster.machines
+            where isOverdue && monitor.strangers.contains(machine.node) && isDue(machine.node) {
+                try join(machine)
+            }
+        }
+        problems = try desk.problems()
+        if flaws.isEmpty, !problems.isEmpty {
+            story.fail("status", "all is well, but it says: \(problems.joined(separator: "; "))")
         }
         story.fail(
             "recovery",
-            flaws.isEmpty && problems.isEmpty
-                ? "the cluster does not come to rest" : (flaws + problems).joined(separator: "; "))
+            flaws.isEmpty
+                ? "the cluster does not stop writing" : (flaws + problems).joined(separator: "; "))
     }
 
-    /// The problems that `keelson status` has from the server and from nodes and workloads.
-    private func status(_ state: Observation) async throws -> [String] {
-        let own: [JSON] =
-            try await cluster.request("GET", "/keelson/v1/status")["problems"].arrayValue ?? []
-        return own.filter { $0["reason"] != "LoopbackNetwork" }.map { $0.string("message") }
-            + WorkloadHealth.problems(
-                nodes: state.nodes, pods: state.pods, workloads: state.workloads,
-                nowSeconds: Scheduler.shared.wallNanoseconds / 1_000_000_000)
-    }
-
-    /// Does what the message says, or the log of the node that it names.
-    private mutating func remedy(_ problem: String, _ state: Observation) async throws {
-        story.tell("status: \(problem)")
-        if problem.contains("mkdir -p"), let path = problem.split(separator: " ").last {
-            story.tell("mkdir \(path)")
-            try HostFiles.makeFolder(String(path))
+    /// Does what a message of `status` says, or the log of the machine that it names.
+    /// - Parameter isOverdue: whether a machine that is away has had its time to come back.
+    private func follow(_ problem: String, isOverdue: Bool) throws {
+        func calls(for remedy: String, _ subject: String) -> Bool {
+            guard problem.contains(remedy), isDue(subject) else { return false }
+            story.tell("status: \(problem)")
+            return true
         }
-        for machine in cluster.agents {
-            if problem.contains(" \(machine.address) is refused") {
+        if calls(for: "keelson certificate rotate ca", "ca"),
+            try !desk.keelson("certificate rotate ca")
+        {
+            try desk.keelson("certificate rotate ca --finish")
+        }
+        for machine in cluster.machines
+        where machine.role == .server || intent.nodes.contains(machine.node) {
+            let node: String = machine.node
+            if let path = problem.split(separator: "/").last, problem.contains("on node \(node)"),
+                calls(for: "mkdir -p", machine.name + path)
+            {
+                try HostFiles.makeFolder(machine.directory + "/node/volumes/" + path)
+            } else if calls(for: " \(machine.address) is refused", machine.address) {
                 story.tell("switch \(machine.name) off for good")
-                return cluster.discard(machine)
-            } else if problem.contains("keelson node admit \(machine.node)") {
-                story.tell("keelson node admit \(machine.node)")
-                try await cluster.request("POST", "/keelson/v1/admit/" + machine.node)
-                return
-            } else if problem.hasPrefix("node/\(machine.node): not ready") {
-                if machine.exitReason?.contains("keelson node remove") == true {
-                    try await remove(machine.node)
+                cluster.discard(machine)
+            } else if calls(for: "keelson node admit \(node),", "admit " + node) {
+                try desk.keelson("node admit \(node)")
+            } else if machine.role == .server {
+                if problem.dropFirst("server s1:".count).contains(node),
+                    calls(for: "not joined since the restore", node)
+                {
+                    if machine.lastError.contains("empty --data-dir") {
+                        try machine.replaceDisk(with: nil)
+                    }
+                    try join(machine)
+                } else if isOverdue || machine.clusterID != cluster.id,
+                    calls(for: "keelson node remove \(node)", node)
+                {
+                    try replace(machine)
                 }
-                story.tell("restart \(machine.name) with a new token")
-                return try await join(machine)
+            } else if calls(for: "certificate of agent \(node) ", node)
+                || isOverdue && calls(for: "node/\(node): not ready", node)
+            {
+                try join(machine)
+                guard machine.lastError.contains("keelson node remove") else { continue }
+                try remove(node)
+                try join(machine)
             }
         }
+    }
+
+    /// A remedy gets its time before it is tried again.
+    private func isDue(_ subject: String) -> Bool {
+        guard now - remedied[subject, default: -1_000] >= Self.patienceSeconds else { return false }
+        remedied[subject] = now
+        return true
     }
 }

@@ -1,207 +1,204 @@
+internal import BackupPolicies
+internal import HTTPClient
+internal import HostSystem
 internal import ResourceModel
 
-/// What an operator has asked of the cluster. It goes back with the server's disk.
+/// What an operator has asked of the cluster. It goes back with a revert or a restore.
 struct Intent {
     var replicas: Int = 2
-    var version: Int = 1
-    var jobs: [String] = []
+    var web: Int = 1
+    var database: Int = 1
+    var model: Int = 1
+    var jobs: Set<String> = []
     var nodes: Set<String> = []
     var cordoned: String?
+    var hasRetiredCA: Bool = false
 }
 
-/// Founds a cluster and performs the steps of a plan.
-struct Operator {
+/// Founds a cluster, and performs the steps of a plan.
+final class Operator {
     let cluster: Cluster
-    var intent: Intent = Intent()
-    /// Whether a disk was lost, reverted or cloned. Any other fault must heal without an operator.
-    private(set) var hasDiskFault: Bool = false
-    private var savedIntent: Intent = Intent()
+    let desk: Workstation
+    let monitor: Monitor
+    var intent = Intent()
+    /// Whether a disk was lost, reverted, cloned or restored, or a certificate has expired while its
+    /// machine was away. Any other fault must heal by itself.
+    var mayRepair: Bool = false
+    /// Whether a removed machine may have lost the credentials with which it would hear of that.
+    var hasVoidedCredentials: Bool = false
+    var snapshot: (intent: Intent, id: Substring?)?
+    var backup: (intent: Intent, revision: String, id: Substring?)?
+    /// The name of the first cluster among the backups.
+    private(set) var archive: String = ""
+    /// How often the store has gone back in time.
+    var forks: Int = 0
+    /// By machine, the leaps of time in a row in which it could not renew its certificates.
+    var missedRenewals: [String: Int] = [:]
+    /// When each remedy was last followed.
+    var remedied: [String: Int] = [:]
+    private(set) var firstIdentity: HTTPIdentity?
 
-    init(_ cluster: Cluster) { self.cluster = cluster }
+    init(_ cluster: Cluster) {
+        (self.cluster, desk) = (cluster, Workstation(cluster))
+        monitor = Monitor(cluster, desk)
+    }
 
     var story: Story { cluster.story }
+    var setup: Setup { cluster.setup }
+    var now: Int { Scheduler.shared.seconds }
 
-    mutating func found(agents: Int, keepsTokens: Bool) async throws {
-        story.tell("a server and \(agents) agents get Deployment web, StatefulSet db and a CronJob")
-        await startServer()
-        for index in 0..<agents { try await join(cluster.addAgent("a\(index + 1)")) }
-        await pass(.seconds(2))
-        for agent in cluster.agents where !keepsTokens {
-            agent.token = nil
-            agent.kill()
-            cluster.start(agent)
+    func found() throws {
+        story.tell("found a cluster: \(setup)")
+        let first: Machine = cluster.add("s1", .server)
+        cluster.start(first)
+        guard wait(for: { desk.isServing(first) }) else { story.fail("join", "s1 does not start") }
+        (cluster.id, firstIdentity) = (first.clusterID, try desk.identity(from: first))
+        if setup.serversRunPods { intent.nodes = ["s1"] }
+        for index in 1..<setup.servers { try join(cluster.add("s\(index + 1)", .server)) }
+        for index in 1...setup.agents { try join(cluster.add("a\(index)", .agent)) }
+        if mayRepair { story.fail("join", "a machine cannot join a sound cluster") }
+        var objects: [(String, JSON)] = [
+            (Workloads.statefulSets, Workloads.database(version: 1, hasClaims: setup.hasClaims)),
+            (Workloads.cronJobs, Workloads.cronJob),
+            (Workloads.deployments, Workloads.web(replicas: 2, version: 1)),
+            (Workloads.services, Workloads.service),
+        ]
+        if setup.hasDaemonSet { objects.append((Workloads.daemonSets, Workloads.daemonSet)) }
+        if setup.hasModel {
+            objects += [
+                (Workloads.runtimes, Workloads.runtime),
+                (Workloads.models, Workloads.model(version: 1)),
+            ]
         }
-        try await cluster.request("POST", Workloads.statefulSets, Workloads.database)
-        try await cluster.request("POST", Workloads.cronJobs, Workloads.cronJob)
-        try await cluster.request(
-            "POST", Workloads.deployments,
-            Workloads.web(replicas: intent.replicas, version: intent.version))
-        await pass(.seconds(10))
+        block(for: .seconds(2))
+        for (path, object) in objects { try desk.request("POST", path, object) }
+        if setup.hasBackups {
+            try desk.request("PATCH", BackupPolicy.path, ["spec": ["drill": ["enabled": false]]])
+        }
+        block(for: .seconds(6))
+        archive = HostFiles.names(in: Cluster.backups + "/segments").first ?? ""
     }
 
-    func startServer() async {
-        cluster.start(cluster.server)
-        for _ in 0..<600 where !cluster.isServing { await pass(.milliseconds(100)) }
-        if !cluster.isServing { story.fail("recovery", "the server does not start") }
+    func perform(_ step: Step) throws {
+        if let machine = cluster.machines.first(where: { $0.name == step.machine }),
+            step.action != .wait
+        {
+            if ![.scale, .rollOut, .rollOutDatabase, .runJobs, .deletePods, .drain, .backUp]
+                .contains(step.action)
+            {
+                cluster.safety.isUndisturbed = false
+            }
+            if try !strike(step, machine), try !handleBackup(step, machine), desk.findServer() {
+                try administer(step, machine)
+            }
+            monitor.noteStep(intent)
+        }
+        try pass(milliseconds: step.milliseconds)
     }
 
-    /// Restarts an agent with a new token.
-    mutating func join(_ machine: Machine) async throws {
-        machine.token = try await cluster.request(
-            "POST", "/keelson/v1/tokens", ["role": "agent", "ttlSeconds": 86_400]
-        ).string("token")
-        intent.nodes.insert(machine.node)
+    /// Lets time pass under the monitor's eyes.
+    func pass(milliseconds: Int) throws {
+        let end: Int64 = Scheduler.shared.now + Int64(milliseconds) * 1_000_000
+        while end - Scheduler.shared.now >= monitor.period.nanoseconds {
+            block(for: monitor.period)
+            try monitor.check(intent, expectsService: !mayRepair)
+        }
+        block(for: .nanoseconds(max(0, end - Scheduler.shared.now)))
+    }
+
+    func wait(seconds: Int = 60, for isSo: () -> Bool) -> Bool {
+        let deadline: Int = now + seconds
+        repeat {
+            block(for: .milliseconds(300))
+            if isSo() { return true }
+        } while now < deadline
+        return false
+    }
+
+    /// Restarts a machine with the flags that `keelson token create` prints.
+    /// - Parameter jobs: it crashes once after so many.
+    func join(_ machine: Machine, crashingAfter jobs: Int = .max) throws {
+        story.tell("start \(machine.name) with a new token")
+        let isServer: Bool = machine.role == .server
+        if !isServer || setup.serversRunPods { intent.nodes.insert(machine.node) }
         machine.kill()
+        let (isMade, lines): (Bool, [String]) = try desk.run(
+            "token create --role \(isServer ? "server" : "agent")")
+        guard isMade else {
+            mayRepair = true
+            return
+        }
+        (machine.joinFlags, machine.lastError) = (
+            lines[0].split(separator: " ").dropFirst(2).map(String.init), ""
+        )
         cluster.start(machine)
-    }
-
-    mutating func perform(_ step: Step) async throws {
-        let name: String = step.machine == 0 ? "s1" : "a\(step.machine)"
-        let machine: Machine? = ([cluster.server] + cluster.agents).first { $0.name == name }
-        do {
-            if let machine { try await strike(step, machine) }
-            if cluster.isServing { try await administer(step, node: name) }
-        } catch let failure as APIFailure where failure.code < 500 {
-            story.tell("  refused: \(failure.message)")
+        machine.host?.process.jobsLeft = jobs
+        let hasJoined: () -> Bool = {
+            isServer
+                ? self.cluster.works(machine) && self.desk.isServing(machine)
+                : machine.children[.node]?.state == .running
         }
-        // No server can tell a machine that is cut off from one that has moved to its clone.
-        for agent in cluster.agents
-        where agent.isOn && (agent.link != .up || agent.process?.state != .running) {
-            if cluster.agents.count(where: { $0.node == agent.node }) > 1 {
-                agent.isUnfenced = true
-            }
+        guard wait(for: { !machine.lastError.isEmpty || hasJoined() }), machine.lastError.isEmpty
+        else {
+            mayRepair = true
+            return
         }
-        await pass(.milliseconds(step.milliseconds))
-    }
-
-    private mutating func administer(_ step: Step, node: String) async throws {
-        let hasOthers: Bool = intent.nodes.contains(node) && intent.nodes.count > 1
-        switch step.action {
-        case .scale, .rollOut:
-            if step.action == .scale {
-                intent.replicas = intent.replicas % 4 + 1
-            } else {
-                intent.version += 1
-            }
-            story.tell("apply web v\(intent.version) with \(intent.replicas) replicas")
-            try await cluster.request(
-                "PATCH", Workloads.deployments + "/web",
-                Workloads.web(replicas: intent.replicas, version: intent.version))
-        case .runJob:
-            let name: String = "job\(intent.jobs.count)"
-            story.tell("create Job \(name)")
-            try await cluster.request("POST", Workloads.jobs, Workloads.job(name))
-            intent.jobs.append(name)
-        case .drain where hasOthers && intent.cordoned == nil:
-            story.tell("cordon \(node)")
-            try await cluster.request(
-                "PATCH", "\(Workloads.nodes)/\(node)", ["spec": ["unschedulable": true]])
-            intent.cordoned = node
-            fallthrough
-        case .deletePods:
-            story.tell("delete the pods of \(node)")
-            try await cluster.request(
-                "DELETE", Workloads.pods + "?fieldSelector=spec.nodeName%3D" + node)
-        case .forceDelete:
-            story.tell("delete the pods of web with --force")
-            try await cluster.request(
-                "DELETE", Workloads.pods + "?gracePeriodSeconds=0&labelSelector=app%3Dweb")
-        case .remove where hasOthers: try await remove(node)
-        case .rotate, .finishRotation:
-            let finishes: Bool = step.action == .finishRotation
-            story.tell("keelson certificate rotate ca" + (finishes ? " --finish" : ""))
-            try await cluster.request(
-                "POST", "/keelson/v1/certificates/ca", ["finish": .bool(finishes)])
-        default: break
-        }
+        if !setup.keepsTokens { machine.joinFlags = [] }
     }
 
     /// Gives up the node's claims too, so that the StatefulSet can go on elsewhere.
-    mutating func remove(_ node: String) async throws {
-        story.tell("keelson node remove \(node) --force, and delete its claims")
-        for agent in cluster.agents where agent.node == node { agent.isUnfenced = agent.isOn }
+    func remove(_ node: String) throws {
+        for machine in cluster.machines where machine.node == node {
+            machine.isUnfenced = machine.isOn
+        }
+        cluster.safety.causes.formUnion([node, "db"])
+        guard
+            try (0..<3).contains(where: { _ in
+                try desk.findServer() && desk.keelson("node remove \(node) --force --timeout 5s")
+            }) || mayRepair
+        else {
+            story.fail("request", "\(node) cannot be removed")
+        }
         intent.nodes.remove(node)
         if intent.cordoned == node { intent.cordoned = nil }
-        var paths: [String] = ["/keelson/v1/nodes/" + node]
-        var pods: [String] = []
-        for volume in try await cluster.list(Workloads.volumes)
+        for volume in try desk.list(Workloads.volumes)
         where volume["spec"]["nodeAffinity"]?.encodedText.contains("\"\(node)\"") == true
             && volume.string("status.phase") == "Bound" && !volume.isBeingDeleted
         {
             let claim: String = volume.string("spec.claimRef.name")
-            paths.append("\(Workloads.claims)/\(claim)")
-            pods.append("\(Workloads.pods)/\(claim.trimmingPrefix("data-"))")
-        }
-        pods.append(Workloads.pods + "?gracePeriodSeconds=0&fieldSelector=spec.nodeName%3D" + node)
-        for path in paths + ["\(Workloads.nodes)/\(node)"] + pods {
-            do {
-                try await cluster.request("DELETE", path)
-            } catch let failure as APIFailure where failure.code == 404 {}
+            story.tell("delete the claim \(claim) and its pod")
+            for machine in cluster.machines { machine.volumes.remove(volume.itemName) }
+            try desk.request("DELETE", "\(Workloads.claims)/\(claim)", unless: 404)
+            try desk.request(
+                "DELETE", "\(Workloads.pods)/\(claim.trimmingPrefix("data-"))", unless: 404)
         }
     }
 
-    private mutating func strike(_ step: Step, _ machine: Machine) async throws {
-        let (name, isAgent): (String, Bool) = (machine.name, machine !== cluster.server)
-        switch step.action {
-        case .crash where machine.process != nil:
-            story.tell("keelson crashes on \(name)")
-            machine.kill()
-            if !isAgent { cluster.network.resetConnections() }
-        case .powerOff where machine.isOn:
-            story.tell("\(name) loses power")
-            machine.powerOff()
-        case .pause where machine.process != nil:
-            story.tell("keelson is paused on \(name)")
-            machine.process?.state = .paused
-        case .start where machine.process?.state != .running:
-            story.tell(machine.isOn ? "keelson runs again on \(name)" : "\(name) boots")
-            cluster.start(machine)
-        case .killContainers:
-            story.tell("the containers of \(name) are killed")
-            machine.runtime.killAll()
-        case .cut where isAgent, .cutOneWay where isAgent:
-            story.tell(step.action == .cut ? "\(name) is cut off" : "\(name) gets no responses")
-            machine.link = step.action == .cut ? .cut : .oneWay
-        case .mend where machine.link != .up:
-            story.tell("the link of \(name) is back")
-            machine.link = .up
-        case .readdress where isAgent:
-            machine.address = cluster.newAddress()
-            story.tell("\(name) gets the address \(machine.address)")
-        case .jumpClock:
-            let seconds: Int = step.milliseconds.isMultiple(of: 2) ? 90 : -90
-            story.tell("the clock of \(name) is off by \(seconds) s")
-            machine.clockOffset = .seconds(seconds)
-        case .snapshot:
-            story.tell("take a snapshot of \(name)")
-            machine.snapshot = try machine.image()
-            if !isAgent { savedIntent = intent }
-        case .revert where machine.snapshot != nil:
-            story.tell("\(name) is reverted to its snapshot")
-            try boot(machine, from: machine.snapshot)
-            if !isAgent {
-                intent = savedIntent
-                for agent in cluster.agents { agent.isUnfenced = agent.isOn }
-                await startServer()
-            }
-        case .loseDisk where isAgent:
-            story.tell("\(name) loses its disk")
-            machine.token = nil
-            try boot(machine, from: nil)
-        case .clone where isAgent:
-            let clone: Machine = cluster.addAgent(
-                "clone\(cluster.agents.count)", node: machine.node)
-            story.tell("\(name) is cloned as \(clone.name), which boots at \(clone.address)")
-            clone.token = machine.token
-            try boot(clone, from: machine.image())
-        default: break
-        }
+    /// The runbook: remove the machine, and join a new one under its name and at its address.
+    func replace(_ machine: Machine, crashingAfter jobs: Int = .max) throws {
+        try remove(machine.node)
+        try machine.replaceDisk(with: nil)
+        (machine.link, machine.snapshot) = (.up, machine.role == .server ? machine.snapshot : nil)
+        _ = desk.findServer()
+        try join(machine, crashingAfter: jobs)
     }
 
-    private mutating func boot(_ machine: Machine, from image: Machine.Image?) throws {
-        hasDiskFault = true
+    /// The store has gone back to the time of `earlier`. The operator still wants the newer nodes.
+    func fork(to earlier: Intent) {
+        let nodes: Set<String> = intent.nodes
+        monitor.strangers.formUnion(nodes.subtracting(earlier.nodes))
+        (intent, mayRepair, backup) = (earlier, true, nil)
+        intent.nodes.formUnion(nodes)
+        forks += 1
         cluster.safety.forgetHistory()
-        try machine.replaceDisk(with: image)
-        cluster.start(machine)
+        for machine in cluster.machines { machine.isUnfenced = machine.isOn }
+    }
+
+    /// Whether the cluster can do without this server.
+    func canSpare(_ server: Machine) -> Bool {
+        setup.servers > 1
+            && cluster.servers.allSatisfy {
+                $0 === server || cluster.works($0) && desk.isServing($0)
+            }
     }
 }

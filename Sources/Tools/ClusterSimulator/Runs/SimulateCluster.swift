@@ -6,16 +6,19 @@ internal import PlantedBugs
 struct SimulateCluster: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "ClusterSimulator",
-        abstract: "Run a server and its agents under faults, from a seed and in virtual time.")
+        abstract: "Run servers and agents under faults, from a seed and in virtual time.")
 
     @Option(help: "The first seed.") var seed: UInt32 = 1
     @Option(help: "Run this many seeds and print verdicts, instead of one story.") var seeds:
         UInt32?
-    @Option(help: "Number of agents.") var agents: UInt8 = 3
-    @Option(help: "Number of fault episodes in a plan.") var episodes: UInt16 = 3
+    @Flag(help: "Three servers and three agents, with backups and all workloads.") var full: Bool =
+        false
+    @Option(help: "Number of fault episodes in a plan.") var episodes: UInt16 = 2
     @Option(help: "ACTION:MACHINE:MILLISECONDS,... in place of the seed's plan.") var steps: String?
     @Option(help: "Plant this bug.", transform: Self.bug(named:)) var bug: PlantedBug?
-    @Option(parsing: .upToNextOption, help: "Run these bugs' plans with and without them; or: all.")
+    @Option(
+        parsing: .upToNextOption,
+        help: "Search --seeds (default 300) for one that each of these bugs fails; or: all.")
     var expose: [String] = []
     @Flag(help: "Run each of --seeds twice, and compare the traces.") var twice: Bool = false
     @Flag(help: "Shrink a story that fails.") var shrink: Bool = false
@@ -55,8 +58,10 @@ struct SimulateCluster: ParsableCommand {
             return step
         }
         return Trial(
-            seed: seed, agents: Int(agents),
-            steps: given ?? Step.plan(seed: seed, episodes: Int(episodes), agents: Int(agents)),
+            seed: seed, isFull: full,
+            steps: given
+                ?? PlanGenerator(seed: seed, Setup(seed: seed, isFull: full)).plan(
+                    episodes: Int(episodes)),
             bug: bug, showsLogs: logs)
     }
 
@@ -77,12 +82,18 @@ struct SimulateCluster: ParsableCommand {
 
     private func find(_ name: String) throws -> Bool {
         let bug: PlantedBug = try Self.bug(named: name)
-        var trial: Trial = Trial(exposing: bug)
-        let sound: Trial.Outcome = try trial.runInChild()
-        trial.bug = bug
-        let broken: Trial.Outcome = try trial.runInChild()
-        say("\(name)\n  without it: \(sound.verdict)\n  with it: \(broken.verdict)")
-        return sound.hasPassed && broken.invariant != nil
+        for offset in 0..<(seeds ?? 300) {
+            let sound: Trial = try trial(offset)
+            guard bug.mayShow(in: sound) else { continue }
+            var planted: Trial = sound
+            planted.bug = bug
+            let outcome: Trial.Outcome = try planted.runInChild()
+            guard outcome.invariant != nil, try sound.runInChild().hasPassed else { continue }
+            say("\(name): seed \(sound.seed): \(outcome.verdict)")
+            return true
+        }
+        say("\(name): NOT FOUND")
+        return false
     }
 
     private func narrate(_ whole: Trial) throws {

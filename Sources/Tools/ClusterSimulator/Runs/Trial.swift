@@ -1,3 +1,4 @@
+internal import CVirtualHost
 internal import FoundationEssentials
 internal import HostSystem
 internal import PlantedBugs
@@ -17,13 +18,13 @@ struct Trial: Sendable {
     }
 
     let seed: UInt64
-    let agents: Int
+    let isFull: Bool
     var steps: [Step]
     var bug: PlantedBug?
     var showsLogs: Bool = false
 
     var arguments: [String] {
-        ["--seed", "\(seed)", "--agents", "\(agents)"]
+        ["--seed", "\(seed)"] + (isFull ? ["--full"] : [])
             + ["--steps", steps.isEmpty ? "," : steps.map(\.text).joined(separator: ",")]
             + (bug.map { ["--bug", $0.rawValue] } ?? []) + (showsLogs ? ["--logs"] : [])
     }
@@ -32,25 +33,36 @@ struct Trial: Sendable {
         guard let env = HostProgram("env"), let program = HostFiles.link("/proc/self/exe") else {
             throw RuntimeFailure.unsupported("the simulator needs env and /proc")
         }
-        let directory: String = URL.temporaryDirectory.path + "/keelson-simulated-\(UUID())"
+        virtual_host_fix_addresses()
+        let isInMemory: Bool = FileManager.default.isWritableFile(atPath: "/dev/shm")
+        let directory: String =
+            (isInMemory ? "/dev/shm" : URL.temporaryDirectory.path) + "/keelson-simulated-\(UUID())"
         try HostFiles.makeFolder(directory)
         // Only litter is left.
         defer { try? HostFiles.removeTree(directory) }
         let (code, output): (Int32, String) = try env.run(
-            ["--chdir", directory, "SWIFT_DETERMINISTIC_HASHING=1", program, "--child"] + arguments)
+            [
+                "--ignore-environment", "--chdir", directory, "TMPDIR=" + Machine.root,
+                "HOME=" + Machine.root, "SWIFT_DETERMINISTIC_HASHING=1", program, "--child",
+            ] + arguments)
         return Outcome(hasPassed: code == 0, story: output)
     }
 
     func runHere() -> Never {
         bug?.plant()
         OpenFiles.allowMany()
-        Scheduler.shared.run(seed: seed) {
-            let story: Story = Story(showsLogs: showsLogs)
-            var admin: Operator = Operator(Cluster(story))
+        let workstation = Machine("workstation", .workstation, hostNumber: 254)
+        let shell = SimulatedProcess(on: workstation)
+        (workstation.isOn, shell.hasBlockingTasks) = (true, true)
+        Scheduler.shared.run(seed: seed, in: shell) {
+            let story = Story(showsLogs: showsLogs)
+            var setup = Setup(seed: seed, isFull: isFull)
+            if steps.contains(where: { $0.action == .backUp }) { setup.hasBackups = true }
+            let admin = Operator(Cluster(setup, story))
             do {
-                try await admin.found(agents: agents, keepsTokens: !seed.isMultiple(of: 2))
-                for step in steps { try await admin.perform(step) }
-                try await admin.recover()
+                try admin.found()
+                for step in steps { try admin.perform(step) }
+                try admin.recover()
             } catch {
                 story.fail("request", "\(error)")
             }

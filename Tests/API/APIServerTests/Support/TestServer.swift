@@ -1,4 +1,5 @@
 import Certificates
+import ClusterRecords
 import EtcdServer
 import Foundation
 import Logging
@@ -64,7 +65,7 @@ final class TestServer: Sendable {
     /// The same, on a store that goes on existing.
     static func run(
         on store: any KeyValueClient, _ log: Logger, pods: any PodStreams = NoPodStreams(),
-        way: NodeWay? = nil,
+        way: NodeEndpoint? = nil,
         _ body: @escaping @Sendable (TestServer) async throws -> Void
     ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -85,7 +86,7 @@ final class TestServer: Sendable {
     }
 
     private func serve(
-        _ way: NodeWay?, _ body: @escaping @Sendable (TestServer) async throws -> Void
+        _ way: NodeEndpoint?, _ body: @escaping @Sendable (TestServer) async throws -> Void
     ) async throws {
         let (ready, isReady) = AsyncStream<Void>.makeStream()
         let parts = parts

@@ -26,6 +26,19 @@ let safetyRules: [Rule] = [
                 .map { Finding($0 + 1, "use BytePath.hasDotDot or BytePath.isLocal") }
         }),
     Rule(
+        "the product reads the time of day through HostClock",
+        good: ["let a = HostClock.now()", "let a = Date(timeIntervalSince1970: 1)"],
+        bad: ["let a = Date()", "let a = Date.now", "clock_gettime(a, &b)"],
+        inFile: { file in
+            guard !file.isTest, !file.path.hasPrefix("Sources/Tools/"),
+                !file.path.hasSuffix("/HostClock.swift")
+            else { return [] }
+            return file.tokens.indices.filter {
+                file.text($0) == "clock_gettime"
+                    || file.text($0) == "Date" && ["()", ".now"].contains(file.text($0 + 1) + file.text($0 + 2))
+            }.map { Finding(file.tokens[$0].line, "use HostClock") }
+        }),
+    Rule(
         "tasks are structured: no bare `Task { }`",
         good: ["try Task.checkCancellation()", "struct Task2 {}", "// Task { }"],
         bad: [

@@ -1,0 +1,41 @@
+package import NIOCore
+internal import NIOPosix
+internal import Synchronization
+
+/// Where the parts of a cluster get their event loops. Only builds with the flag `SIMULATION` can
+/// have others than NIO's threads.
+package enum EventLoops {
+    private static let factory: Mutex<(@Sendable () -> any VirtualEventLoop)?> = Mutex(nil)
+
+    /// One loop on a thread of its own, which the caller shuts down.
+    package static func dedicated() -> any EventLoopGroup {
+        if let virtual { virtual } else { MultiThreadedEventLoopGroup(numberOfThreads: 1) }
+    }
+
+    package static func shared() -> any EventLoop {
+        if let virtual { virtual } else { MultiThreadedEventLoopGroup.singleton.any() }
+    }
+
+    package static func virtualize(_ make: @escaping @Sendable () -> any VirtualEventLoop) {
+        factory.withLock { $0 = make }
+    }
+
+    private static var virtual: (any VirtualEventLoop)? {
+        #if SIMULATION
+        factory.withLock { $0 }?()
+        #else
+        nil
+        #endif
+    }
+}
+
+/// A loop with a simulated network in place of sockets. An address is `HOST:PORT` or a path.
+package protocol VirtualEventLoop: EventLoop {
+    typealias Initializer = @Sendable (any Channel) throws -> Void
+
+    func listen(at address: String, _ initializer: @escaping Initializer)
+    func connect(to address: String, timeout: TimeAmount, _ initializer: @escaping Initializer)
+        -> EventLoopFuture<any Channel>
+    /// Takes HTTP requests as values, without their encoding.
+    func serve(at address: String, _ connection: LocalConnection, tls: TLSFiles?)
+}

@@ -1,0 +1,26 @@
+internal import Quarantine
+
+/// One child process, from its start to its end.
+package protocol RunningChild: AnyObject, Sendable {
+    var link: ProcessLink { get }
+    var process: Int32 { get }
+    /// Changes whenever it takes up work.
+    var progress: UInt64 { get async }
+
+    /// Ends the process if it exceeds a limit.
+    /// - Returns: whether it has work in hand, or is being ended.
+    func enforceLimits(memoryBytesMax: Int64) async -> Bool
+    func kill() async
+    /// Ends the process, which has closed its link or is no longer wanted, and waits for that.
+    func finish() async -> ChildEnding
+}
+
+package struct ChildEnding: Sendable {
+    /// Nil if it exited with 0.
+    var cause: String?
+    var suspects: [Suspect] = []
+}
+
+extension ChildEnding {
+    package init(cause: String?) { self.init(cause: cause, suspects: []) }
+}
