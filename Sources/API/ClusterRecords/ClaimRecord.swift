@@ -34,9 +34,9 @@ package struct ClaimRecord: ClusterRecord {
         return json
     }
 
-    /// - Parameter isNodeSilent: whether the node's heartbeats have timed out.
+    /// Heartbeats that have timed out prove nothing: the servers may have been the ones cut off.
     /// - Returns: whether the claimant is the holder now.
-    package mutating func decide(_ claim: NodeClaim, isNodeSilent: Bool) -> Bool {
+    package mutating func decide(_ claim: NodeClaim) -> Bool {
         let new: Claimant = claim.claimant
         guard !claim.isDuplicate else { return false }
         guard new != holder else {
@@ -46,7 +46,7 @@ package struct ClaimRecord: ClusterRecord {
         let isInPlace: Bool = new.machine == holder.machine && new.address == holder.address
         let isSuccessor: Bool =
             new.process == holder.process
-            ? new.moves > holder.moves : new.process != previous && (isInPlace || isNodeSilent)
+            ? new.moves > holder.moves : new.process != previous && isInPlace
         guard isSuccessor || claim.takesOverAt == answers else {
             isChallenged = true
             return false

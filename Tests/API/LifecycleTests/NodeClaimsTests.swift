@@ -7,8 +7,7 @@ import Testing
 
     /// The challenger asks each second for a minute, and the holder checks in at the given seconds.
     private func contest(
-        _ challenger: Claimant, holderAt seconds: [Int] = [], outage: Range<Int> = 0..<0,
-        isNodeSilent: Bool = false
+        _ challenger: Claimant, holderAt seconds: [Int] = [], outage: Range<Int> = 0..<0
     ) throws -> String {
         var record = ClaimRecord(registration: "r", holder: original)
         var (claim, challenge) = (NodeClaim(challenger), Challenge())
@@ -19,10 +18,10 @@ import Testing
             }
             record = try #require(ClaimRecord(json: record.json))
             if seconds.contains(second) {
-                _ = record.decide(NodeClaim(original), isNodeSilent: false)
+                _ = record.decide(NodeClaim(original))
             }
             let sent = try #require(NodeClaim(json: claim.json))
-            if record.decide(sent, isNodeSilent: isNodeSilent) { return "granted at \(second)" }
+            if record.decide(sent) { return "granted at \(second)" }
             switch challenge.observe(answers: record.answers, at: .seconds(second)) {
             case .holderIsAlive: return "refused at \(second)"
             case .holderIsGone: claim.takesOverAt = record.answers
@@ -42,7 +41,6 @@ import Testing
 
     @Test func `another machine gets the node only from a silent holder`() throws {
         let other = Claimant(process: "2", machine: "m", address: "10.0.0.2")
-        #expect(try contest(other, isNodeSilent: true) == "granted at 0")
         #expect(try contest(other) == "granted at 23")
         #expect(try contest(other, holderAt: [1]) == "granted at 24")
         #expect(try contest(other, holderAt: [9, 19]) == "refused at 19")
@@ -53,7 +51,7 @@ import Testing
         var record = ClaimRecord(registration: "r", holder: original)
         let twin = Claimant(process: "2", machine: "m", address: "10.0.0.1")
         let verdicts = [twin, original, twin].map {
-            record.decide(NodeClaim($0), isNodeSilent: true)
+            record.decide(NodeClaim($0))
         }
         #expect(verdicts == [true, false, true])
     }

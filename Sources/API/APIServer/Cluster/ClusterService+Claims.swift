@@ -1,5 +1,4 @@
 internal import ClusterRecords
-internal import Objects
 internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
@@ -14,7 +13,7 @@ extension ClusterService {
         guard !PlantedBug.acceptsEveryClaim.isActive else { return nil }
         let records: RecordTable<ClaimRecord> = store.records(.claims)
         let local: ClaimRecord? = try await records.get(node, isLocal: true)
-        if var same = local, same.decide(claim, isNodeSilent: false), same == local { return nil }
+        if var same = local, same.decide(claim), same == local { return nil }
         for _ in 0..<5 {
             let stored: VersionedObject? = try await store.object(records.key(node))
             // A damaged record is replaced.
@@ -25,7 +24,7 @@ extension ClusterService {
                 noteDuplicate(claim.claimant, of: node, beside: new.holder, cluster)
                 return new
             }
-            let isGranted: Bool = new.decide(claim, isNodeSilent: try await isSilent(node))
+            let isGranted: Bool = new.decide(claim)
             if new != old {
                 do throws(APIFailure) {
                     guard
@@ -60,14 +59,5 @@ extension ClusterService {
             + "directory and join it under its own name. If it is the right one, stop the other "
             + "with keelson down, and then restart its agent"
         cluster.changing.withLock { $0.duplicates[node] = (problem, surroundings.monotonic()) }
-    }
-
-    private func isSilent(_ node: String) async throws(APIFailure) -> Bool {
-        let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
-        // A Node that cannot be read proves nothing.
-        guard let stored = try await store.object(keys.key(namespace: nil, name: node)),
-            let json = try? JSON(parsing: stored.bytes)
-        else { return false }
-        return Conditions(of: json)["Ready"]["status"] == "Unknown"
     }
 }

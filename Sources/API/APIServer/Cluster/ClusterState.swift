@@ -75,7 +75,6 @@ final class ClusterState: Sendable {
 
 /// The JSON records under `/keelson/KIND/` (docs/internals/formats/registry.md).
 struct RecordTable<Record: ClusterRecord>: Sendable {
-
     let store: ObjectStore
     let kind: RecordKind<Record>
 

@@ -18,8 +18,6 @@ final class Monitor {
     /// By machine, and by text.
     private var awaySince: [String: Int] = [:]
     private var flawedSince: [String: Int] = [:]
-    /// When a machine was last known to be away.
-    private(set) var lastAbsence: Int = -1_000
     private var lastAsked: Int = -1_000
 
     init(_ cluster: Cluster, _ desk: Workstation) { (self.cluster, self.desk) = (cluster, desk) }
@@ -85,7 +83,6 @@ final class Monitor {
         for (name, since) in awaySince where now - since >= Self.evictionSeconds {
             cluster.safety.causes.insert(name)
         }
-        if !awaySince.isEmpty { lastAbsence = now }
         let away: [Machine] = cluster.machines.filter {
             ($0.role == .server || intent.nodes.contains($0.node)) && !strangers.contains($0.node)
                 && !cluster.hasClone($0) && !cluster.works($0)

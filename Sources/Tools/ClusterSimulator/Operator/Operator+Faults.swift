@@ -153,8 +153,6 @@ extension Operator {
             let clone: Machine = cluster.add(
                 "clone\(cluster.newHostNumber())", .agent, node: machine.node)
             story.tell("\(name) is cloned as \(clone.name), which boots at \(clone.address)")
-            // Its heartbeats may have timed out.
-            if now - monitor.lastAbsence < 20 { machine.isUnfenced = machine.isOn }
             try boot(clone, from: machine.image())
         default: return false
         }
