@@ -36,7 +36,7 @@ simulate-cluster: unit-deps ## Runs servers and agents under faults (SEEDS=count
 
 cluster-mutants: unit-deps ## Searches generated seeds for each planted bug (ONLY=name)
 	@$(call build_only,ClusterSimulator,cluster)
-	$(CLUSTER_SIMULATOR) --expose $(or $(ONLY),all)
+	$(CLUSTER_SIMULATOR) --seeds 2000 --expose $(or $(ONLY),all)
 
 cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the tests' build
 	@$(call build_only,ClusterSimulator)
