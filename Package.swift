@@ -236,6 +236,7 @@ let store: [Module] = [
 ]
 
 let api: [Module] = [
+    module(.api, "APITestSupport", .testSupport, "APIClient APIServer EtcdServer Logging ResourceModel Storage"),
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives"),
     module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "ObjectsTests", .tests, "Kinds Objects ResourceModel", exclude: ["Recorded"]),
@@ -400,7 +401,7 @@ let controllers: [Module] = [
         "Environment ModelPlanning Planning PlanningSupport Primitives ResourceModel ZoneDatabase"),
     module(
         .controllers, "ReconciliationTests", .liveTests,
-        "APIClient Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
+        "APIClient APITestSupport Environment Logging Planning Primitives Reconciliation ResourceModel copier"),
     module(
         .controllers, "ControllersTests", .liveTests,
         """
@@ -467,7 +468,7 @@ let node: [Module] = [
         release: "-Osize"),
     module(
         .node, "NodeCacheTests", .liveTests,
-        "APIClient ControllerHost Logging NodeCache Reconciliation ResourceModel"),
+        "APIClient APITestSupport ControllerHost Logging NodeCache Reconciliation ResourceModel"),
     module(
         .node, "NodeAgent", .library,
         """
@@ -484,7 +485,7 @@ let node: [Module] = [
     module(
         .node, "NodeAgentTests", .liveTests,
         """
-        APIClient Environment Logging Mounting NodeAgent Planning Reconciliation ResourceModel
+        APIClient APITestSupport Environment Logging Mounting NodeAgent Planning Reconciliation ResourceModel
         Runtimes ServiceModel VolumeData
         """),
     module(
@@ -597,8 +598,8 @@ let backup: [Module] = [
     module(
         .backup, "BackupsTests", .liveTests,
         """
-        BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging MVCC
-        MockS3 ObjectStorage Primitives Recording ReplicatedStore ResourceModel SimulatedEnvironment
+        Admission BackupArchive BackupPolicies BackupService Backups Environment EtcdServer Kinds Logging
+        MVCC MockS3 ObjectStorage Primitives Recording ReplicatedStore ResourceModel SimulatedEnvironment
         Storage StoreModel Transport
         """,
         needs: "keelson"),

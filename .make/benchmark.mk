@@ -26,6 +26,9 @@ benchmark-api: tools $(if $(KEELSON),,keelson) ## Measures the API server beside
 	$(API_BENCHMARK)/reads.py '$(PROGRAM)' --objects $(PODS)
 	$(API_BENCHMARK)/envtest_start.py '$(PROGRAM)'
 
+benchmark-placement: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Measures placing pods among 1,000 nodes beside the last release (PREVIOUS=)
+	$(API_BENCHMARK)/placement.py '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+
 OBJECTS ?= 1000 10000
 benchmark-operator: ## Measures the example operator beside one written with kopf (OBJECTS=counts)
 	@[ -d $(TOOLS)/kopf ] || $(PIP) --target $(TOOLS)/kopf 'kopf~=1.38'

@@ -51,7 +51,7 @@ test-cores: unit-deps ## Runs those that need nothing but the processor (FILTER=
 
 test-live: unit-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
 	@$(call build_only,tests keelson)
-	$(TEST) $(LIVE_WIDTH) --filter '$(call of_kind,liveTests)$(FILTER)' --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
+	.ci/watchdog $(TEST) $(LIVE_WIDTH) --filter '$(call of_kind,liveTests)$(FILTER)' --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
 
 test-smoke: clients ## Runs each main job once on the binary
 	@$(call build_only,$(END_TO_END_MODULES))
@@ -129,6 +129,8 @@ CONTAINERD2 := $(abspath $(TOOLS))/containerd2
 test-containerd2: tools ## Runs the container scenarios on containerd 2; as root (FILTER=pattern)
 	@$(call install,debian-archive-keyring)
 	@[ -d $(CONTAINERD2) ] || $(MACHINE)/debian.py sid containerd $(CONTAINERD2)
+	@$(call conda,runc,runc)
+	@ln -sf $(abspath $(TOOLS))/runc/bin/runc $(CONTAINERD2)/usr/bin
 	@$(CONTAINERD2)/usr/bin/containerd --version | grep ' v\?2\.'
 	@$(call build_only,ContainerTests ScenarioTests)
 	PATH=$(CONTAINERD2)/usr/bin:$$PATH KEELSON_TEST_PATH=$(CONTAINERD2)/usr/bin $(TEST) $(LIVE_WIDTH) \
@@ -146,6 +148,13 @@ CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndTo
 conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000 SEQUENCES=200)
 	$(CONFORMANCE)/conformance.py '$(PROGRAM)' $(if $(CORPUS),--corpus '$(CORPUS)') \
 	    $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT)) $(if $(SEQUENCES),--sequences $(SEQUENCES))
+
+conformance-release: tools $(if $(KEELSON),,keelson) ## Checks the kinds against the served release's client and fixtures (FIXTURES=DIR)
+	$(if $(FIXTURES),,$(error name testdata/HEAD of a checkout of kubernetes/api, as in: FIXTURES=../api/testdata/HEAD))
+	$(PIP) --upgrade --target $(TOOLS)/newest 'kubernetes==$(subst 1.,,$(SERVED_RELEASE)).*'
+	$(subst $(TOOLS)/python,$(TOOLS)/newest,$(CONFORMANCE))/newest_client.py '$(PROGRAM)'
+	@$(call build_only,BackupsTests)
+	KUBERNETES_FIXTURES='$(abspath $(FIXTURES))' $(TEST) --filter StorageVersionTests
 
 conformance-controllers: tools $(if $(KEELSON),,keelson) ## Compares with Kubernetes' controllers and scheduler (SEED=1 SEQUENCES=100)
 	$(CONFORMANCE)/controllers.py '$(PROGRAM)' $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))

@@ -199,7 +199,7 @@ private struct Decoding {
     ) throws(WrongType) {
         switch (schema, value) {
         case (.any, _), (.string, .string), (.boolean, .bool), (.number, .integer),
-            (.number, .number), (.integerOrString, .string):
+            (.number, .number), (.integerOrString, .string), (.time, .null):
             return
         case (.integer(let rules), .integer(let number)):
             if !rules.is32Bit || Int32(exactly: number) != nil { return }

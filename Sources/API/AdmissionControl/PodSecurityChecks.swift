@@ -26,7 +26,9 @@ struct PodSecurityChecks {
         appArmor()
         if !limitsCapabilities { addedCapabilities() }
         host(checksVolumes: !isRestricted)
-        privileges()
+        // Root of a user namespace has no rights on the node.
+        let isUserNamespaced: Bool = minor >= 35 && spec["hostUsers"] == false
+        privileges(allowsUnmaskedProc: isUserNamespaced && !isRestricted)
         seLinux()
         if !needsSeccomp { seccomp(isRequired: false) }
         sysctls()
@@ -45,7 +47,7 @@ struct PodSecurityChecks {
         }
         if limitsCapabilities, isLinux { droppedCapabilities() }
         volumeTypes()
-        nonRoot()
+        if !isUserNamespaced { nonRoot() }
         if needsSeccomp, isLinux { seccomp(isRequired: true) }
     }
 
@@ -168,11 +170,11 @@ struct PodSecurityChecks {
         }
     }
 
-    private mutating func privileges() {
+    private mutating func privileges(allowsUnmaskedProc: Bool) {
         let privileged: [String] = setters("privileged") { $0 == true }
         if !privileged.isEmpty { add("privileged", [forbid(privileged, "privileged=true")]) }
         let unmasked: [String] = setters("procMount") { $0 != "Default" }
-        if !unmasked.isEmpty {
+        if !unmasked.isEmpty, !allowsUnmaskedProc {
             let values: String = quoted(settings("procMount").filter { $0 != "Default" })
             add("procMount", [forbid(unmasked, "procMount to \(values)")])
         }

@@ -11,7 +11,7 @@ package enum DefaultRoles {
     ]
 
     /// Only cluster administrators get these by default.
-    private static let withheld: Set<String> = ["csistoragecapacities", "podtemplates"]
+    private static let withheld: Set<String> = ["podcertificaterequests", "csistoragecapacities", "podtemplates"]
 
     /// Who has shown who they are may ask for that, and what they may do.
     private static let questions = [
@@ -55,6 +55,13 @@ package enum DefaultRoles {
             role("system:discovery", [discovery]),
             role("system:public-info-viewer", [health]),
             role(
+                "system:cluster-trust-bundle-discovery",
+                [
+                    PolicyRule(
+                        verbs: ["get", "list", "watch"], apiGroups: ["certificates.k8s.io"],
+                        resources: ["clustertrustbundles"])
+                ]),
+            role(
                 "system:service-account-issuer-discovery",
                 [
                     PolicyRule(
@@ -83,6 +90,7 @@ package enum DefaultRoles {
         binding("system:discovery", to: "system:authenticated"),
         binding(
             "system:public-info-viewer", to: "system:authenticated", "system:unauthenticated"),
+        binding("system:cluster-trust-bundle-discovery", to: "system:serviceaccounts"),
         binding("system:service-account-issuer-discovery", to: "system:serviceaccounts"),
     ]
 

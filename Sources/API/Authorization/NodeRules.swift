@@ -29,6 +29,7 @@ package enum NodeRules {
         "discovery.k8s.io/endpointslices", "networking.k8s.io/ingresses",
         "networking.k8s.io/ingressclasses", "networking.k8s.io/networkpolicies",
         "node.k8s.io/runtimeclasses", "storage.k8s.io/csidrivers",
+        "certificates.k8s.io/clustertrustbundles",
     ]
 
     /// The node that a user is; nil for any other user.

@@ -18,7 +18,8 @@ package enum BuiltInKinds {
         .validatingAdmissionPolicyBinding, .apiService, .certificateSigningRequest, .flowSchema,
         .priorityLevelConfiguration, .csiDriver, .csiNode, .csiStorageCapacity, .volumeAttachment,
         .volumeAttributesClass, .deviceClass, .resourceClaim, .resourceClaimTemplate,
-        .resourceSlice, .backupPolicy,
+        .resourceSlice, .backupPolicy, .mutatingAdmissionPolicy, .mutatingAdmissionPolicyBinding,
+        .clusterTrustBundle, .podCertificateRequest, .deviceTaintRule, .storageVersionMigration,
     ]
 
     /// Kinds of requests and answers that are never stored, by their place in the API.

@@ -165,6 +165,7 @@ struct DecodingRun {
         case .boolean: false
         case .integer, .number, .integerOrString: 0
         case .array: []
+        case .time: .null
         default: [:]
         }
     }

@@ -90,6 +90,14 @@ package struct FieldSet: Sendable, Equatable {
         }
     }
 
+    /// The members that have some of the other set below them, and that are in nothing which both sets have.
+    func blocks(around other: FieldSet) -> FieldSet {
+        merged(with: other, keepsOwn: false, keepsOthers: false) { own, theirs in
+            if own.isMember, theirs.isMember { return (false, FieldSet()) }
+            return (own.isMember, own.below.blocks(around: theirs.below))
+        }
+    }
+
     /// The flags say what becomes of an element that only one set has.
     private func merged(
         with other: FieldSet, keepsOwn: Bool, keepsOthers: Bool,

@@ -25,9 +25,12 @@ extension ObjectShape {
     /// Items in the order in which they are applied, those that only the live list has at their
     /// places between them.
     private func mergedItems(_ applied: JSON, over live: JSON, _ list: ListSchema) -> [JSON] {
-        let left = items(live.arrayValue ?? [], list)
+        // Duplicates that are not applied stay: of two variables with one name, the last counts.
+        let left: [(element: PathElement, value: JSON)] = (live.arrayValue ?? []).compactMap { item in
+            element(of: item, list).map { ($0, item) }
+        }
         let right = items(applied.arrayValue ?? [], list)
-        let liveItems = Dictionary(uniqueKeysWithValues: left.map { ($0.element, $0.value) })
+        let liveItems = Dictionary(left.map { ($0.element, $0.value) }) { first, _ in first }
         let isApplied = Set(right.map(\.element))
         var result: [JSON] = []
         var seen: Set<PathElement> = []

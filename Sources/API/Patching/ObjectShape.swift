@@ -179,6 +179,24 @@ extension ObjectShape {
         return nil
     }
 
+    /// The paths of the lists and objects that a merge would replace whole.
+    package func atomicFields(in object: JSON) -> [String] { atomicFields(in: object, schema) }
+
+    private func atomicFields(in value: JSON, _ schema: Schema) -> [String] {
+        switch node(value, schema) {
+        case .leaf: value.arrayValue != nil || value.objectValue != nil ? [""] : []
+        case .members(let object, _):
+            (value.objectValue?.members ?? []).flatMap { member -> [String] in
+                guard let field = object?.field(member.name) else { return [] }
+                return atomicFields(in: member.value, field.schema).map { ".\(member.name)\($0)" }
+            }
+        case .items(let list):
+            (value.arrayValue ?? []).enumerated().flatMap { index, item in
+                atomicFields(in: item, list.items).map { "[\(index)]\($0)" }
+            }
+        }
+    }
+
     private static func keyless(_ list: ListSchema) -> String {
         guard case .map(let keys) = list.kind else { return "" }
         let names = keys.map { GoText.quoted($0) }.joined(separator: " ")

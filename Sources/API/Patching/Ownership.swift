@@ -107,7 +107,9 @@ package struct Ownership: Sendable {
         let pruned: JSON = shape.removing(last, keeping: others.all.union(mine).union(unowned), from: result)
         // What has become empty stays if it is applied so.
         if pruned != result { result = shape.merged(configuration, over: pruned) }
-        let difference = shape.difference(from: before, to: result)
+        var difference = shape.difference(from: before, to: result)
+        // A block that has only become empty keeps its owners: a default may bring it back.
+        difference.removed = difference.removed.subtracting(difference.removed.blocks(around: last))
         if !isForced {
             let conflicts = conflicts(managed, difference.changed, with: manager)
                 .filter { !isAllowed($0, live: before, by: manager) }
@@ -145,9 +147,9 @@ package struct Ownership: Sendable {
         managed.entries.filter { !$0.manager.isSame(as: manager) }
             .sorted { $0.manager.description < $1.manager.description }
             .flatMap { entry in
-                entry.fields.intersection(changed).paths.map {
-                    Conflict(manager: entry.manager, path: $0)
-                }
+                var owner: FieldOwner = entry.manager
+                if manager.subresource == "scale" { owner.apiVersion = "autoscaling/v1" }
+                return entry.fields.intersection(changed).paths.map { Conflict(manager: owner, path: $0) }
             }
     }
 

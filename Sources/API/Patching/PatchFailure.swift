@@ -14,6 +14,9 @@ package enum PatchFailure: Error, Sendable, Equatable {
         }
     }
 
+    /// Whether a `test` operation of a JSON patch did not hold.
+    package var isFailedTest: Bool { message.hasPrefix("testing value ") }
+
     /// The same as a failure of a request.
     package var apiFailure: APIFailure {
         switch self {

@@ -88,20 +88,14 @@ package struct StockLayout: Sendable {
         }
         do {
             let envelope: ObjectEnvelope = try ObjectEnvelope(stored)
-            guard
-                let kind = BuiltInKinds.all.first(where: {
-                    $0.kind == envelope.kind
-                        && envelope.apiVersion == ($0.group.isEmpty ? "" : $0.group + "/")
-                            + $0.version
-                })
-            else {
+            guard let version = StorageVersion(envelope.apiVersion, kind: envelope.kind) else {
                 return (
                     stored, ["the protobuf of \(GoText.quoted(envelope.apiVersion)) is not known"]
                 )
             }
             let (object, skipped): (JSON, [String]) = try Self.decoder.objectAndSkippedFields(
-                in: envelope, schema: kind.schema)
-            return (object.encoded, skipped.map { $0 + " is not known" })
+                in: envelope, schema: version.schema)
+            return (version.served(object).encoded, skipped.map { $0 + " is not known" })
         } catch {
             return (stored, [error.description])
         }

@@ -9,6 +9,7 @@ package struct RestorePruner {
     private static let obstructing: Set<String> = [
         "services", "resourcequotas", "limitranges", "validatingwebhookconfigurations",
         "mutatingwebhookconfigurations", "validatingadmissionpolicybindings",
+        "mutatingadmissionpolicybindings",
     ]
 
     private let api: any RestoreAPI

@@ -18,7 +18,7 @@ struct KubeAPIServerMain {
         "etcd-servers", "cert-dir", "bind-address", "secure-port", "client-ca-file",
         "tls-cert-file",
         "tls-private-key-file", "token-auth-file", "service-cluster-ip-range",
-        "disable-admission-plugins",
+        "disable-admission-plugins", "emulated-version",
     ]
     /// Flags whose one supported value is Keelson's behaviour.
     private static let fixed: [String: [String]] = [
@@ -96,6 +96,7 @@ struct KubeAPIServerMain {
             )
         }
         settings.clientCAFile = values["client-ca-file"]
+        try settings.emulate(values["emulated-version"])
         settings.tokenFile = values["token-auth-file"] ?? ""
         settings.createsKubernetesService = true
         settings.features = choice.features.union(

@@ -31,6 +31,7 @@ enum ServerHelp {
           --audit-policy-file FILE     What to audit (default: every request, at the Metadata level)
           --audit-log-maxsize MB       Size at which the audit log is rotated (default 100)
           --audit-log-maxbackup N      Rotated audit logs to keep (default 10)
+          --emulated-version 1.N       Serve the API of an earlier Kubernetes, from 1.34 on
           --token-auth-file FILE       Static bearer tokens, one a line: token,user,uid,"groups"
           --authentication-config FILE OpenID Connect providers, as an AuthenticationConfiguration
           --oidc-issuer-url URL        Or one provider: its https:// issuer

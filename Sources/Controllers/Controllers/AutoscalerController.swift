@@ -87,7 +87,7 @@ actor AutoscalerController {
     }
 
     private func evaluate(_ key: ObjectKey) async {
-        guard let autoscaler = autoscalers[key], !autoscaler.isTerminating else { return }
+        guard var autoscaler = autoscalers[key], !autoscaler.isTerminating else { return }
         var step: AutoscalerStep = AutoscalerStep(autoscaler, at: clockwork.wall())
         var failure: String = "FailedGetScale"
         do throws(APIFailure) {
@@ -103,6 +103,13 @@ actor AutoscalerController {
                 current: current, results, &histories[autoscaler.uid, default: ScalingHistory()])
             if desired != current, mayWrite() {
                 failure = "FailedUpdateScale"
+                if desired == 0 {
+                    step.noteZero(true)
+                    let address = ObjectClient.Address(
+                        Self.kind, namespace: autoscaler.namespace, name: autoscaler.name,
+                        subresource: "status")
+                    autoscaler = Resource(try await client.patch(address, ["status": step.status]))
+                }
                 scale["spec"]["replicas"] = .integer(Int64(desired))
                 _ = try await client.call(
                     APIRequest(

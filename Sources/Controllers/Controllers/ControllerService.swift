@@ -51,9 +51,10 @@ package struct ControllerService: Sendable {
         await election.run(until: stop) { leadership in
             let client: ObjectClient = client.knowing(
                 Dictionary(uniqueKeysWithValues: addedKinds.map { ($0.groupVersionKind, $0.resource) }))
+            guard let release = await servedRelease() else { return }
             let loop = ControllerLoop(
-                allPlanners.filter { isSelected(type(of: $0).name) },
-                watching: Self.watched + addedKinds.map(\.groupVersionKind), client: client,
+                allPlanners(release).filter { isSelected(type(of: $0).name) },
+                watching: Self.watched(in: release) + addedKinds.map(\.groupVersionKind), client: client,
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
             onLoop(loop)
             defer { onLoop(nil) }
@@ -68,18 +69,39 @@ package struct ControllerService: Sendable {
                     let tokens = TokenSecretController(client: client, clockwork: clockwork, log: log)
                     group.addTask { await tokens.run { leadership.isHeld } }
                 }
+                if release.minor >= 37, isSelected(StorageMigrator.name) {
+                    let migrator = StorageMigrator(client: client.asManager(StorageMigrator.name), clockwork: clockwork, log: log)
+                    group.addTask { await migrator.run { leadership.isHeld } }
+                }
                 group.addTask { await addedWork { leadership.isHeld } }
                 await loop.run()
             }
         }
     }
 
-    private var allPlanners: [any Planner] {
-        Self.planners + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? [])
+    /// Nil if the task is cancelled before a server answers.
+    private func servedRelease() async -> KubernetesRelease? {
+        while !Task.isCancelled {
+            if let version = try? await client.call(APIRequest("GET", "/version")) {
+                let minor: Int? = (version["emulationMinor"] ?? version["minor"]).stringValue.flatMap { Int($0) }
+                return minor.map(KubernetesRelease.init(minor:)) ?? .oldest
+            }
+            await clockwork.pause(milliseconds: 500)
+        }
+        return nil
     }
 
-    static let planners: [any Planner] = [
-        DeploymentPlanner(), ReplicaSetPlanner(), StatefulSetPlanner(), DaemonSetPlanner(),
+    private func allPlanners(_ release: KubernetesRelease) -> [any Planner] {
+        Self.planners(of: release) + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? [])
+    }
+
+    static func planners(of release: KubernetesRelease = .newest) -> [any Planner] {
+        let first: [any Planner] = [DeploymentPlanner(), ReplicaSetPlanner(countsTerminating: release.minor >= 35)]
+        return first + common + (release.minor >= 37 ? [ClaimUsagePlanner()] : [])
+    }
+
+    private static let common: [any Planner] = [
+        StatefulSetPlanner(), DaemonSetPlanner(),
         JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
         DisruptionPlanner(), RuntimeClassPlanner(), PodCollector(),
@@ -89,13 +111,13 @@ package struct ControllerService: Sendable {
 
     /// ReplicaSets and ModelDeployments have conditions of their own for a refused write.
     private static let kindsWithConditions: Set<GroupVersionKind> = Set(
-        watched.filter {
+        watched(in: .newest).filter {
             ["DaemonSet", "Deployment", "Job", "Service", "StatefulSet"].contains($0.kind)
         })
 
     /// What the garbage collector sees beside what the others read: all that may be deleted in the
     /// foreground, or without its dependents, as that ends only when it has looked.
-    private static let watched = BuiltInKinds.all.map(\.groupVersionKind).filter {
-        $0.kind != "Event"
+    private static func watched(in release: KubernetesRelease) -> [GroupVersionKind] {
+        BuiltInKinds.all.compactMap(release.restricting).map(\.groupVersionKind).filter { $0.kind != "Event" }
     }
 }

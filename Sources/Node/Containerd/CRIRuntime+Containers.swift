@@ -27,6 +27,7 @@ extension CRIRuntime {
             _ = try await hosts.makeSandbox(sandbox, id: spec.sandboxID)
             return try await hosts.makeContainer(process)
         }
+        sandbox.isolation.firstHostID = try await details(of: spec.sandboxID).firstHostID
         let legacy: String = try await legacyCgroup()
         let requests: CRIRequests = try await engine().requests
         try host { () throws(HostFailure) in

@@ -6,6 +6,15 @@ package import Runtimes
 /// Sandboxes, and the cgroups of their pods.
 extension CRIRuntime {
     package func makeSandbox(_ spec: SandboxSpec) async throws(RuntimeFailure) -> String {
+        guard spec.isolation.hasUserNamespace else { return try await runSandbox(spec) }
+        let first: Int64 = try await reserveHostIDs(handler: spec.runtimeHandler)
+        defer { reservedHostIDs.remove(first) }
+        var mapped: SandboxSpec = spec
+        mapped.isolation.firstHostID = first
+        return try await runSandbox(mapped)
+    }
+
+    private func runSandbox(_ spec: SandboxSpec) async throws(RuntimeFailure) -> String {
         let engine: Engine = try await engine()
         let handler: String = spec.runtimeHandler
         guard handler.isEmpty || engine.handlers.isEmpty || engine.handlers.contains(handler) else {
@@ -177,7 +186,8 @@ extension CRIRuntime {
             address: status.network.ip,
             process: info["pid"].integerValue.flatMap { $0 > 0 ? $0 : nil },
             hasHostNetwork: status.linux.namespaces.options.network == .node,
-            cgroup: status.labels[CRIRequests.cgroupLabel])
+            cgroup: status.labels[CRIRequests.cgroupLabel],
+            firstHostID: status.labels[CRIRequests.firstHostIDLabel].flatMap { Int64($0) })
         if status.state == .ready { sandboxDetails[sandbox] = details }
         return details
     }

@@ -17,6 +17,7 @@ package actor CRIRuntime: ContainerRuntime {
         var hasHostNetwork: Bool
         /// The pod's cgroup; nil for a sandbox of a release without pod cgroups.
         var cgroup: String?
+        var firstHostID: Int64?
     }
 
     /// What `Version` and `Status` say once.
@@ -53,6 +54,8 @@ package actor CRIRuntime: ContainerRuntime {
     nonisolated let daemonProbes: Wakeups = Wakeups()
     /// Why our own containerd cannot be started.
     var daemonProblem: String?
+    /// The ranges of IDs of the sandboxes that are being created.
+    var reservedHostIDs: Set<Int64> = []
     var isSteeringAddress: Bool = false
     /// What all pods together may use, and what the cgroups above them were last given.
     var allocatable: CgroupLimits?

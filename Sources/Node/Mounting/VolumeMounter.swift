@@ -110,11 +110,14 @@ struct VolumeMounter: Sendable {
     private mutating func publish(
         _ request: MountRequest, _ plugin: CSIPlugin, _ driver: JSON?, _ context: [String: String]
     ) async throws {
-        let secrets: [String: String] = try await secrets("nodePublishSecretRef", of: request)
+        var secrets: [String: String] = try await secrets("nodePublishSecretRef", of: request)
         var attributes: [String: String] = request.attributes
         if driver["spec"]["podInfoOnMount"] == true { attributes.merge(request.podInfo) { $1 } }
-        attributes["csi.storage.k8s.io/serviceAccount.tokens"] = try await tokens(
-            for: request, driver)
+        let tokensKey: String = "csi.storage.k8s.io/serviceAccount.tokens"
+        attributes[tokensKey] = try await tokens(for: request, driver)
+        if driver["spec"]["serviceAccountTokenInSecrets"] == true {
+            secrets[tokensKey] = attributes.removeValue(forKey: tokensKey)
+        }
         let before: MountRecord = record
         try note(request)
         // The driver makes the target itself.

@@ -101,10 +101,12 @@ extension NodeCache {
 
     private func keepUp(since began: Int64) async {
         var lastSweep: Int64 = began
-        while !Task.isCancelled {
+        var isLast: Bool = false
+        while !isLast {
             await clockwork.pause(milliseconds: 2_000)
+            isLast = Task.isCancelled
             do {
-                try await save(isLast: Task.isCancelled)
+                try await save(isLast: isLast)
                 guard now - lastSweep >= Self.unwatchedSeconds, !Task.isCancelled else { continue }
                 lastSweep = now
                 // By then all that is needed has been asked for again.

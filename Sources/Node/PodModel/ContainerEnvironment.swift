@@ -17,6 +17,9 @@ package struct PodSurroundings: Sendable {
     /// What the node has to give, where a container has no limit; as in `status.allocatable`.
     package var allocatable: JSON = .emptyObject
 
+    /// A file of an emptyDir volume; nil if it is not there.
+    package var readFile: @Sendable (_ volume: String, _ path: String) -> [UInt8]? = { _, _ in nil }
+
     /// Surroundings without anything.
     package init() {}
 }
@@ -142,6 +145,7 @@ package struct ContainerEnvironment: Sendable, Equatable {
         if let resource = source["resourceFieldRef"] {
             return try DownwardField.resource(resource, of: container, in: pod, surroundings)
         }
+        if let reference = source["fileKeyRef"] { return try EnvironmentFile.value(of: reference, surroundings) }
         let namespace = pod.value(at: "metadata.namespace").stringValue ?? ""
         if let reference = source["configMapKeyRef"] {
             return try entry(

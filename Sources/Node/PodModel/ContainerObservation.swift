@@ -72,6 +72,9 @@ package struct ContainerObservation: Sendable, Equatable {
     /// The digest of its image; empty for a host process.
     package var imageID = ""
 
+    /// Whether a restart of all containers has yet to start it again.
+    package var isSuperseded: Bool = false
+
     /// A container.
     package init(
         name: String, containerID: String = "", state: State, lastTermination: Termination? = nil,

@@ -48,9 +48,9 @@ package enum PodFieldSupport {
             tolerations
             """),
         rows(.warned, .honoured, "imagePullSecrets setHostnameAsFQDN"),
-        rows(.honoured, .honoured, "hostname"),
+        rows(.honoured, .honoured, "hostname hostnameOverride"),
         rows(.honoured, .honoured, "ephemeralContainers"),
-        rows(.warned, .warned, "hostnameOverride"),
+        rows(.warned, .warned, "evictionResponders schedulingGroup"),
         rows(
             .honoured, .honoured,
             """
@@ -60,7 +60,7 @@ package enum PodFieldSupport {
         rows(.honoured, .honoured, "overhead preemptionPolicy resources schedulingGates"),
         rows(.refused, .refused, "resourceClaims"),
         rows(.refused, .honoured, "runtimeClassName"),
-        rows(.refused, .refused, "hostUsers", unless: true),
+        rows(.refused, .honoured, "hostUsers", unless: true),
     ]
 
     private static let securityRows: [[Row]] =
@@ -101,7 +101,7 @@ package enum PodFieldSupport {
             ports.protocol readinessProbe resources.limits resources.requests restartPolicy
             startupProbe terminationMessagePath terminationMessagePolicy volumeMounts.mountPath
             volumeMounts.name volumeMounts.readOnly volumeMounts.subPath volumeMounts.subPathExpr
-            resizePolicy workingDir
+            resizePolicy workingDir restartPolicyRules env.valueFrom.fileKeyRef
             """),
         rows(.warned, .honoured, in: "containers.", "image", unless: "host"),
         rows(
@@ -111,12 +111,15 @@ package enum PodFieldSupport {
             .warned, .honoured, in: "containers.volumeMounts.", "mountPropagation", unless: "None"),
         rows(
             .warned, .warned, in: "containers.",
-            "lifecycle.stopSignal restartPolicyRules"
+            "lifecycle.stopSignal"
         ),
         rows(
             .refused, .refused, in: "containers.",
-            "env.valueFrom.fileKeyRef resources.claims"),
+            "resources.claims volumeMounts.bindMountOptions"),
         rows(.refused, .honoured, in: "containers.", "volumeDevices"),
+        ["livenessProbe", "readinessProbe", "startupProbe"].flatMap {
+            rows(.warned, .warned, in: "containers.\($0).", "grpc.mode httpGet.protocol")
+        },
         rows(
             .refused, .refused, in: "containers.volumeMounts.", "recursiveReadOnly",
             unless: "Disabled", "IfPossible"),
@@ -130,11 +133,15 @@ package enum PodFieldSupport {
         rows(.honoured, .honoured, in: "volumes.", "ephemeral nfs"),
         rows(.refused, .honoured, in: "volumes.", "image"),
         rows(
+            .warned, .warned, in: "volumes.",
+            "configMap.defaultUser downwardAPI.defaultUser emptyDir.mode projected.defaultUser secret.defaultUser"
+        ),
+        rows(
             .refused, .refused, in: "volumes.",
             """
             awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker
             gcePersistentDisk gitRepo glusterfs iscsi photonPersistentDisk portworxVolume
-            projected.sources.clusterTrustBundle projected.sources.podCertificate quobyte rbd
+            projected.sources.podCertificate quobyte rbd
             scaleIO storageos vsphereVolume
             """),
     ]

@@ -77,6 +77,7 @@ private func isWord(_ text: String) -> Bool { !text.isEmpty && text.utf8.allSati
 package enum PodHosts {
     /// At most 63 bytes, as the kubelet cuts it.
     package static func shortName(of pod: JSON) -> String {
+        if let name = pod["spec"]["hostnameOverride"].stringValue { return name }
         let given: String = pod.value(at: "spec.hostname").stringValue ?? ""
         var name: Substring = (given.isEmpty ? pod.metadata("name") : given).prefix(63)
         while name.last == "-" || name.last == "." { name.removeLast() }
@@ -85,7 +86,8 @@ package enum PodHosts {
 
     /// Nil without a `subdomain`.
     private static func fullName(of pod: JSON) -> String? {
-        guard let subdomain = pod.value(at: "spec.subdomain").stringValue, !subdomain.isEmpty
+        guard let subdomain = pod.value(at: "spec.subdomain").stringValue, !subdomain.isEmpty,
+            pod["spec"]["hostnameOverride"] == nil
         else { return nil }
         return "\(shortName(of: pod)).\(subdomain).\(pod.metadata("namespace")).svc."
             + ResolverConfiguration.clusterDomain
@@ -157,6 +159,9 @@ package struct PodIsolation: Sendable, Equatable {
     package var hasHostNetwork: Bool = false
     package var hasHostPID: Bool = false
     package var hasHostIPC: Bool = false
+    package var hasUserNamespace: Bool = false
+    /// The ID on the node of the user namespace's root, which the runtime chooses.
+    package var firstHostID: Int64?
     package var sharesPID: Bool = false
     /// Whether any of its containers is privileged.
     package var isPrivileged: Bool = false
@@ -169,6 +174,7 @@ package struct PodIsolation: Sendable, Equatable {
         hasHostNetwork = spec["hostNetwork"].boolValue == true
         hasHostPID = spec["hostPID"].boolValue == true
         hasHostIPC = spec["hostIPC"].boolValue == true
+        hasUserNamespace = spec["hostUsers"] == false
         sharesPID = spec["shareProcessNamespace"].boolValue == true
         isPrivileged = PodContainers.includingEphemeral(of: pod).contains {
             $0["securityContext"]["privileged"].boolValue == true

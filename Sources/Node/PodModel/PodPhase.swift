@@ -5,16 +5,15 @@ package import ResourceModel
 extension PodPhase {
     /// The phase of a pod whose containers are these; those not among them were never started.
     package init(of pod: JSON, _ containers: [ContainerObservation]) {
-        let policy = RestartPolicy(of: pod)
         let found = Dictionary(containers.map { ($0.name, $0) }) { first, _ in first }
         var isInitialized = true
         for spec in PodContainers.initial(of: pod) {
             switch Self.initialization(spec, of: pod, found) {
             case .done: continue
-            case .failed where policy == .never:
+            case .failed:
                 self = .failed
                 return
-            case .failed, .underWay: isInitialized = false
+            case .underWay: isInitialized = false
             }
         }
         if !isInitialized {
@@ -27,23 +26,28 @@ extension PodPhase {
                 absent += 1
                 continue
             }
-            switch container.state {
-            case .running: running += 1
-            case .terminated(let termination):
-                stopped += 1
-                if termination.exitCode == 0 { succeeded += 1 }
-            // One that waits for its next start counts as stopped.
-            case .waiting: if container.lastTermination != nil { stopped += 1 } else { absent += 1 }
+            guard let end = container.termination ?? container.lastTermination, !container.isRunning else {
+                if container.isRunning { running += 1 } else { absent += 1 }
+                continue
             }
+            let rules = RestartRules(spec, in: pod)
+            // One that will start again counts as running.
+            if container.isSuperseded || rules.restarts(exitCode: end.exitCode)
+                || container.isWaiting && rules.policy != .never
+            {
+                running += 1
+            }
+            stopped += 1
+            if container.termination?.exitCode == 0 { succeeded += 1 }
         }
         if absent > 0 {
             self = .pending
-        } else if running > 0 || policy == .always {
+        } else if running > 0 {
             self = .running
         } else if stopped == succeeded {
             self = .succeeded
         } else {
-            self = policy == .never ? .failed : .running
+            self = .failed
         }
     }
 
@@ -56,15 +60,18 @@ extension PodPhase {
     private static func initialization(
         _ spec: JSON, of pod: JSON, _ found: [String: ContainerObservation]
     ) -> Initialization {
-        guard let container = found[spec["name"].stringValue ?? ""] else { return .underWay }
+        guard let container = found[spec["name"].stringValue ?? ""], !container.isSuperseded else {
+            return .underWay
+        }
         if Container(spec).isSidecar {
             // One that ends later on is started again, and nothing else begins anew.
             return container.isStarted || hasBegun(pod, found) ? .done : .underWay
         }
-        if let termination = container.termination ?? container.lastTermination {
-            return termination.exitCode == 0 && !container.isRunning ? .done : .failed
+        guard let end = container.termination ?? container.lastTermination, !container.isRunning else {
+            return .underWay
         }
-        return .underWay
+        if end.exitCode == 0 { return .done }
+        return RestartRules(spec, in: pod).restarts(exitCode: end.exitCode) ? .underWay : .failed
     }
 
     /// Whether nothing of the pod will run again.
@@ -94,6 +101,6 @@ extension PodPhase {
 
     /// Whether a main container was ever made.
     static func hasBegun(_ pod: JSON, _ found: [String: ContainerObservation]) -> Bool {
-        PodContainers.main(of: pod).contains { found[$0["name"].stringValue ?? ""] != nil }
+        PodContainers.main(of: pod).contains { found[$0["name"].stringValue ?? ""]?.isSuperseded == false }
     }
 }

@@ -22,6 +22,8 @@ package enum PodAction: Sendable, Equatable {
         case imageChanged
         /// Its `resizePolicy` wants a restart for the new resources.
         case resized
+        /// A rule with `RestartAllContainers` has matched.
+        case allRestart
     }
 }
 
@@ -76,7 +78,9 @@ package enum PodPlan {
             return (others.isEmpty ? Array(sidecars.suffix(1)) : others)
                 .map { .stop(container: $0, reason: .podEnds) }
         }
-        var actions: [PodAction] = []
+        var actions: [PodAction] = situation.containers.filter { $0.isSuperseded && $0.isRunning }
+            .map { .stop(container: $0.name, reason: .allRestart) }
+        guard actions.isEmpty else { return actions }
         // Once there is a sandbox, also beside init containers: those may be what is debugged.
         for spec in PodContainers.ephemeral(of: pod) where situation.hasSandbox {
             let name: String = spec["name"].stringValue ?? ""
@@ -93,23 +97,20 @@ package enum PodPlan {
                 // What it set up in the sandbox is gone.
                 return actions + restart(name, attempt: container.restartCount + 1, situation)
             }
-            if !goesOn, container?.termination?.exitCode == 0 { continue }
-            // An initial container that failed is tried again unless the pod never restarts.
-            let policy: RestartPolicy = goesOn ? .always : .onFailure
-            actions += steps(name, container, policy, situation)
+            if !goesOn, container?.termination?.exitCode == 0, container?.isSuperseded == false { continue }
+            actions += steps(name, container, RestartRules(spec, in: pod), situation)
             let isUp = container?.isStarted == true || PodPhase.hasBegun(pod, found)
             guard goesOn, isUp else { return actions }
         }
-        let policy = RestartPolicy(of: pod)
         for spec in PodContainers.main(of: pod) {
             let name = spec["name"].stringValue ?? ""
-            actions += steps(name, found[name], policy, situation)
+            actions += steps(name, found[name], RestartRules(spec, in: pod), situation)
         }
         return actions
     }
 
     private static func steps(
-        _ name: String, _ container: ContainerObservation?, _ policy: RestartPolicy,
+        _ name: String, _ container: ContainerObservation?, _ rules: RestartRules,
         _ situation: PodSituation
     ) -> [PodAction] {
         guard let container else { return [.start(container: name, attempt: 0)] }
@@ -117,7 +118,7 @@ package enum PodPlan {
             if situation.failedHooks.contains(name) {
                 return [.stop(container: name, reason: .hookFailed)]
             }
-            if situation.withOldImage.contains(name), policy != .never {
+            if situation.withOldImage.contains(name), rules.policy != .never {
                 return [.stop(container: name, reason: .imageChanged)]
             }
             if situation.resized.contains(name) { return [.stop(container: name, reason: .resized)] }
@@ -130,7 +131,7 @@ package enum PodPlan {
             // It could not be made; it is tried again as if for the first time.
             return restart(name, attempt: container.restartCount, situation)
         }
-        guard policy.restarts(exitCode: end.exitCode) else { return [] }
+        guard container.isSuperseded || rules.restarts(exitCode: end.exitCode) else { return [] }
         return restart(name, attempt: container.restartCount + 1, situation)
     }
 

@@ -99,6 +99,11 @@ package enum PodStatusReport {
         for (type, problem) in conditions(of: pod, containers, phase, facts) {
             set(type, holds: problem == nil, problem, at: facts.now, in: &status)
         }
+        let isRestarting: Bool = containers.contains(where: \.isSuperseded)
+        if isRestarting || Conditions(of: pod)["AllContainersRestarting"] != nil {
+            let note: Note? = isRestarting ? Note(reason: "RestartAllContainersStarted", message: "") : nil
+            set("AllContainersRestarting", holds: isRestarting, note, at: facts.now, in: &status)
+        }
         // A pod that is evicted for its own storage limit has itself to blame.
         if let rejection = facts.rejection,
             rejection.reason == "Terminated" || rejection.message.hasPrefix("The node was low on")

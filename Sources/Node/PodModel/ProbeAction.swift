@@ -100,7 +100,7 @@ package struct HTTPProbe: Sendable, Equatable {
     /// The headers as they are sent, apart from `Host`.
     package var allHeaders: [Header] {
         let given = Set(headers.map { $0.name.lowercased() })
-        let standard = [("User-Agent", "kube-probe/1.34"), ("Accept", "*/*"), ("Connection", "close")]
+        let standard = [("User-Agent", "kube-probe/1.37"), ("Accept", "*/*"), ("Connection", "close")]
         // A header's end within it would begin another one.
         return standard.filter { !given.contains($0.0.lowercased()) }
             .map { Header(name: $0.0, value: $0.1) }

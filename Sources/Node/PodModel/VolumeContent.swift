@@ -28,6 +28,7 @@ package struct VolumeSources: Sendable {
     /// The storage that claims have on this node.
     package var claims: [String: VolumeContent] = [:]
     package var tokens: [TokenProjection: String] = [:]
+    package var trustBundles: [JSON] = []
 
     /// No objects.
     package init() {}
@@ -132,6 +133,11 @@ package enum VolumeContent: Sendable, Equatable {
                 try all.append(files(part, sources.configMaps[name], "configmap", name, "config"))
             case "secret": try all.append(files(part, sources.secrets[name], "secret", name, "secret"))
             case "downwardAPI": try all.append(files(part, of: pod, surroundings))
+            case "clusterTrustBundle":
+                try all.append(
+                    VolumeFile(
+                        path: try path(part), bytes: try TrustBundles.file(part, among: sources.trustBundles),
+                        mode: mode(part["defaultMode"]) ?? 0o644))
             case "serviceAccountToken":
                 guard let token = sources.tokens[TokenProjection(part)] else {
                     throw ConfigurationFailure("no ServiceAccount token was issued")

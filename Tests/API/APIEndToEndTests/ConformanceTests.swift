@@ -6,6 +6,11 @@ import Testing
 /// Keelson's verdicts, warnings and stored objects beside those of kube-apiserver.
 @Suite(.ownThreads) struct ConformanceTests {
     @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
+    func `newer features work as behind the feature gates of kube-apiserver`() throws {
+        try run("newer.py")
+    }
+
+    @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
     func `generated objects are treated as kube-apiserver treats them`() throws {
         try run("conformance.py", ["--seed=1", "--count=200", "--sequences=100"])
     }
@@ -18,6 +23,11 @@ import Testing
     @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
     func `everyday commands print what kubectl prints, on both servers`() throws {
         try run("verbs.py")
+    }
+
+    @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
+    func `controllers and the scheduler reach what those of Kubernetes reach`() throws {
+        try run("controllers.py", ["--seed=1", "--sequences=12", "--width=6", "--no-shrink"])
     }
 
     @Test func `the programs of envtest behave as a suite expects`() throws {

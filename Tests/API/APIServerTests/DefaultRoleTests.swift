@@ -11,9 +11,9 @@ import Testing
     @Test func `they are there, and come back with the next server`() async throws {
         try await TestServer.run { server in
             let roles = try await server.send("GET", "\(Self.group)/clusterroles")
-            #expect(roles.json["items"].arrayValue?.count == 12, "\(roles.text)")
+            #expect(roles.json["items"].arrayValue?.count == 13, "\(roles.text)")
             let bindings = try await server.send("GET", "\(Self.group)/clusterrolebindings")
-            #expect(bindings.json["items"].arrayValue?.count == 5, "\(bindings.text)")
+            #expect(bindings.json["items"].arrayValue?.count == 6, "\(bindings.text)")
             let view = try await server.send("GET", Self.view)
             #expect(
                 view.json["metadata"]["labels"]["kubernetes.io/bootstrapping"] == "rbac-defaults")

@@ -56,10 +56,10 @@ import Testing
 
     @Test(
         arguments: [
-            ("runtimeClassName", "gvisor", false), ("hostUsers", false, true),
-            ("hostUsers", true, false),
+            ("runtimeClassName", "gvisor", false), ("hostUsers", false, false),
+            ("schedulingGroup", ["podGroupName": "a"], true),
         ] as [(String, JSON, Bool)])
-    func `isolation that nodes do not offer draws a warning`(
+    func `only a field that nothing acts on draws a warning`(
         field: String, value: JSON, warns: Bool
     ) {
         let pod = changed(Objects.pod, "spec.\(field)", to: value)

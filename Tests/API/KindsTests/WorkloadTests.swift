@@ -216,13 +216,7 @@ import Testing
             #"spec.clusterIPs[0]: Invalid value: "here": must be a valid IP address, (e.g. "#
                 + "10.9.8.7 or 2001:db8::ffff)"
         ),
-        (
-            "metadata.name", "1web",
-            #"metadata.name: Invalid value: "1web": a DNS-1035 label must consist of lower case "#
-                + "alphanumeric characters or '-', start with an alphabetic character, and end "
-                + "with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for "
-                + "validation is '[a-z]([-a-z0-9]*[a-z0-9])?')"
-        ),
+        ("metadata.name", "a.web", #"metadata.name: Invalid value: "a.web": must not contain dots"#),
     ] as [(String, JSON, String)])
     func `a wrong field is named with what is wrong`(path: String, value: JSON, error: String) {
         let found = errors(service, changed(Objects.service, path, to: value))

@@ -61,6 +61,18 @@ import Testing
         return AutoscalerStep(Resource(["spec": spec]), at: WallTime(seconds: seconds))
     }
 
+    @Test(arguments: [(true, 10, 1), (true, 25, 3), (true, 0, 0), (false, 25, 0)])
+    func `a target wakes from zero only if the autoscaler took it there`(
+        isOwn: Bool, length: Int, wanted: Int
+    ) throws {
+        var step = AutoscalerStep(
+            Resource(["spec": ["minReplicas": 0, "maxReplicas": 9]]), at: WallTime(seconds: 0))
+        var history = ScalingHistory()
+        step.noteZero(isOwn)
+        #expect(
+            step.decide(current: 0, [.success(try queue(length, current: 0))], &history) == wanted)
+    }
+
     @Test(
         arguments: [
             ([100, 100], 0, 4), ([54, 54], 0, 2), ([10, 10, 10, 10], 0, 1), ([0, 0], 0, 0),

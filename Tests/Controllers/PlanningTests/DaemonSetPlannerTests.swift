@@ -116,6 +116,15 @@ import Testing
         }
     }
 
+    @Test func `an update leaves no old pod on a tainted node`() throws {
+        var loop = try loop(nodes(2))
+        #expect(loop.run() != nil)
+        loop.cluster.edit(ObjectReference(.node, "", "n0")) { $0["spec"]["taints"] = [["key": "gpu", "effect": "NoSchedule"]] }
+        loop.cluster.edit(ObjectReference(.daemonSet, "a", "log")) { $0["spec"]["template"]["spec"]["hostname"] = "new" }
+        #expect(loop.run() != nil)
+        #expect(places(loop) == ["n1"])
+    }
+
     @Test func `a pod without room waits for its node, and goes with it`() throws {
         var loop = try loop([Samples.node("full", pods: 0), Samples.node("n")])
         #expect(loop.run() != nil)

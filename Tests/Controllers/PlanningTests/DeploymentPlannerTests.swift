@@ -166,6 +166,10 @@ import Testing
         loop.cluster.edit(web) { $0["spec"]["paused"] = nil }
         #expect(loop.run() != nil)
         #expect(sets(loop) == ["1 web:1 0", "2 web:2 5"])
+        loop.cluster.edit(web) { $0["spec"]["paused"] = true }
+        roll(&loop, "web:1")
+        #expect(loop.run() != nil)
+        #expect(sets(loop) == ["2 web:2 5", "3 web:1 0"])
     }
 
     // All new pods were of the version that does not become ready.

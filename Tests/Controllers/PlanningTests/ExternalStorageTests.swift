@@ -86,6 +86,16 @@ import Testing
         loop.log.contains { $0.contains(text) }
     }
 
+    @Test func `a pod waits for a driver that asks for it`() throws {
+        let driver = object(
+            "CSIDriver", "disks.test", ["spec": ["preventPodSchedulingIfMissing": true]])
+        let node = object(
+            "CSINode", "n1", ["spec": ["drivers": [["name": "disks.test", "nodeID": "1"]]]])
+        let pods = [pod("p", claim: "x", on: "n1"), pod("q", claim: "y", on: "n2")]
+        let loop = try settled([driver, node] + bound("x") + bound("y") + pods)
+        #expect(nodes(loop, .pod) == ["n1"] && says(loop, "driver is not installed"))
+    }
+
     @Test(arguments: ["Immediate", "WaitForFirstConsumer"])
     func `a provisioner is asked, with the pod's node if its class waits for one`(mode: String)
         throws

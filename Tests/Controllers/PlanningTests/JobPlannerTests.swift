@@ -35,6 +35,34 @@ import Testing
         return (counts + conditions).joined(separator: " ")
     }
 
+    @Test func `indexes that a failed Job stops have not failed`() throws {
+        var loop = try loop(
+            ["completionMode": "Indexed", "completions": 3, "parallelism": 3, "backoffLimit": 0, "backoffLimitPerIndex": 0], behaviour: nil)
+        #expect(loop.run() != nil)
+        let pod = try #require(loop.cluster.all(.pod).first { $0.name.hasPrefix("pi-1-") })
+        loop.cluster.edit(pod.reference) { $0["status"]["phase"] = "Failed" }
+        #expect(loop.run() != nil)
+        #expect(loop.cluster[.job, "a", "pi"]?["status"]["failedIndexes"] == "1")
+    }
+
+    @Test func `less parallelism does not cut a work queue short`() throws {
+        var loop = try loop(["completions": .null, "parallelism": 3], behaviour: nil)
+        #expect(loop.run() != nil)
+        loop.cluster.edit(loop.cluster.all(.pod)[0].reference) { $0["status"]["phase"] = "Succeeded" }
+        loop.cluster.edit(job) { $0["spec"]["parallelism"] = 0 }
+        #expect(loop.run() != nil)
+        #expect(status(loop) == "active=2 succeeded=1")
+        loop.cluster.edit(job) { $0["spec"]["suspend"] = true }
+        #expect(loop.run() != nil)
+        #expect(status(loop) == "succeeded=1 SuccessCriteriaMet(CompletionsReached) Complete(CompletionsReached)")
+    }
+
+    @Test func `a failure that awaits its replacement counts towards backoffLimit`() throws {
+        var loop = try loop(["completionMode": "Indexed", "backoffLimit": 0, "backoffLimitPerIndex": 1], behaviour: "fail")
+        #expect(loop.run() != nil)
+        #expect(status(loop) == "failed=1 FailureTarget(BackoffLimitExceeded) Failed(BackoffLimitExceeded)")
+    }
+
     @Test func `pods run until enough have succeeded`() throws {
         var loop = try loop(["completions": 5, "parallelism": 2])
         var most = 0

@@ -33,6 +33,22 @@ import Testing
         #expect(loop.cluster.all(.pod).count == Int(count))
     }
 
+    @Test(arguments: [("Retain", "Delete", [String]()), ("Delete", "Retain", ["db"])])
+    func `a surplus pod keeps its claim while scaling down is stalled`(whenDeleted: String, whenScaled: String, owners: [String]) throws {
+        var loop = try loop()
+        #expect(loop.run() != nil)
+        let held = ObjectReference(.pod, "a", "db-0")
+        loop.cluster.edit(held) { $0["metadata"]["finalizers"] = ["tests/wait"] }
+        loop.cluster.delete(held, .background)
+        #expect(loop.run() != nil)
+        loop.cluster.edit(set) {
+            $0["spec"]["replicas"] = 1
+            $0["spec"]["persistentVolumeClaimRetentionPolicy"] = ["whenDeleted": .string(whenDeleted), "whenScaled": .string(whenScaled)]
+        }
+        #expect(loop.run() != nil)
+        #expect(claims(loop).map { $0.owners.map(\.name) } == [owners, owners, owners])
+    }
+
     @Test func `each pod has claims of its own, which stay when it goes`() throws {
         var loop = try loop()
         #expect(loop.run() != nil)

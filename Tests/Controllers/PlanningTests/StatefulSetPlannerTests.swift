@@ -36,6 +36,20 @@ import Testing
         loop.cluster[.statefulSet, "a", "db"]?["status"][name].integerValue
     }
 
+    @Test(arguments: [(1, 1), (2, 2), ("70%", 3)] as [(JSON, Int)])
+    func `an update takes down maxUnavailable pods, and a fix replaces those first`(most: JSON, down: Int) throws {
+        let strategy: JSON = ["type": "RollingUpdate", "rollingUpdate": ["maxUnavailable": most]]
+        var loop = try loop(["replicas": 5, "podManagementPolicy": "Parallel", "updateStrategy": strategy])
+        #expect(loop.run() != nil)
+        let good = loop.cluster[.statefulSet, "a", "db"]?["spec"]["template"]
+        loop.cluster.edit(set) { $0["spec"]["template"] = Samples.template(["app": "db"], behaviour: "never-ready") }
+        #expect(loop.run() != nil)
+        #expect(count("readyReplicas", loop) == Int64(5 - down))
+        loop.cluster.edit(set) { $0["spec"]["template"] = good }
+        #expect(loop.run() != nil)
+        #expect(count("readyReplicas", loop) == 5)
+    }
+
     @Test func `a stuck update does not spread to a member that is deleted`() throws {
         var loop = try loop(["updateStrategy": ["type": "RollingUpdate"]])
         #expect(loop.run() != nil)

@@ -185,6 +185,7 @@ import Testing
     ) throws {
         var loop = try loop([
             Self.volume("large", "10Gi"), Self.volume("small", "5Gi"), Self.volume("tiny", "1Gi"),
+            Self.volume("any", "5Gi", ["accessModes": ["ReadWriteOnce", "ReadWriteMany"]]),
             Self.volume("shared", "20Gi", ["accessModes": ["ReadOnlyMany"]]),
             Self.claim("data", try JSON(parsing: spec)),
         ])

@@ -1,4 +1,5 @@
 import APIClient
+import APITestSupport
 import Environment
 import Logging
 import Planning
@@ -10,10 +11,10 @@ import Testing
 @testable import Reconciliation
 @testable import copier
 
-/// The loop with the example controller, over a server of a few lines and a clock that the tests
+/// The loop with the example controller, over a real server and a clock that the tests
 /// set.
-@Suite struct ControllerLoopTests {
-    private let api = FakeAPI()
+@Suite(.apiServer) struct ControllerLoopTests {
+    private let api = ObservedAPI()
     private let clock = ManualClock()
 
     private func loop(
@@ -35,8 +36,9 @@ import Testing
         }
     }
 
-    private func putSource(_ name: String = "a", to namespaces: String, value: String = "1") {
-        api.put(
+    private func putSource(_ name: String = "a", to namespaces: String, value: String = "1") async {
+        for namespace in namespaces.split(separator: " ") { await api.putNamespace(String(namespace)) }
+        await api.put(
             "configmaps",
             [
                 "apiVersion": "v1", "kind": "ConfigMap",
@@ -49,15 +51,15 @@ import Testing
     }
 
     @Test func `actual state follows the desired one`() async {
-        putSource(to: "x y")
+        await putSource(to: "x y")
         await run(loop()) {
             await api.writes(2)
-            putSource(to: "y z", value: "2")
+            await putSource(to: "y z", value: "2")
             await api.writes(5)
-            api.delete("configmaps/default/a")
+            await api.delete("/api/v1/namespaces/default/configmaps/a")
             await api.writes(7)
         }
-        #expect(api.objects("configmaps").isEmpty)
+        #expect(await api.get("/api/v1/configmaps?fieldSelector=metadata.name=a")["items"] == [])
         #expect(
             api.writes[..<2] == ["POST x/a", "POST y/a"]
                 && api.writes[2..<5].sorted() == ["DELETE x/a", "PATCH y/a", "POST z/a"]
@@ -66,15 +68,15 @@ import Testing
 
     @Test func `nothing is planned before the own writes are seen`() async {
         let planner = Counting()
-        api.put("configmaps", Counting.configMap)
+        await api.put("configmaps", Counting.configMap)
         await run(loop(planner)) {
             await planner.planned(1)
             api.holdEvents(of: "configmaps")
             planner.wantsWrite.withLock { $0 = true }
-            api.put("secrets", Counting.secret)
+            await api.put("secrets", Counting.secret)
             await api.writes(1)
-            for _ in 0..<20 { api.put("secrets", Counting.secret) }
-            for _ in 0..<500 { await Task.yield() }
+            for _ in 0..<20 { await api.put("secrets", Counting.secret) }
+            await api.settle()
             #expect(planner.count.withLock { $0 } == 2)
             api.releaseEvents()
             await planner.planned(3)
@@ -85,7 +87,7 @@ import Testing
     @Test func `writes that are never seen are waited for five minutes`() async {
         let planner = Counting()
         await run(loop(planner)) {
-            api.put("configmaps", Counting.configMap)
+            await api.put("configmaps", Counting.configMap)
             await planner.planned(1)
             api.holdEvents(of: "configmaps")
             planner.wantsWrite.withLock { $0 = true }
@@ -112,7 +114,7 @@ import Testing
                 return left < 0 ? nil : .internalError("no")
             }
         }
-        api.put("configmaps", Counting.configMap)
+        await api.put("configmaps", Counting.configMap)
         await run(loop(planner)) {
             for (index, due) in [Int64(5), 15, 35, 75, 155].enumerated() {
                 await planner.planned(index + 1)
@@ -127,7 +129,7 @@ import Testing
     }
 
     @Test func `once it may not write, a plan stops in the middle`() async {
-        putSource(to: "u v w x y z")
+        await putSource(to: "u v w x y z")
         let allowed = Noted(3)
         let refused = AsyncStream<Void>.makeStream()
         let loop = loop {
@@ -146,7 +148,7 @@ import Testing
 
     @Test(.timeLimit(.minutes(15)))
     func `copies are made several at a time`() async {
-        putSource(to: "a b c d e f g")
+        await putSource(to: "a b c d e f g")
         // The last four are let through when all of them are there.
         let crowd = CrowdTransport(api, free: 3, crowd: 4)
         await run(loop(ConfigMapCopier(), crowd)) { await api.writes(7) }
@@ -154,7 +156,7 @@ import Testing
     }
 
     @Test func `after a refusal no more is asked for, and what was done is not done again`() async {
-        putSource(to: "a b c d e f g")
+        await putSource(to: "a b c d e f g")
         let isRefusing = Noted(true)
         let (lasts, last) = AsyncStream<Void>.makeStream()
         api.refuse { line in
@@ -174,26 +176,26 @@ import Testing
     }
 
     /// Two pods that wait, and a node for them.
-    private func putPods() {
-        api.put(
-            "nodes",
-            [
-                "apiVersion": "v1", "kind": "Node", "metadata": ["name": "n"],
-                "status": ["allocatable": ["cpu": "4", "memory": "8Gi", "pods": 110]],
-            ])
+    private func putPods() async {
+        let node: JSON = [
+            "apiVersion": "v1", "kind": "Node", "metadata": ["name": "n"],
+            "status": ["allocatable": ["cpu": "4", "memory": "8Gi", "pods": 110]],
+        ]
+        await api.call(APIRequest("POST", "/api/v1/nodes", contentType: "application/json", body: node.encoded))
         for name in ["a", "b"] {
-            api.put(
+            await api.put(
                 "pods",
                 [
                     "apiVersion": "v1", "kind": "Pod",
                     "metadata": ["name": .string(name), "namespace": "default"],
+                    "spec": ["containers": [["name": "c", "image": "x"]]],
                 ])
         }
     }
 
     @Test func `a pod that cannot be bound keeps no others waiting`() async {
         api.refuse { $0 == "POST default/a" ? .internalError("no") : nil }
-        putPods()
+        await putPods()
         await run(loop(SchedulerPlanner())) {
             await clock.sleepers(1, until: 5)
             clock.advance(to: 5)
@@ -212,7 +214,7 @@ import Testing
                 return left < 0 ? nil : .internalError("no")
             }
         }
-        putPods()
+        await putPods()
         await run(loop(SchedulerPlanner())) {
             for due in [Int64(5), 15, 35] {
                 await clock.sleepers(1, until: due)
@@ -229,17 +231,17 @@ import Testing
         let planner = Counting()
         let gate = GatedTransport(api, gated: "/api/v1/namespaces/default/configmaps/a")
         planner.wantsWrite.withLock { $0 = true }
-        api.put("configmaps", Counting.configMap)
+        await api.put("configmaps", Counting.configMap)
         let loop = loop(planner, gate)
         await run(loop) {
             await gate.asked()
-            for _ in 0..<100 { api.put("secrets", Counting.secret) }
+            for _ in 0..<100 { await api.put("secrets", Counting.secret) }
             // What it hears of later would be planned for by itself.
-            let last = api.objects("secrets").values.map { Resource($0).version }.max() ?? 0
+            let last = Resource(await api.put("secrets", Counting.secret)).version
             while !Task.isCancelled, await loop.newest(TwoKinds.reads[1]) < last {
                 await Task.yield()
             }
-            for _ in 0..<500 { await Task.yield() }
+            await api.settle()
             #expect(planner.count.withLock { $0 } == 1)
             gate.open()
             await planner.planned(2)
@@ -260,12 +262,12 @@ import Testing
             [planner], watching: TwoKinds.reads, client: ObjectClient(api, manager: "test"),
             instance: "test", clockwork: clockwork,
             log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-        api.put("nodes", Listening.node)
+        await api.put("nodes", Listening.node)
         await run(loop) {
             await planner.planned.wait()
             ahead.withLock { $0 = 1_000 }
             // Whatever it hears of makes it look at the clock, and then all is planned anew.
-            api.put(resource, resource == "nodes" ? Listening.node : Counting.secret)
+            await api.put(resource, resource == "nodes" ? Listening.node : Counting.secret)
             await planner.planned.wait()
         }
         #expect(planner.silences.withLock { $0 } == [0, 0])
@@ -273,13 +275,13 @@ import Testing
 
     @Test func `nothing is planned before every kind was listed`() async {
         let planner = TwoKinds()
-        api.put("configmaps", Counting.configMap)
+        await api.put("configmaps", Counting.configMap)
         let gate = GatedTransport(api, gated: "/api/v1/secrets?limit")
         await run(loop(planner, gate)) {
             await gate.asked()
-            for _ in 0..<200 { await Task.yield() }
+            await api.settle()
             #expect(planner.kinds.withLock { $0 }.isEmpty)
-            api.put("secrets", Counting.secret)
+            await api.put("secrets", Counting.secret)
             gate.open()
             await planner.planned.wait()
         }

@@ -1,4 +1,5 @@
 import APIClient
+import APITestSupport
 import Logging
 import Planning
 import ResourceModel
@@ -7,10 +8,12 @@ import Testing
 @testable import Reconciliation
 
 /// Owners whose kinds are defined while the loop runs.
-@Suite(.timeLimit(.minutes(15))) struct CustomWatchesTests {
+@Suite(.apiServer, .timeLimit(.minutes(15))) struct CustomWatchesTests {
     private static let configMap = GroupVersionKind(group: "", version: "v1", kind: "ConfigMap")
     private static let widget = GroupVersionKind(
         group: "example.com", version: "v1", kind: "Widget")
+
+    private static let one = "/apis/example.com/v1/namespaces/default/widgets/one"
 
     private static func definition(_ kind: String = "Widget") -> JSON {
         let plural = kind.lowercased() + "s"
@@ -20,7 +23,7 @@ import Testing
             "spec": [
                 "group": "example.com", "scope": "Namespaced",
                 "names": ["kind": .string(kind), "plural": .string(plural)],
-                "versions": [["name": "v1", "served": true, "storage": true]],
+                "versions": [["name": "v1", "served": true, "storage": true, "schema": ["openAPIV3Schema": ["type": "object"]]]],
             ],
             "status": ["conditions": [["type": "Established", "status": "True"]]],
         ]
@@ -38,8 +41,15 @@ import Testing
         ]
     }
 
-    private let api = FakeAPI()
+    private let api = ObservedAPI()
     private let clock = ManualClock()
+
+    private func define() async {
+        var definition = Self.definition()
+        definition["metadata"] = ["name": "widgets.example.com", "finalizers": ["example.com/kept"]]
+        await api.put("customresourcedefinitions", definition)
+        while !Task.isCancelled, await api.get("/apis/example.com/v1/widgets") == nil { await Task.yield() }
+    }
 
     /// Runs `body` beside a loop that collects garbage; the first list of widgets waits for it.
     private func run(_ body: @Sendable (ControllerLoop, GatedTransport) async -> Void) async {
@@ -57,15 +67,15 @@ import Testing
     }
 
     @Test func `an owner is not gone while its kind is not listed`() async {
-        api.put("customresourcedefinitions", Self.definition())
-        api.put(
+        await define()
+        await api.put(
             "widgets",
             [
                 "apiVersion": "example.com/v1", "kind": "Widget",
-                "metadata": ["name": "one", "namespace": "default"], "spec": ["size": 1],
+                "metadata": ["name": "one", "namespace": "default"],
             ])
-        let uid = api.objects("widgets")["default/one"]["metadata"]["uid"]
-        api.put("configmaps", Self.child(of: uid))
+        let uid = await api.get(Self.one)["metadata"]["uid"]
+        await api.put("configmaps", Self.child(of: uid))
         await run { loop, gate in
             await gate.asked()
             // The child was looked at, and will be again.
@@ -73,17 +83,17 @@ import Testing
             #expect(api.writes.isEmpty)
             gate.open()
             await loop.listed(Self.widget)
-            api.delete("widgets/default/one")
+            await api.delete(Self.one)
             await api.writes(1)
         }
         #expect(api.writes == ["DELETE default/child"])
     }
 
     @Test func `what names an owner is looked at when the owner's kind is defined`() async {
-        api.put("configmaps", Self.child(of: "nobody"))
+        await api.put("configmaps", Self.child(of: "nobody"))
         await run { loop, gate in
             await loop.began()
-            api.put("customresourcedefinitions", Self.definition())
+            await define()
             await gate.asked()
             await clock.sleepers(1, until: 1_000)
             #expect(api.writes.isEmpty)
@@ -98,29 +108,20 @@ import Testing
     @Test func `a definition that has lost its objects is believed, whatever their watch told`()
         async
     {
-        api.put("customresourcedefinitions", Self.definition())
+        await define()
         let widget: JSON = [
             "apiVersion": "example.com/v1", "kind": "Widget",
             "metadata": ["name": "one", "namespace": "default"],
         ]
-        api.put("widgets", widget)
-        let uid = api.objects("widgets")["default/one"]["metadata"]["uid"]
-        api.put("configmaps", Self.child(of: uid))
+        await api.put("widgets", widget)
+        let uid = await api.get(Self.one)["metadata"]["uid"]
+        await api.put("configmaps", Self.child(of: uid))
         await run { loop, gate in
             await gate.asked()
             gate.open()
             await loop.listed(Self.widget)
             api.holdEvents(of: "widgets")
-            api.delete("widgets/default/one")
-            var definition = Self.definition()
-            definition["metadata"]["deletionTimestamp"] = "2026-12-23T09:00:00Z"
-            let condition: JSON = [
-                "type": "Terminating", "status": "False", "reason": "InstanceDeletionCompleted",
-            ]
-            definition["status"] = [
-                "conditions": [["type": "Established", "status": "True"], condition]
-            ]
-            api.put("customresourcedefinitions", definition)
+            await api.delete("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.example.com")
             await api.writes(1)
         }
         #expect(api.writes == ["DELETE default/child"])

@@ -1,3 +1,4 @@
+import APITestSupport
 import Foundation
 import Logging
 import Planning
@@ -20,16 +21,17 @@ import Testing
         #expect(document.contains("```swift\n\(source)```\n"))
     }
 
-    @Test func `the example runs in one of two processes, and the other goes on`() async {
-        let api = FakeAPI()
+    @Test(.apiServer) func `the example runs in one of two processes, and the other goes on`() async {
+        let api = ObservedAPI()
         let clock = ManualClock()
         func service(_ name: String) -> CopierService {
             CopierService(
                 transport: api, instance: name, clockwork: clock.clockwork,
                 log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         }
-        func put(_ name: String) {
-            api.put(
+        await api.putNamespace("x")
+        func put(_ name: String) async {
+            await api.put(
                 "configmaps",
                 [
                     "apiVersion": "v1", "kind": "ConfigMap",
@@ -42,7 +44,7 @@ import Testing
         for name in ["one", "two"] {
             let (stopping, stop) = AsyncStream<Void>.makeStream()
             let service = service(name)
-            put(name)
+            await put(name)
             await withTaskGroup { group in
                 group.addTask { await service.run(until: stopping) }
                 // Each takes the lease, makes one copy and leaves the lease.

@@ -1,4 +1,5 @@
 import APIClient
+import APITestSupport
 import Logging
 import Primitives
 import ResourceModel
@@ -8,7 +9,7 @@ import Testing
 @testable import Reconciliation
 
 /// Lease 15 s, renewed for 10 s, tried every 2 s: client-go's numbers.
-@Suite struct LeaderElectionTests {
+@Suite(.apiServer) struct LeaderElectionTests {
     /// A process that wants to lead.
     private final class Candidate: Sendable {
         let link: Link
@@ -24,7 +25,7 @@ import Testing
         let isAlone = Mutex(false)
 
         init(
-            _ api: FakeAPI, _ clock: ManualClock, _ identity: String,
+            _ api: ObservedAPI, _ clock: ManualClock, _ identity: String,
             by transport: (any APITransport)? = nil
         ) {
             link = Link(transport ?? api)
@@ -56,12 +57,14 @@ import Testing
         }
     }
 
-    private let api = FakeAPI()
+    private let api = ObservedAPI()
     private let clock = ManualClock()
 
-    private func holder() -> String? {
-        api.objects("leases")["kube-system/test"]?.value(at: "spec.holderIdentity")?.stringValue
+    private func lease() async -> JSON? {
+        await api.get("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/test")["spec"]
     }
+
+    private func holder() async -> String? { await lease()["holderIdentity"].stringValue }
 
     @Test func `one leads and another takes over when it is dead for the lease's time`() async {
         let (one, two) = (Candidate(api, clock, "one"), Candidate(api, clock, "two"))
@@ -77,22 +80,21 @@ import Testing
                 #expect(one.leads == (now < 10_000) && !two.leads, "at \(now)")
                 await clock.sleepers(now == 10_000 ? 2 : 1, until: now + 2_000)
             }
-            #expect(holder() == "one")
+            #expect(await holder() == "one")
             clock.advance(to: 16_000)
             await two.leading()
             #expect(two.leads && !one.leads && one.running.withLock { $0 } == 0)
-            #expect(holder() == "two")
+            #expect(await holder() == "two")
             group.cancelAll()
         }
     }
 
     /// Lets time pass until somebody leads, however late the threads of the candidates are.
     private func untilSomebodyLeads(_ candidates: Candidate...) async {
-        var rounds = 0
-        while !Task.isCancelled, !candidates.contains(where: \.leads) {
-            rounds += 1
-            if rounds % 100 == 0 { clock.advance(to: clock.now + 2_000) }
-            await Task.yield()
+        while !Task.isCancelled {
+            await api.settle()
+            if candidates.contains(where: \.leads) { return }
+            clock.advance(to: clock.now + 2_000)
         }
     }
 
@@ -116,7 +118,7 @@ import Testing
             gate.open()
             for now in stride(from: Int64(8_000), through: 40_000, by: 500) {
                 clock.advance(to: now)
-                for _ in 0..<300 { await Task.yield() }
+                await api.settle()
                 #expect(one.leads == (now < 18_000) && !(now < 23_000 && two.leads), "at \(now)")
             }
             await untilSomebodyLeads(two)
@@ -131,13 +133,13 @@ import Testing
             await one.leading()
             one.stop.finish()
             await group.next()
-            #expect(holder() == "" && !one.leads && one.running.withLock { $0 } == 0)
+            #expect(await holder() == "")
+            #expect(!one.leads && one.running.withLock { $0 } == 0)
             group.addTask { await two.run() }
             // At once: the time stands still.
             await two.leading()
-            #expect(holder() == "two")
-            let lease = api.objects("leases")["kube-system/test"]
-            #expect(lease?.value(at: "spec.leaseTransitions")?.integerValue == 1)
+            #expect(await holder() == "two")
+            #expect(await lease()["leaseTransitions"] == 1)
             group.cancelAll()
         }
     }
@@ -156,7 +158,7 @@ import Testing
             }
             one.stop.finish()
         }
-        #expect(holder() == "")
+        #expect(await holder() == "")
     }
 
     @Test func `a process that was killed goes on at once under its old name`() async {
@@ -167,7 +169,7 @@ import Testing
             group.cancelAll()
             await group.next()
         }
-        #expect(holder() == "one", "who is cancelled does not release")
+        #expect(await holder() == "one", "who is cancelled does not release")
         await withTaskGroup { group in
             group.addTask { await again.run() }
             await again.leading()
@@ -184,7 +186,7 @@ import Testing
             group.addTask { await one.run() }
             await one.leading()
             clock.advance(to: 600_000)
-            #expect(one.leads && holder() == nil)
+            #expect(await holder() == nil && one.leads)
             one.isAlone.withLock { $0 = false }
             #expect(!one.leads)
             group.cancelAll()
@@ -211,7 +213,7 @@ import Testing
                 let states: [Link.State] = [.up, .up, .up, .down, .hanging]
                 candidates[Int(random.next() % 3)].link.state = states[Int(random.next() % 5)]
                 clock.advance(to: clock.now + Int64(random.next() % 3_000))
-                for _ in 0..<random.next() % 40 { await Task.yield() }
+                if random.next() % 2 == 0 { await api.settle() }
                 #expect(candidates.count(where: \.leads) <= 1)
             }
             // When all is well again, somebody leads.

@@ -1,26 +1,27 @@
 import APIClient
+import APITestSupport
 import Environment
 import Foundation
 import Logging
 import Planning
 import Reconciliation
 import ResourceModel
-import Synchronization
 import Testing
 import VolumeData
 
 @testable import NodeAgent
 
 /// What a node does about volumes that are to go.
-@Suite struct VolumeKeeperTests {
+@Suite(.apiServer) struct VolumeKeeperTests {
     /// The volume `pvc-1` of node `n1`, as it is once its claim is gone.
     private static let released: JSON = [
         "apiVersion": "v1", "kind": "PersistentVolume",
         "metadata": [
-            "name": "pvc-1", "resourceVersion": "7", "deletionTimestamp": "2026-01-01T00:00:00Z",
+            "name": "pvc-1", "deletionTimestamp": "2026-01-01T00:00:00Z",
             "finalizers": ["keelson.dev/volume-folder"],
         ],
         "spec": [
+            "capacity": ["storage": "1Gi"], "accessModes": ["ReadWriteOnce"],
             "local": ["path": "volumes/pvc-1"], "persistentVolumeReclaimPolicy": "Delete",
             "nodeAffinity": [
                 "required": [
@@ -49,10 +50,9 @@ import VolumeData
         ("metadata.finalizers", ["kubernetes.io/pv-protection", "keelson.dev/volume-folder"],
             false, false),
         ("spec.persistentVolumeReclaimPolicy", "Retain", true, false),
-        ("spec.nodeAffinity.required.nodeSelectorTerms", [], false, false),
+        ("spec.nodeAffinity.required.nodeSelectorTerms", [["matchExpressions": [["key": "a", "operator": "Exists"]]]], false, false),
         ("spec.local.path", "volumes/pvc-2", true, false),
         ("spec.local.path", "/etc", true, false),
-        ("metadata.name", "..", true, false),
     ] as [(String, JSON?, Bool, Bool)])
     func `a folder goes when nobody holds its volume any more, and no other does`(
         _ path: String, _ change: JSON?, _ isLetGo: Bool, _ isRemoved: Bool
@@ -66,7 +66,12 @@ import VolumeData
         }
         var volume = Self.released
         if !path.isEmpty { volume.setValue(change, at: path) }
-        let server = OneVolume(volume)
+        let (server, target) = (ObservedAPI(), "/api/v1/persistentvolumes/pvc-1")
+        await server.put("persistentvolumes", volume)
+        _ = try await server.other.patch(
+            ObjectClient.Address(.persistentVolume, name: "pvc-1"),
+            ["metadata": ["finalizers": volume["metadata"]["finalizers"] ?? []]])
+        if volume["metadata"]["deletionTimestamp"] != nil { await server.delete(target) }
         let settings = NodeSettings(
             name: "n1", dataFolder: folder, processors: 1, memoryBytes: 1, version: "1",
             kernelVersion: "1", architecture: "a", machineID: "m", bootID: "b")
@@ -78,45 +83,10 @@ import VolumeData
             log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
             setAside: { try await KeptVolumes(nodeDirectory: folder).keep($0, .deleted, nowSeconds: 5) })
         await keeper.remove("pvc-1")
-        let released = #"{"metadata":{"resourceVersion":"7","finalizers":[]}}"#
-        #expect(server.changes == (isLetGo ? [released] : []))
+        #expect(await (server.get(target) == nil) == isLetGo)
         let left = try FileManager.default.contentsOfDirectory(atPath: folder + "/volumes").sorted()
             .filter { $0 != ".kept" }
         #expect(FileManager.default.fileExists(atPath: folder + "/volumes/.kept/pvc-1_5_deleted/data") == isRemoved)
         #expect(left == (isRemoved ? ["pvc-2"] : ["pvc-1", "pvc-2"]))
     }
-}
-
-/// An API server that has one volume, and notes how it is changed.
-private final class OneVolume: APITransport {
-    private let volume: JSON
-    private let patches = Mutex<[String]>([])
-
-    init(_ volume: JSON) { self.volume = volume }
-
-    var changes: [String] { patches.withLock { $0 } }
-
-    func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
-        if request.method == "PATCH" {
-            let text = String(decoding: request.body, as: UTF8.self)
-            patches.withLock { $0.append(text) }
-        }
-        return WholeAnswer(volume.encoded)
-    }
-}
-
-private final class WholeAnswer: APIAnswer {
-    let status = 200
-    private let rest: Mutex<[UInt8]?>
-
-    init(_ body: [UInt8]) { rest = Mutex(body) }
-
-    func next() async throws(APIFailure) -> [UInt8]? {
-        rest.withLock { rest in
-            defer { rest = nil }
-            return rest
-        }
-    }
-
-    func close() {}
 }

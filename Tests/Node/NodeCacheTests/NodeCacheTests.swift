@@ -1,4 +1,5 @@
 import APIClient
+import APITestSupport
 import ControllerHost
 import Foundation
 import Logging
@@ -8,56 +9,27 @@ import Testing
 
 @testable import NodeCache
 
-/// Serves lists and objects by path, and keeps watches open.
-private actor Server: APITransport {
-    var bodies: [String: JSON] = [:]
-    var isAway = false
-    var requests: [String] = []
-    var watches: [AsyncStream<[UInt8]>.Continuation] = []
-
-    func set(_ path: String, _ body: JSON) { bodies[path] = body }
-
-    func set(_ path: String, items: [JSON]) {
-        bodies[path] = [
-            "kind": "ThingList", "metadata": ["resourceVersion": "5"], "items": .array(items),
-        ]
-    }
-
-    func leave() {
-        isAway = true
-        for watch in watches { watch.finish() }
-    }
-
-    func tell(_ type: JSON, _ object: JSON) {
-        for watch in watches {
-            watch.yield((["type": type, "object": object] as JSON).encoded + [10])
-        }
-    }
-
-    func send(_ request: APIRequest) throws(APIFailure) -> any APIAnswer {
-        guard !isAway else { throw .serviceUnavailable("away") }
-        requests.append(request.target)
-        guard request.target.contains("watch=true") else {
-            let body = bodies[String(request.target.prefix { $0 != "?" })]
-            return LocalAnswer(body?.encoded ?? [], status: body == nil ? 404 : 200)
-        }
-        let (lines, line) = AsyncStream<[UInt8]>.makeStream()
-        watches.append(line)
-        return LocalAnswer(lines, line)
-    }
-}
-
-@Suite struct NodeCacheTests {
-    private let server = Server()
+@Suite(.apiServer) struct NodeCacheTests {
+    private let server = ObservedAPI()
     private let directory = NSTemporaryDirectory() + "keelson-cache-\(UUID())"
     private let secret = ObjectClient.Address(
         GroupVersionKind(group: "", version: "v1", kind: "Secret"), namespace: "a", name: "s")
 
-    private func object(_ name: String, _ version: Int = 1, spec: JSON = [:]) -> JSON {
-        let metadata: JSON = [
-            "namespace": "a", "name": .string(name), "resourceVersion": .string("\(version)"),
-        ]
-        return ["metadata": metadata, "spec": spec]
+    private func object(_ kind: JSON, _ name: String, _ fields: JSON = [:]) -> JSON {
+        var object = fields
+        (object["apiVersion"], object["kind"]) = ("v1", kind)
+        object["metadata"] = ["namespace": "a", "name": .string(name)]
+        return object
+    }
+
+    private func service(_ name: String) -> JSON {
+        object("Service", name, ["spec": ["clusterIP": "None"]])
+    }
+
+    private func pod(_ name: String, _ spec: JSON = [:]) -> JSON {
+        var spec = spec
+        (spec["nodeName"], spec["containers"]) = ("n", [["name": "c", "image": "x"]])
+        return object("Pod", name, ["spec": spec])
     }
 
     /// It stands still, so that a slow machine's cache forgets nothing as idle.
@@ -86,43 +58,49 @@ private actor Server: APITransport {
         Issue.record("not in time")
     }
 
+    private func firstAdded(_ watch: ObjectWatch) async throws -> JSON? {
+        while let event = try await watch.next() {
+            if case .added(let object) = event { return object["metadata"]["uid"] }
+        }
+        return nil
+    }
+
     @Test func `any number of readers cost one list and one watch`() async throws {
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        await server.set("/api/v1/services", items: [object("web")])
+        await server.put("services", service("web"))
         try await running { client in
             let version = try await client.list(.service).resourceVersion
             let early = try await client.watch(.service, after: version)
-            try await eventually { await server.watches.count == 1 }
-            await server.tell("ADDED", object("db", 6))
-            #expect(try await early.next() == .added(object("db", 6)))
+            try await eventually { server.watchCount == 1 }
+            let db = await server.put("services", service("db"))
+            #expect(try await firstAdded(early) == db["metadata"]["uid"])
             let late = try await client.watch(.service, after: version)
-            #expect(try await late.next() == .added(object("db", 6)))
+            #expect(try await firstAdded(late) == db["metadata"]["uid"])
             for (namespace, count) in [("a", 2), ("b", 0)] {
                 let list = try await client.list(
                     .service, fieldSelector: "metadata.namespace=\(namespace)")
                 #expect(list.objects.count == count)
             }
             let outdated = await #expect(throws: APIFailure.self) {
-                try await client.watch(.service, after: 4).next()
+                try await client.watch(.service, after: 1).next()
             }
             #expect(outdated?.code == 410)
-            #expect(await server.requests.count == 2)
+            #expect(server.requests.count == 2)
         }
     }
 
     @Test func `an object that is read again is watched, and then costs no request`() async throws {
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        await server.set("/api/v1/namespaces/a/secrets/s", object("s"))
-        await server.set("/api/v1/namespaces/a/secrets", items: [object("s")])
+        await server.put("secrets", object("Secret", "s"))
         try await running { client in
             for _ in 0..<2 { _ = try await client.getCached(secret) }
-            try await eventually { await server.watches.count == 1 }
-            await server.tell("MODIFIED", object("s", 7))
-            try await eventually { try await client.getCached(secret) == object("s", 7) }
-            let before = await server.requests
-            await server.tell("DELETED", object("s", 8))
+            try await eventually { server.watchCount == 1 }
+            await server.put("secrets", object("Secret", "s", ["data": ["k": "password"]]))
+            try await eventually { try await client.getCached(secret)["data"]["k"] == "password" }
+            let before = server.requests
+            await server.delete("/api/v1/namespaces/a/secrets/s")
             try await eventually { (try? await client.getCached(secret)) == nil }
-            #expect(await server.requests == before)
+            #expect(server.requests == before)
         }
     }
 
@@ -132,27 +110,34 @@ private actor Server: APITransport {
     {
         defer { try? FileManager.default.removeItem(atPath: directory) }
         func claim(_ name: JSON) -> JSON {
-            ["volumes": [["persistentVolumeClaim": ["claimName": name]]]]
+            ["volumes": [["name": "v", "persistentVolumeClaim": ["claimName": name]]]]
         }
-        var (member, database) = (
-            object("member", spec: claim("local")), object("database", spec: claim("local"))
-        )
-        member["metadata"]["ownerReferences"] = [["kind": "StatefulSet"]]
+        var (member, database) = (pod("member", claim("local")), pod("database", claim("local")))
+        let owners: JSON = [
+            ["apiVersion": "apps/v1", "kind": "StatefulSet", "name": "s", "uid": "u"]
+        ]
+        member["metadata"]["ownerReferences"] = owners
         database["metadata"]["annotations"] = ["keelson.dev/start-without-server": "true"]
-        database["metadata"]["ownerReferences"] = [["kind": "StatefulSet"]]
-        await server.set(
-            "/api/v1/pods",
-            items: [
-                object("web"), member, database, object("shared", spec: claim("remote")),
-                object("job", spec: ["restartPolicy": "Never"]),
-                object("nfs", spec: ["volumes": [["nfs": [:]]]]),
+        database["metadata"]["ownerReferences"] = owners
+        for each in [
+            pod("web"), member, database, pod("shared", claim("remote")),
+            pod("job", ["restartPolicy": "Never"]),
+            pod("nfs", ["volumes": [["name": "v", "nfs": ["server": "s", "path": "/"]]]]),
+        ] { await server.put("pods", each) }
+        let terms: JSON = [["matchExpressions": [["key": "a", "operator": "Exists"]]]]
+        let spec: JSON = [
+            "local": ["path": "/v"], "claimRef": ["namespace": "a", "name": "local"],
+            "capacity": ["storage": "1Gi"],
+            "accessModes": ["ReadWriteOnce"],
+            "nodeAffinity": ["required": ["nodeSelectorTerms": terms]],
+        ]
+        await server.put(
+            "persistentvolumes",
+            [
+                "apiVersion": "v1", "kind": "PersistentVolume", "metadata": ["name": "v"],
+                "spec": spec,
             ])
-        await server.set(
-            "/api/v1/persistentvolumes",
-            items: [
-                object("v", spec: ["local": [:], "claimRef": ["namespace": "a", "name": "local"]])
-            ])
-        await server.set("/api/v1/namespaces/a/secrets/s", object("s", spec: "password"))
+        await server.put("secrets", object("Secret", "s", ["data": ["k": "password"]]))
         try await running { client in
             #expect(
                 try await client.list(.pod, fieldSelector: "spec.nodeName=n").objects.count == 6)
@@ -166,11 +151,11 @@ private actor Server: APITransport {
                 try !Data(contentsOf: URL(filePath: "\(directory)/\(file)")).contains(
                     Data("password".utf8)))
         }
-        await server.leave()
+        server.reconnect(to: nil)
         try await running { client in
             let (pods, version) = try await client.list(.pod, fieldSelector: "spec.nodeName=n")
             #expect(pods.map { $0["metadata"]["name"] } == ["database", "web"] && version == 0)
-            #expect(try await client.getCached(secret)["spec"] == "password")
+            #expect(try await client.getCached(secret)["data"]["k"] == "password")
             await #expect(throws: APIFailure.self) { try await client.get(secret) }
         }
         try await running(key: "another cluster's") { client in
@@ -180,21 +165,26 @@ private actor Server: APITransport {
 
     @Test func `another history at the same revision is noticed`() async throws {
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        await server.set("/api/v1/services", items: [object("lost")])
-        try await running { client in
-            _ = try await client.list(.service)
-            try await eventually { await server.watches.count == 1 }
-            await server.set("/api/v1/services", items: [object("new")])
-            await server.watches[0].finish()
-            try await eventually {
-                try await client.list(.service).objects.map { $0["metadata"]["name"] } == ["new"]
+        await server.put("services", service("lost"))
+        try await APIServerTrait.serving {
+            let reverted = ObservedAPI()
+            await reverted.put("services", service("new"))
+            try await running { client in
+                _ = try await client.list(.service)
+                try await eventually { server.watchCount == 1 }
+                server.reconnect(to: reverted)
+                try await eventually {
+                    try await client.list(.service).objects.map { $0["metadata"]["name"] } == [
+                        "new"
+                    ]
+                }
             }
         }
     }
 
     @Test func `a large selection resumes, and is listed later`() {
         var feed = Feed()
-        feed.replace(with: (0..<400).map { object("\($0)") }, version: 5)
+        feed.replace(with: (0..<400).map { service("\($0)") }, version: 5)
         let steps = [0, 10, 109, 210].map { feed.nextWatch(now: $0, isUrgent: false) }
         let areUnbroken = steps.map { if case .unbroken = $0 { true } else { false } }
         #expect(areUnbroken == [true, false, false, false])
@@ -223,18 +213,30 @@ private actor Server: APITransport {
         async let _ = cache.run()
         let client = ObjectClient(cache, manager: "test")
         let path = "/api/v1/namespaces/a/serviceaccounts/default/token"
-        await server.set(path, ["status": ["token": "t"]])
-        await server.set("/api/v1/pods", items: [])
+        await server.put("serviceaccounts", object("ServiceAccount", "default"))
         _ = try await client.list(.pod, fieldSelector: "spec.nodeName=n")
         try await eventually { await cache.feeds.values.allSatisfy(\.isCurrent) }
         try await cache.sweep(removesFiles: false)
-        let request: JSON = ["spec": ["boundObjectRef": ["uid": "u"]]]
-        _ = try await client.call(APIRequest("POST", path, body: request.encoded))
-        for (type, version, count) in [("ADDED", 6, 1), ("DELETED", 7, 0)] {
-            var pod = object("p", version)
-            pod["metadata"]["uid"] = "u"
-            await server.tell(.string(type), pod)
-            try await eventually { await cache.feeds.values.first?.version == Int64(version) }
+        server.holdEvents(of: "pods")
+        let uid =
+            await server.put("pods", pod("p", ["serviceAccountName": "default"]))["metadata"]["uid"]
+            ?? ""
+        let request: JSON = [
+            "apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest",
+            "spec": [
+                "boundObjectRef": ["apiVersion": "v1", "kind": "Pod", "name": "p", "uid": uid]
+            ],
+        ]
+        _ = try await client.call(
+            APIRequest("POST", path, contentType: "application/json", body: request.encoded))
+        server.releaseEvents()
+        for count in [1, 0] {
+            if count == 0 {
+                await server.delete("/api/v1/namespaces/a/pods/p?gracePeriodSeconds=0")
+            }
+            try await eventually {
+                try await client.list(.pod, fieldSelector: "spec.nodeName=n").objects.count == count
+            }
             try await cache.sweep(removesFiles: false)
             #expect(await cache.tokens.count == count)
         }
@@ -244,15 +246,16 @@ private actor Server: APITransport {
         async throws
     {
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        for path in ["nodes", "pods", "namespaces/a/pods"] {
-            await server.set("/api/v1/" + path, items: [object("x")])
-        }
+        await server.put("pods", pod("x"))
+        _ = try await server.other.patch(
+            ObjectClient.Address(.pod, namespace: "a", name: "x", subresource: "status"),
+            ["status": ["podIP": "10.0.0.1"]])
         try await running { client in
             _ = try await client.list(.node)
             for selector in ["metadata.namespace=a", "", "spec.nodeName=n"] {
                 #expect(try await client.list(.pod, fieldSelector: selector).objects.count == 1)
             }
-            let lists = await server.requests.filter { !$0.contains("watch=true") }
+            let lists = server.requests.filter { !$0.contains("watch=true") }
             #expect(lists.map { $0.contains("&fields=") } == [true, true, true, false])
             #expect(lists[1].hasPrefix("/api/v1/namespaces/a/pods?"))
         }

@@ -94,7 +94,7 @@ import Testing
         #expect(probe.url == "http://[::1]:\(81)/x?y")
         #expect(
             probe.allHeaders.map { "\($0.name): \($0.value)" } == [
-                "User-Agent: kube-probe/1.34", "Accept: */*", "Connection: close", "host: h",
+                "User-Agent: kube-probe/1.37", "Accept: */*", "Connection: close", "host: h",
             ])
         for (text, message) in [
             (#"{"tcpSocket": {"port": "none"}}"#, "couldn't find port: \"none\""),

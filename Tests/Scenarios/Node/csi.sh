@@ -119,7 +119,7 @@ start a1 agent --runtime containerd
 eventually called '^a1 NodeStageVolume'
 eventually says '^rows$' shop exec db-0 -- cat /data/table
 must shop patch pvc data-db-0 -p '{"spec": {"resources": {"requests": {"storage": "2Mi"}}}}'
-eventually says '^2Mi $' shop get pvc data-db-0 -o 'jsonpath={.status.capacity.storage} {.status.conditions}'
+eventually says '^2Mi Unused$' shop get pvc data-db-0 -o 'jsonpath={.status.capacity.storage} {.status.conditions[*].type}'
 must says '^2097152$' shop exec db-0 -- cat /data/size
 eventually says '^[2-9]|..' grep -c '^a1 NodePublishVolume' "$DISKS/calls"
 

@@ -7,7 +7,7 @@ import Testing
 struct NodeScenarioTests {
     @Test(arguments: [
         "Network/services", "Cluster/lifecycle", "Network/policies", "API/tenant", "API/workloads",
-        "Node/doctor",
+        "Node/doctor", "Node/newer-features",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

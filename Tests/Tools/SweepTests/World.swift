@@ -21,7 +21,7 @@ struct World {
         mode: .pod, pods: IPv4Range(containing: IPv4Address(10, 0, 0, 0), prefixBits: 16),
         services: IPv4Range(containing: IPv4Address(10, 96, 0, 0), prefixBits: 16))
     static let planners: [any Planner] =
-        ControllerService.planners
+        ControllerService.planners()
         + ClusterFacts(network: network, apiAddress: { IPv4Address(192, 0, 2, 1) }, apiPort: 6443)
         .planners
         + [GarbageCollector(), ModelDeploymentPlanner(), ModelPlanner(), InferenceServicePlanner()]

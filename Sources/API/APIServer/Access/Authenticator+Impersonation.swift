@@ -16,18 +16,16 @@ extension Authenticator {
             throw .badRequest("a user must be named to be impersonated (Impersonate-User)")
         }
         var user = UserInfo(name: name, groups: values("impersonate-group"))
-        if let account = ServiceAccountName(user: name) {
-            try await impersonate(
-                "serviceaccounts", account.name, in: account.namespace, client)
-            if user.groups.isEmpty { user.groups = account.groups }
-        } else {
-            try await impersonate("users", name, client)
-        }
-        for group in values("impersonate-group") {
-            try await impersonate("groups", group, client)
-        }
+        let account: ServiceAccountName? = ServiceAccountName(user: name)
+        var parts: [AccessAttributes] = [
+            AccessAttributes(
+                verb: "impersonate", resource: account == nil ? "users" : "serviceaccounts",
+                namespace: account?.namespace ?? "", name: account?.name ?? name)
+        ]
+        parts += user.groups.map { AccessAttributes(verb: "impersonate", resource: "groups", name: $0) }
+        if user.groups.isEmpty { user.groups = account?.groups ?? [] }
         if let uid = values("impersonate-uid").first {
-            try await impersonate("uids", group: "authentication.k8s.io", uid, client)
+            parts.append(AccessAttributes(verb: "impersonate", group: Self.group, resource: "uids", name: uid))
             user.uid = uid
         }
         let extra = "impersonate-extra-"
@@ -35,9 +33,17 @@ extension Authenticator {
             let name = header.name.dropFirst(extra.count)
             // A slash comes as %2f. What is not encoded so counts as it is, as in Kubernetes.
             let part = (try? QueryParameters.decoded(name)) ?? String(name)
-            try await impersonate(
-                "userextras", part: part, group: "authentication.k8s.io", header.value, client)
+            parts.append(
+                AccessAttributes(
+                    verb: "impersonate", group: Self.group, resource: "userextras", subresource: part,
+                    name: header.value))
             user.extra[part] = .array((user.extra[part].arrayValue ?? []) + [.string(header.value)])
+        }
+        do throws(APIFailure) {
+            for part in parts { try await authorizer.require(part, client) }
+        } catch {
+            guard try await allowsConstrained(parts, of: user, for: request, client) else { throw error }
+            if name.hasPrefix(NodeRules.userPrefix) { user.groups = [NodeRules.group] }
         }
         let own =
             name == UserInfo.anonymous.name
@@ -46,14 +52,38 @@ extension Authenticator {
         return user
     }
 
-    private func impersonate(
-        _ resource: String, part: String = "", group: String = "", _ name: String,
-        in namespace: String = "", _ client: UserInfo
-    ) async throws(APIFailure) {
-        try await authorizer.require(
-            AccessAttributes(
-                verb: "impersonate", group: group, resource: resource, subresource: part,
-                namespace: namespace, name: name), client)
+    private static let group: String = "authentication.k8s.io"
+
+    /// Constrained impersonation takes `impersonate:MODE` on each part of the identity, and
+    /// `impersonate-on:MODE:VERB` on what the request asks for.
+    private func allowsConstrained(
+        _ parts: [AccessAttributes], of user: UserInfo, for request: HTTPRequest, _ client: UserInfo
+    ) async throws(APIFailure) -> Bool {
+        var modes: [(name: String, parts: [AccessAttributes])] = [("user-info", parts)]
+        if let node = NodeRules.node(ofUser: user.name, groups: [NodeRules.group]) {
+            modes = [("arbitrary-node", [AccessAttributes(verb: "", resource: "nodes", name: node)])]
+            if ServiceAccountName(user: client.name) != nil,
+                client.extra["authentication.kubernetes.io/node-name"] == [.string(node)]
+            {
+                modes.append(("associated-node", [AccessAttributes(verb: "", resource: "nodes", name: "*")]))
+            }
+        } else if parts[0].resource == "serviceaccounts" {
+            modes = [("serviceaccount", parts)]
+        }
+        guard parts.count == 1 || modes[0].name == "user-info", !user.isMaster,
+            parts.allSatisfy({ !$0.name.isEmpty })
+        else { return false }
+        for mode in modes {
+            var action: AccessAttributes = try APIService.subject(of: request).0
+            action.verb = "impersonate-on:\(mode.name):\(action.verb)"
+            var isAllowed: Bool = try await authorizer.decide(action, by: client).isAllowed
+            for var part in mode.parts where isAllowed {
+                (part.verb, part.group) = ("impersonate:" + mode.name, Self.group)
+                isAllowed = try await authorizer.decide(part, by: client).isAllowed
+            }
+            if isAllowed { return true }
+        }
+        return false
     }
 }
 

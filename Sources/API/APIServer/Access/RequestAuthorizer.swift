@@ -48,7 +48,8 @@ struct RequestAuthorizer: Sendable {
         try await checkNodeWrite(object, old: old, call)
         try await checkGrant(object, old: old, call)
         try await checkPodPermission(object, old: old, call)
-        if old == nil, call.kind.group == "certificates.k8s.io", !call.resource.isCustom {
+        try await checkSignerRights(object, old: old, call)
+        if old == nil, call.resource.isSigningRequests {
             // Signers trust these fields, so the client cannot choose them.
             var request: JSON = object
             request["spec"]["username"] = .string(call.user.name)

@@ -8,7 +8,7 @@ internal import StoreModel
 /// ValidatingAdmissionPolicies.
 extension AdmissionHooks {
     func check(
-        _ request: AdmissionRequest, _ policy: ValidatingPolicy, _ binding: PolicyBinding,
+        _ request: AdmissionRequest, _ policy: AdmissionPolicy, _ binding: PolicyBinding,
         _ call: ResourceCall
     ) async throws(APIFailure) {
         guard let version = policy.matcher.version(matching: request),
@@ -20,7 +20,7 @@ extension AdmissionHooks {
         } catch {
             if policy.ignoresFailures { return }
             throw binding.denial(
-                ValidatingPolicy.Violation("failed to configure binding: \(error.message)"),
+                AdmissionPolicy.Violation("failed to configure binding: \(error.message)"),
                 of: request)
         }
         let seen: AdmissionRequest = try await converted(request, to: version, call)
@@ -48,8 +48,8 @@ extension AdmissionHooks {
     }
 
     /// The policy is evaluated once for each of them.
-    private func parameters(
-        _ policy: ValidatingPolicy, _ binding: PolicyBinding, namespace: String
+    func parameters(
+        _ policy: AdmissionPolicy, _ binding: PolicyBinding, namespace: String
     ) async throws(APIFailure) -> [JSON?] {
         guard let kind = policy.paramKind, let reference = binding.paramRef else { return [nil] }
         let resource: ServedResource? = registry.contents.resources.first {

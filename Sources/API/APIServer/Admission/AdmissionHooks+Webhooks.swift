@@ -6,35 +6,51 @@ internal import Patching
 internal import ResourceModel
 
 extension AdmissionHooks {
-    /// Calls the webhooks one after another. Those with `reinvocationPolicy: IfNeeded` are called
+    /// Runs the policies and webhooks one after another. Those with `reinvocationPolicy: IfNeeded` run
     /// once more if a later one has changed the object.
     func mutate(
-        _ request: inout AdmissionRequest, by webhooks: [Webhook], _ call: ResourceCall,
+        _ request: inout AdmissionRequest, by mutators: [AdmissionState.Mutator],
+        _ call: ResourceCall,
         mayChange: Bool = true
     ) async throws(APIFailure) {
         var lastSeen: [Int: JSON] = [:]
         for isRepeat in [false, true] {
-            for (index, webhook) in webhooks.enumerated() {
+            for (index, mutator) in mutators.enumerated() {
                 if isRepeat, lastSeen[index] == nil || lastSeen[index] == request.object {
                     continue
                 }
-                guard let (seen, version) = try await match(webhook, request, call) else {
-                    continue
+                let mayRepeat: Bool
+                switch mutator {
+                case .policy(let policy, let binding):
+                    mayRepeat =
+                        try await mutate(&request, policy, binding, call, mayChange: mayChange)
+                        && policy.allowsReinvocation
+                case .webhook(let webhook):
+                    mayRepeat =
+                        try await mutate(&request, webhook, call, mayChange: mayChange)
+                        && webhook.allowsReinvocation
                 }
-                let verdict: Webhook.Verdict = await ask(webhook, seen, version, mayPatch: true)
-                call.warnings.add(verdict.warnings)
-                if let denial = verdict.denial { throw denial }
-                if let patched = try patched(seen.object, by: verdict, of: webhook) {
-                    guard mayChange else {
-                        throw .internalError(
-                            "admission webhook \(GoText.quoted(webhook.name)) attempted to modify the "
-                                + "object, which is not supported for this operation")
-                    }
-                    request.object = try await normalized(patched, from: version, call)
-                }
-                if webhook.allowsReinvocation { lastSeen[index] = request.object }
+                if mayRepeat { lastSeen[index] = request.object }
             }
         }
+    }
+
+    /// - Returns: whether it was called.
+    private func mutate(
+        _ request: inout AdmissionRequest, _ webhook: Webhook, _ call: ResourceCall, mayChange: Bool
+    ) async throws(APIFailure) -> Bool {
+        guard let (seen, version) = try await match(webhook, request, call) else { return false }
+        let verdict: Webhook.Verdict = await ask(webhook, seen, version, mayPatch: true)
+        call.warnings.add(verdict.warnings)
+        if let denial = verdict.denial { throw denial }
+        guard let patched = try patched(seen.object, by: verdict, of: webhook) else { return true }
+        guard mayChange else {
+            throw .internalError(
+                "admission webhook \(GoText.quoted(webhook.name)) attempted to modify the "
+                    + "object, which is not supported for this operation")
+        }
+        request.object = try await normalized(patched, from: version, call)
+        return true
     }
 
     /// Calls the webhooks at the same time.
@@ -115,7 +131,7 @@ extension AdmissionHooks {
     }
 
     /// A patched object back in the request's version, pruned and with defaults.
-    private func normalized(_ patched: JSON, from version: String, _ call: ResourceCall)
+    func normalized(_ patched: JSON, from version: String, _ call: ResourceCall)
         async throws(APIFailure) -> JSON
     {
         if call.isOfScale { return patched }

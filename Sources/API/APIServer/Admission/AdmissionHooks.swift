@@ -2,7 +2,7 @@ internal import AdmissionControl
 internal import Logging
 internal import ResourceModel
 
-/// What objects configure of admission: webhooks and ValidatingAdmissionPolicies.
+/// What objects configure of admission: webhooks and admission policies.
 struct AdmissionHooks: Sendable {
     let admission: AdmissionState
     let store: ObjectStore

@@ -16,6 +16,8 @@ final class AdmissionState: Sendable {
         case validatingWebhooks = "validatingwebhookconfigurations"
         case policies = "validatingadmissionpolicies"
         case bindings = "validatingadmissionpolicybindings"
+        case mutatingPolicies = "mutatingadmissionpolicies"
+        case mutatingBindings = "mutatingadmissionpolicybindings"
         case priorityClasses = "priorityclasses"
         case runtimeClasses = "runtimeclasses"
         case apiServices = "apiservices"
@@ -51,11 +53,16 @@ final class AdmissionState: Sendable {
         }
     }
 
+    enum Mutator: Sendable {
+        case policy(AdmissionPolicy, PolicyBinding)
+        case webhook(Webhook)
+    }
+
     /// Webhooks and policies, in the order in which they apply.
     struct Hooks: Sendable {
-        var mutating: [Webhook] = []
+        var mutating: [Mutator] = []
         var validating: [Webhook] = []
-        var policies: [(policy: ValidatingPolicy, binding: PolicyBinding)] = []
+        var policies: [(policy: AdmissionPolicy, binding: PolicyBinding)] = []
 
         var isEmpty: Bool { mutating.isEmpty && validating.isEmpty && policies.isEmpty }
     }
@@ -64,7 +71,7 @@ final class AdmissionState: Sendable {
         var revision: Revision
         var json: JSON
         var webhooks: [Webhook] = []
-        var policy: ValidatingPolicy?
+        var policy: AdmissionPolicy?
     }
 
     private struct Table: Sendable {
@@ -173,19 +180,30 @@ final class AdmissionState: Sendable {
         entry.json["metadata"]?["managedFields"] = nil
         entry.json["metadata"]?["resourceVersion"] = .string("\(revision)")
         entry.webhooks = (given["webhooks"].arrayValue ?? []).map(Webhook.init)
-        if source == .policies { entry.policy = ValidatingPolicy(given) }
+        if source == .policies || source == .mutatingPolicies {
+            entry.policy = AdmissionPolicy(given)
+        }
         return entry
     }
 
     private static func hooks(in state: State) -> Hooks {
-        Hooks(
-            mutating: state.entries(.mutatingWebhooks).flatMap(\.webhooks),
-            validating: state.entries(.validatingWebhooks).flatMap(\.webhooks),
-            policies: state.entries(.bindings).compactMap { entry in
-                let binding: PolicyBinding = PolicyBinding(entry.json)
-                return state.tables[.policies]?.entries[""]?[binding.policyName]?.policy.map {
+        func bound(_ policies: Source, by bindings: Source) -> [(
+            policy: AdmissionPolicy, binding: PolicyBinding
+        )] {
+            state.entries(bindings).compactMap { entry in
+                let binding = PolicyBinding(entry.json)
+                return state.tables[policies]?.entries[""]?[binding.policyName]?.policy.map {
                     ($0, binding)
                 }
-            })
+            }
+        }
+        let mutating: [Mutator] = bound(.mutatingPolicies, by: .mutatingBindings).map {
+            .policy($0.policy, $0.binding)
+        }
+        return Hooks(
+            mutating: mutating
+                + state.entries(.mutatingWebhooks).flatMap(\.webhooks).map(Mutator.webhook),
+            validating: state.entries(.validatingWebhooks).flatMap(\.webhooks),
+            policies: bound(.policies, by: .bindings))
     }
 }

@@ -1,4 +1,5 @@
 internal import AdmissionControl
+internal import Kinds
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -10,16 +11,16 @@ struct MutatingAdmission: Sendable {
     let added: KindExtension
     let admitsServiceAccounts: Bool
 
-    /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating webhooks.
+    /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating policies and webhooks.
     func mutated(
         _ sent: JSON, old: JSON?, _ call: ResourceCall, isDryRun: Bool
     ) async throws(APIFailure) -> JSON {
         let isNewIngress: Bool =
             old == nil && call.kind.kind == "Ingress" && !call.resource.isCustom
         let given: JSON = isNewIngress ? try await withDefaultClass(sent, call) : sent
-        let webhooks: [Webhook] = external.hooks(for: call).mutating
+        let mutators: [AdmissionState.Mutator] = external.hooks(for: call).mutating
         let isPod: Bool = call.isOfPods && call.address.subresource == nil
-        guard isPod || !webhooks.isEmpty else { return given }
+        guard isPod || !mutators.isEmpty else { return given }
         var object: JSON = given
         if let namespace = call.address.namespace, (object["metadata"]["namespace"] ?? "") == "" {
             object["metadata", default: .emptyObject]["namespace"] = .string(namespace)
@@ -31,7 +32,7 @@ struct MutatingAdmission: Sendable {
             old == nil ? .create : .update, call, object, old: old, isDryRun: isDryRun)
         if isPod { try await mutatePod(&request, LimitRanges(ranges), call) }
         let before: JSON? = request.object
-        try await external.mutate(&request, by: webhooks, call)
+        try await external.mutate(&request, by: mutators, call)
         guard request.object != before else {
             return call.isOfScale ? given : request.object ?? given
         }
@@ -79,6 +80,14 @@ struct MutatingAdmission: Sendable {
         // Here and not in its template, whose change would restart the pods that run.
         if request.oldObject == nil, added.isGeneratedPod(pod) {
             PodSecurity("enforce", namespace: request.namespaceObject).setDefaults(in: &pod)
+        }
+        if request.oldObject == nil, !Pod(pod).spec.nodeName.isEmpty,
+            call.resource.release.minor >= 35
+        {
+            let nodes = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
+            TopologyLabels.copy(
+                from: try await call.store.object(
+                    nodes.key(namespace: nil, name: Pod(pod).spec.nodeName)), to: &pod)
         }
         request.object = pod
         try await completePod(&request, call)

@@ -16,10 +16,6 @@ extension ObjectAdmission.Part {
             if resource.kind.hasStatus { whole["status"] = old["status"] }
         case .status:
             whole["status"] = given["status"]
-            for field in ["qosClass", "observedGeneration"]
-            where resource.kind.traits.podSpecPath == "spec" && whole["status"][field] == nil {
-                whole["status"][field] = old["status"][field]
-            }
             for field in resource.metadataWithStatus {
                 whole["metadata"][field] = given["metadata"][field]
             }
@@ -33,6 +29,8 @@ extension ObjectAdmission.Part {
         case .ephemeralContainers:
             whole["spec"]["ephemeralContainers"] = given["spec"]["ephemeralContainers"]
         case .resize:
+            // For the check, which refuses it.
+            whole["spec"]["resources"] = given["spec"]["resources"] ?? old["spec"]["resources"]
             for list in ["containers", "initContainers"] {
                 let wanted: [JSON] = given["spec"][list].arrayValue ?? []
                 whole["spec"]?[list]?.withItems { containers in
@@ -61,12 +59,33 @@ extension ObjectAdmission.Part {
         object["status"]["conditions"] = (kept + others).isEmpty ? nil : .array(kept + others)
     }
 
-    func errors(of object: JSON, old: JSON) -> [FieldError] {
+    func errors(of object: JSON, old: JSON, _ kind: KindDefinition) -> [FieldError] {
         switch self {
-        case .main, .status, .finalizers: []
+        case .main, .finalizers: []
+        case .status: StatusChecks.errors(of: object, old: old, kind)
         case .approval: SubresourceChecks.approval(object, old: old)
         case .ephemeralContainers: SubresourceChecks.ephemeralContainers(object, old: old)
         case .resize: SubresourceChecks.resize(object, old: old)
+        }
+    }
+}
+
+extension ObjectAdmission {
+    /// What the server keeps in a status whose writer has left it out.
+    static func completeStatus(of object: inout JSON, old: JSON, _ kind: KindDefinition, now: Int64)
+    {
+        guard kind.group.isEmpty else { return }
+        let time: String = "lastPhaseTransitionTime"
+        let kept: [String] =
+            kind.kind == "Pod"
+            ? ["qosClass", "observedGeneration"] : kind.kind == "PersistentVolume" ? [time] : []
+        for field in kept where object["status"][field] == nil {
+            object["status"][field] = old["status"][field]
+        }
+        if kept == [time], object["status"]["phase"] != old["status"]["phase"],
+            object["status"][time] == old["status"][time]
+        {
+            object["status"][time] = .string(Timestamp.text(seconds: now))
         }
     }
 }

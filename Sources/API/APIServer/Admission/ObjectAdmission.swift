@@ -1,5 +1,6 @@
 internal import Admission
 internal import CustomResources
+internal import Kinds
 internal import ResourceModel
 
 /// Takes an object on its way into the store through what its kind demands. Pure.
@@ -27,6 +28,8 @@ enum ObjectAdmission {
         if !hasDefaults {
             if old == nil { object = defaulted(new: object, resource) } else { setDefaults(&object, resource) }
         }
+        let dropped: [String] = resource.release.dropNewerFields(in: &object, old: old, kind)
+        if !dropped.isEmpty { warnings?.add(dropped) }
         let usesRules = !kind.traits.strategyCoversSchema
         if let old {
             if part == .main { kind.strategy.prepareForUpdate(&object, old) }
@@ -74,7 +77,7 @@ enum ObjectAdmission {
     ) -> [FieldError] {
         // The rules of a pod's update would refuse what these subresources are for.
         let errors: [FieldError] = kind.strategy.validate(object, part.writesPodSpec ? nil : old)
-        if let old { return errors + part.errors(of: object, old: old) }
+        if let old { return errors + part.errors(of: object, old: old, kind) }
         guard kind.traits.podSpecPath == "spec", object["spec"]["ephemeralContainers"] != nil else {
             return errors
         }

@@ -15,7 +15,8 @@ struct ValidatingAdmission: Sendable {
 
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
-        "StorageClass",
+        "StorageClass", "MutatingAdmissionPolicy", "ClusterTrustBundle", "ResourceClaim",
+        "ResourceClaimTemplate",
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
         "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
         "Service", "CertificateSigningRequest", "FlowSchema", "PriorityLevelConfiguration",
@@ -86,7 +87,11 @@ struct ValidatingAdmission: Sendable {
         case "PriorityClass":
             try PodPriority.check(
                 class: request, among: external.admission.objects(.priorityClasses))
-        case "ValidatingAdmissionPolicy": errors = ValidatingPolicy(object).problems
+        case "ResourceClaim", "ResourceClaimTemplate":
+            errors = DeviceAdminAccess.errors(of: request)
+        case "ClusterTrustBundle": errors = TrustBundleChecks.errors(of: object)
+        case "ValidatingAdmissionPolicy", "MutatingAdmissionPolicy":
+            errors = AdmissionPolicy(object).problems
         case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
             errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
                 Webhook($1).problems(at: "webhooks[\($0)]")

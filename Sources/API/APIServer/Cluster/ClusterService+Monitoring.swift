@@ -39,7 +39,6 @@ struct ClusterProblem: Sendable {
 extension ClusterService {
     private static let checkInterval: Duration = .seconds(10)
     private static let entriesBehindMax: UInt64 = 5_000
-    private static let expiryWarningSeconds: Int64 = 90 * 86_400
 
     /// Runs until the task is cancelled.
     func maintainCluster() async {
@@ -168,7 +167,7 @@ extension ClusterService {
             }
         }
         let expiry: Int64 = await authorityExpiry(cluster)
-        if expiry - surroundings.now() < Self.expiryWarningSeconds {
+        if expiry - surroundings.now() < ServerCertificates.expiryWarningSeconds {
             add(
                 .certificateExpiring,
                 "the CA expires at \(Timestamp.text(seconds: expiry)): put a renewed pki/ca.crt in "
@@ -176,7 +175,7 @@ extension ClusterService {
                     + "keelson certificate rotate ca")
         }
         if let end = cluster.peerCertificate.map(CertificateAuthority.expiry),
-            end - surroundings.now() < Self.expiryWarningSeconds
+            end - surroundings.now() < ServerCertificates.expiryWarningSeconds
         {
             add(
                 .certificateExpiring,

@@ -11,6 +11,8 @@ internal import StoreModel
 /// had another CA keeps it: its serving certificate comes with a cross-signature of the cluster CA,
 /// and it accepts clients of both, so that old and new kubeconfigs work.
 actor ServerCertificates {
+    static let expiryWarningSeconds: Int64 = 90 * 86_400
+
     private let identity: ServerIdentity
     private let names: [String]
     private var addresses: [[UInt8]]
@@ -207,7 +209,14 @@ actor ServerCertificates {
         guard value.modRevision > revision else { return }
         let found: AuthorityRecord = try AuthorityRecord(stored: value.value)
         let isOwn: Bool = found.authority.hasSameKey(as: local)
-        if !isOwn, isNew || found.retired.contains(where: local.owns) {
+        // A rotation also replaces an expiring CA that the record does not know, as after a restore.
+        let isExpiring: Bool =
+            CertificateAuthority.expiry(of: local.identity.certificate) - now()
+            < Self.expiryWarningSeconds
+        if !isOwn,
+            isNew || found.retired.contains(where: local.owns)
+                || isExpiring && !found.retired.isEmpty
+        {
             try PrivateFiles.write(found.authority.identity.files(identity.authorityStem))
             local = found.authority
             log.info("adopted the cluster CA")

@@ -44,20 +44,16 @@ extension ObjectWriter {
         let time = Timestamp.text(seconds: surroundings.now())
         return try await modify(call, options, part, isApply: true) {
             (present: JSON?) throws(APIFailure) in
-            try check(present)
-            // A UID names one object, so an apply that races with its deletion does not bring it back.
-            if present == nil, let uid = given["metadata"]["uid"].stringValue, !uid.isEmpty {
-                throw .conflict(
-                    call.kind.groupVersionResource.groupResource, call.name,
-                    "uid mismatch: the provided object specified UID \(uid), and no existing object was found")
-            }
+            let applied: JSON
             do throws(Ownership.Failure) {
-                return try ownership.applied(
+                applied = try ownership.applied(
                     configuration, to: present, by: manager, isForced: options.isForced,
                     time: time)
             } catch {
                 throw error.apiFailure
             }
+            try check(present)
+            return applied
         }
     }
 

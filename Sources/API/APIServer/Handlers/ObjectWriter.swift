@@ -63,7 +63,9 @@ struct ObjectWriter: Sendable {
         _ body: UpdateBody, of present: JSON?, _ call: ResourceCall
     ) throws(APIFailure) -> JSON {
         let isFree = present == nil || call.kind.strategy.allowsUnconditionalUpdate
-        guard isFree || ObjectMetadata.version(of: body.object) != nil else {
+        // Another object's UID is refused later, as a conflict.
+        let isOther: Bool = ![nil, "", present["metadata"]["uid"]].contains(body.object["metadata"]["uid"])
+        guard isFree || isOther || ObjectMetadata.version(of: body.object) != nil else {
             throw .invalid(
                 call.kind, call.name,
                 [
@@ -193,7 +195,14 @@ struct ObjectWriter: Sendable {
                 guard isApply || kind.strategy.allowsCreateOnUpdate, part == .main else {
                     throw .notFound(kind, call.name)
                 }
-                let object = try change(nil)
+                var object = try change(nil)
+                // A UID names one object, so a write that races with its deletion does not bring it back.
+                if let uid = object["metadata"]["uid"].stringValue, !uid.isEmpty {
+                    throw .conflict(
+                        kind.groupVersionResource.groupResource, call.name,
+                        "uid mismatch: the provided object specified UID \(uid), and no existing object was found")
+                }
+                object["metadata"]?["resourceVersion"] = nil
                 try await access.authorizeCreation(call)
                 do throws(APIFailure) {
                     return (try await createObject(call, object, options, isApply: isApply), true)
@@ -223,7 +232,9 @@ struct ObjectWriter: Sendable {
             defer { allocator.writeQueues.release(ticket) }
             let others = try await allocator.giveAddress(to: &object, old: old, call, part)
             try await validation.validate(object, old: old, call, isDryRun: options.isDryRun)
-            if !Self.differs(object, from: bare), try await isInStorageVersion(present, call) {
+            // A migration also encrypts with the current key.
+            let isMigration: Bool = options.manager == "storage-version-migrator-controller"
+            if !Self.differs(object, from: bare), !isMigration, try await isInStorageVersion(present, call) {
                 return (present, false)
             }
             let next = VersionedObject(call.resource.stored(object), revision: present.revision)
@@ -255,6 +266,7 @@ struct ObjectWriter: Sendable {
         var object = given
         try ObjectMetadata.prepareForUpdate(&object, old: old, kind, call.name)
         object = part.merged(object, into: old, call.resource)
+        if part == .status { ObjectAdmission.completeStatus(of: &object, old: old, kind, now: surroundings.now()) }
         object = try ObjectAdmission.admitted(
             object, old: old, call.resource, part, hasDefaults: true, warnings: call.warnings)
         if part == .main || part.writesPodSpec {

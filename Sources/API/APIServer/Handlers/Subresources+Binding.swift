@@ -1,3 +1,4 @@
+internal import Kinds
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -16,8 +17,11 @@ extension Subresources {
             call.address.namespace != nil
         else { throw .pageNotFound }
         let key: Bytes = pods.keys.key(namespace: call.address.namespace, name: name)
+        let nodeKey: Bytes = RegistryKeys(group: "", resource: "nodes", isNamespaced: false).key(
+            namespace: nil, name: node)
         for _ in 0..<ObjectStore.attemptsMax {
-            guard let stored = try await store.object(key) else { throw .notFound(pods.kind, name) }
+            let found: [VersionedObject?] = try await store.objects([key, nodeKey])
+            guard let stored = found[0] else { throw .notFound(pods.kind, name) }
             var pod: JSON = try pods.kind.parsed(stored)
             if let obstacle = Self.obstacle(to: binding, pod, name) {
                 throw .conflict(GroupName("pods/binding", group: ""), name, obstacle)
@@ -27,6 +31,10 @@ extension Subresources {
             for member in binding["metadata"]["annotations"].objectValue?.members ?? [] {
                 guard member.value.stringValue != nil else { continue }
                 pod["metadata"]["annotations"][member.name] = member.value
+            }
+            if pods.release.minor >= 35 {
+                pod["status"]["nominatedNodeName"] = nil
+                TopologyLabels.copy(from: found[1], to: &pod)
             }
             setCondition(["type": "PodScheduled", "status": "True"], of: &pod)
             if case .done = try await store.write(

@@ -131,6 +131,10 @@ struct Subresources: Sendable {
     private static func check(
         _ scale: JSON, of object: JSON, _ call: ResourceCall
     ) throws(APIFailure) {
+        let uid: String = object["metadata"]["uid"].stringValue ?? ""
+        if let wanted = scale["metadata"]["uid"].stringValue, !wanted.isEmpty, wanted != uid {
+            throw .wrongUID(call.kind.groupVersionResource.groupResource, call.name, wanted: wanted, found: uid)
+        }
         if let version = ObjectMetadata.version(of: scale),
             version != object["metadata"]["resourceVersion"].stringValue
         {

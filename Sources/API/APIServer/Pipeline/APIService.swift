@@ -50,7 +50,7 @@ final class APIService: Sendable {
         (self.store, self.caches, self.surroundings) = (store, caches, surroundings)
         (self.facts, self.log, webhooks) = (facts, log, caches.value.webhooks)
         (registry, metrics, settledNetwork) = (
-            .builtIn(adding: added.kinds), APIMetrics(), SettledNetwork()
+            .builtIn(adding: added.kinds, of: facts.release), APIMetrics(), SettledNetwork()
         )
         eventLeases = EventLeases(
             client: store.client, ttlSeconds: ObjectCommitter.eventSeconds, now: surroundings.now)
@@ -209,7 +209,7 @@ final class APIService: Sendable {
     }
 
     /// What a request asks for; the address is nil for a path that names no resource.
-    private static func subject(of request: HTTPRequest) throws(APIFailure)
+    static func subject(of request: HTTPRequest) throws(APIFailure)
         -> (AccessAttributes, ResourceAddress?)
     {
         guard case .resource(let address) = ResourcePath(request.segments) else {

@@ -4,11 +4,11 @@ internal import ResourceModel
 
 extension ResourceRegistry {
     /// Serves the kinds that are built in.
-    static func builtIn(adding added: [KindDefinition] = []) -> ResourceRegistry {
+    static func builtIn(adding added: [KindDefinition] = [], of release: KubernetesRelease = .newest) -> ResourceRegistry {
         let table = SchemaTable(BuiltInKinds.schemas.mapValues { .object($0) })
-        var resources = (BuiltInKinds.all + added + [AutoscalerVersions.olderKind]).map {
-            ServedResource($0, table: table)
-        }
+        var resources = (BuiltInKinds.all + added + [AutoscalerVersions.olderKind])
+            .compactMap(release.restricting).map { ServedResource($0, table: table) }
+        for index in resources.indices { resources[index].release = release }
         // What is no review is asked of an object, as a TokenRequest of a service account.
         for kind in BuiltInKinds.virtual
         where Reviews.groups.contains(kind.group) && kind.kind.hasSuffix("Review") {

@@ -1,4 +1,5 @@
 internal import Admission
+internal import Kinds
 internal import Patching
 internal import ResourceModel
 
@@ -18,6 +19,7 @@ struct ServedResource: Sendable {
     var isEnding = false
     /// Nothing is stored: the response is computed.
     var isVirtual = false
+    var release: KubernetesRelease = .newest
 
     /// Validates the objects of a custom resource.
     var customSchema: CompiledSchema?

@@ -135,6 +135,7 @@ package struct APIServerNode: Sendable {
             nodeName: settings.nodeName)
         facts.networkRequest = settings.network
         facts.features = settings.features
+        facts.release = settings.release
         facts.cluster = cluster
         let parts = try await APIServerParts.make(
             loop: loop, store: store, authentication: authentication, facts: facts,

@@ -1,4 +1,5 @@
 package import Authorization
+package import Kinds
 package import OpenIDConnect
 package import ServiceModel
 
@@ -35,6 +36,8 @@ package struct APIServerSettings: Sendable {
     /// What the flags say about the cluster network.
     package var network: NetworkRequest = NetworkRequest()
     package var features: Set<Feature> = Set(Feature.allCases)
+    /// `--emulated-version`.
+    package var release: KubernetesRelease = .newest
     /// Whether the server itself creates the Service `kubernetes`, since no controller will.
     package var createsKubernetesService: Bool = false
     /// Files in place of the server's own certificate.
@@ -63,6 +66,12 @@ package struct APIServerSettings: Sendable {
         host = String(text[..<mark])
         port = Int(number)
         guard host == "localhost" || address != nil else { throw BadListenAddress(text: text) }
+    }
+
+    package mutating func emulate(_ version: String?) throws(BadEmulatedVersion) {
+        guard let version else { return }
+        guard let known = KubernetesRelease(emulating: version) else { throw BadEmulatedVersion(text: version) }
+        release = known
     }
 
     /// The bytes of the address; nil for a name.
@@ -104,5 +113,13 @@ package struct BadListenAddress: Error, Equatable, CustomStringConvertible {
     /// In words.
     package var description: String {
         "invalid address \"\(text)\": expected IPV4:PORT or localhost:PORT"
+    }
+}
+
+package struct BadEmulatedVersion: Error, CustomStringConvertible {
+    let text: String
+
+    package var description: String {
+        "invalid --emulated-version \"\(text)\": expected \(KubernetesRelease.oldest) to \(KubernetesRelease.newest)"
     }
 }

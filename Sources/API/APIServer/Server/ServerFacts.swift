@@ -1,3 +1,4 @@
+internal import Kinds
 internal import ObjectHistory
 internal import ResourceModel
 internal import ServiceModel
@@ -13,13 +14,14 @@ package struct ServerFacts: Sendable {
     package var nodeName: String?
     var networkRequest: NetworkRequest = NetworkRequest()
     var features: Set<APIServerSettings.Feature> = Set(APIServerSettings.Feature.allCases)
+    var release: KubernetesRelease = .newest
     /// Nil for a server without a port.
     var cluster: ClusterState?
     /// The history of a `ReadOnlyServer`, which has no cluster.
     var archive: (any HistoryArchive)?
 
     /// The Kubernetes version whose API this is; clients compare it with their own.
-    static let kubernetesVersion = "v1.34.3"
+    static let kubernetesVersion = "v\(KubernetesRelease.newest).0"
 
     /// Names them.
     package init(address: String, keelsonVersion: String, nodeName: String? = nil) {
@@ -31,7 +33,8 @@ package struct ServerFacts: Sendable {
     /// `/version`.
     var version: JSON {
         [
-            "major": "1", "minor": "34",
+            "major": "1", "minor": .string("\(KubernetesRelease.newest.minor)"),
+            "emulationMajor": "1", "emulationMinor": .string("\(release.minor)"),
             "gitVersion": .string("\(Self.kubernetesVersion)+keelson-\(keelsonVersion)"),
             "gitCommit": "", "gitTreeState": "clean", "buildDate": "1970-01-01T00:00:00Z",
             "goVersion": "none", "compiler": "swift", "platform": Self.platform,

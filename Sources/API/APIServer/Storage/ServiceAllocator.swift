@@ -63,7 +63,6 @@ struct ServiceAllocator: Sendable {
         _ service: JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) -> (address: Bool, ports: Bool) {
         guard call.resource.isService, part == .main,
-            service["metadata"]["deletionTimestamp"] == nil,
             service["spec"]["type"].stringValue != "ExternalName"
         else { return (false, false) }
         let wanted: String = service["spec"]["clusterIP"].stringValue ?? ""

@@ -50,6 +50,7 @@ enum Library {
         grouping: [
             operators(), conversions(), optionals(), times(), strings(), patterns(), lists(),
             sets(), addresses(), urls(), quantities(), versions(), formats(), authorization(),
+            mutations(),
         ].joined(), by: \.name)
 
     /// The names that denote types in expressions.

@@ -123,6 +123,10 @@ struct Parser {
                 operand = try node(.index(operand, index, isOptional: isOptional), at: offset)
             } else if accept(".") {
                 operand = try member(of: operand, at: offset)
+            } else if token.text == "{", let name = operand.qualifiedName,
+                variables[String(name.prefix { $0 != "." })] == .type, accept("{")
+            {
+                operand = try message(name, at: offset)
             } else {
                 return operand
             }
@@ -132,13 +136,7 @@ struct Parser {
     private mutating func member(of operand: Expression, at offset: Int) throws(Issue) -> Expression
     {
         let isOptional: Bool = accept("?")
-        var field: String = token.text
-        switch token.kind {
-        case .identifier: break
-        case .quotedName: field = String(field.dropFirst().dropLast())
-        default: throw unexpected("IDENTIFIER")
-        }
-        position += 1
+        let field: String = try fieldName()
         let qualified: String? = isOptional ? nil : operand.qualifiedName.map { "\($0).\(field)" }
         let opening: Int = token.offset
         if !isOptional, accept("(") {
@@ -225,6 +223,40 @@ struct Parser {
             if token.text != "}" { try expect(",") }
         }
         return try node(.map(entries), at: offset)
+    }
+
+    /// `Object.spec{replicas: 1}` is a map whose values need not have one type.
+    private mutating func message(_ name: String, at offset: Int) throws(Issue) -> Expression {
+        var entries: [(key: Expression, value: Expression, isOptional: Bool)] = []
+        while !accept("}") {
+            let isOptional: Bool = accept("?")
+            let place: Int = token.offset
+            let field: String = try fieldName()
+            guard name != "JSONPatch" || ["op", "path", "from", "value"].contains(field) else {
+                throw Issue(place, "undefined field '\(field)'")
+            }
+            try expect(":")
+            let value: Expression = try expression()
+            entries.append(
+                (
+                    Expression(.literal(.string(field)), at: place),
+                    try call("dyn", [value], at: place), isOptional
+                ))
+            if token.text != "}" { try expect(",") }
+        }
+        return try call(
+            name.contains(".") ? "dyn" : "@" + name, [node(.map(entries), at: offset)], at: offset)
+    }
+
+    private mutating func fieldName() throws(Issue) -> String {
+        var field: String = token.text
+        switch token.kind {
+        case .identifier: break
+        case .quotedName: field = String(field.dropFirst().dropLast())
+        default: throw unexpected("IDENTIFIER")
+        }
+        position += 1
+        return field
     }
 
     private func call(

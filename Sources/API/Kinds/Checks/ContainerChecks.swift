@@ -36,6 +36,9 @@ extension Findings {
             variableSource("\(path).envFrom[\(index)]", source)
         }
         mounts(path + ".volumeMounts", container["volumeMounts"], volumes: volumes)
+        for (index, device) in container["volumeDevices"].list.enumerated() where !volumes.contains(device["name"].string) {
+            notFound("\(path).volumeDevices[\(index)].name", device["name"])
+        }
         resources(path + ".resources", container["resources"])
         for name in ["livenessProbe", "readinessProbe", "startupProbe"] {
             probe("\(path).\(name)", container[name], needsOneSuccess: name != "readinessProbe")

@@ -1,3 +1,4 @@
+internal import Objects
 import ResourceModel
 
 extension Findings {
@@ -61,6 +62,10 @@ extension Findings {
         }
     }
 
+    static func resources(ofJob job: JSON) -> [JSON?] {
+        ["containers", "initContainers"].flatMap { job["spec"]["template"]["spec"][$0].list }.map { $0["resources"] }
+    }
+
     /// An update of a job: what its pods run stays, unless it is held and has not begun.
     mutating func jobUpdate(_ object: JSON, _ old: JSON) {
         for name in [
@@ -76,8 +81,14 @@ extension Findings {
         }
         var template = object["spec"]["template"]
         let hasNotBegun =
-            old["spec"]["suspend"] == true && old.value(at: "status.startTime") == nil
+            old["spec"]["suspend"] == true && old["status"]["active"].isUnset
+            && (old.value(at: "status.startTime") == nil || Conditions(of: old).isTrue("Suspended"))
         if hasNotBegun {
+            for list in ["containers", "initContainers"] {
+                template?["spec"]?[list]?.updateItems { index, container in
+                    container["resources"] = old["spec"]["template"]["spec"][list][index]["resources"]
+                }
+            }
             // Where and with which labels a held job will run may still be decided.
             for path in [
                 "metadata.labels", "metadata.annotations", "spec.nodeSelector",

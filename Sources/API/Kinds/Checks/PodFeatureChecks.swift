@@ -13,6 +13,10 @@ extension Findings {
         where spec["hostUsers"] == false && spec[name] == true {
             forbidden(path.child(name), "when `hostUsers` is false")
         }
+        for name in ["hostNetwork", "setHostnameAsFQDN"]
+        where spec["hostnameOverride"] != nil && spec[name] == true {
+            forbidden(path + ".hostnameOverride", "may not be specified when \(name) is true")
+        }
         if spec["resources"]["claims"] != nil {
             forbidden(
                 path + ".resources.claims", "claims may not be set for Resources at pod-level")
@@ -23,8 +27,10 @@ extension Findings {
         for list in ["containers", "initContainers"] {
             for (index, container) in spec[list].list.enumerated() {
                 let place: String = "\(path).\(list)[\(index)]"
-                if list == "containers", container["restartPolicy"] != nil {
-                    forbidden(place + ".restartPolicy", "may not be set for non-init containers")
+                restartRules(place, container, isInit: list == "initContainers")
+                environmentFiles(place, container, volumes: spec["volumes"].list)
+                if spec["hostUsers"] == false, container["volumeDevices"] != nil {
+                    forbidden(place + ".volumeDevices", "when `hostUsers` is false")
                 }
                 for claim in container["resources"]["claims"].list
                 where !claims.contains(claim["name"]) {
@@ -56,6 +62,34 @@ extension Findings {
             ]
             if !seen.insert(key.encoded).inserted {
                 duplicate("\(path).topologySpreadConstraints[\(index)]", key)
+            }
+        }
+    }
+
+    private mutating func restartRules(_ path: String, _ container: JSON, isInit: Bool) {
+        for (index, rule) in container["restartPolicyRules"].list.enumerated() {
+            guard container["restartPolicy"] != nil else {
+                return required(
+                    path + ".restartPolicy",
+                    "must specify restartPolicy when restart rules are used")
+            }
+            if isInit, Container(container).isSidecar, rule["action"] == "Restart" {
+                unsupported(
+                    "\(path).restartPolicyRules[\(index)].action", "Restart",
+                    ["RestartAllContainers"])
+            }
+        }
+    }
+
+    private mutating func environmentFiles(_ path: String, _ container: JSON, volumes: [JSON]) {
+        for (index, variable) in container["env"].list.enumerated() {
+            guard let name = variable["valueFrom"]["fileKeyRef"]["volumeName"] else { continue }
+            let place: String = "\(path).env[\(index)].valueFrom.fileKeyRef.volumeName"
+            guard let volume = volumes.first(where: { $0["name"] == name }) else {
+                return notFound(place, name)
+            }
+            if volume["emptyDir"] == nil {
+                invalid(place, name, "referenced volume must be of type emptyDir")
             }
         }
     }
@@ -314,6 +348,10 @@ func podSpecWarnings(_ spec: JSON?, at path: String) -> [String] {
     repeats(spec["hostAliases"], "ip") { "\(path).hostAliases[\($0)].ip: duplicate ip \($1)" }
     repeats(spec["imagePullSecrets"], "name") {
         "\(path).imagePullSecrets[\($0)].name: duplicate name \($1)"
+    }
+    for volume in spec["volumes"].list where volume["projected"]["sources"].list.contains([:]) {
+        warnings.append(
+            "volume \(GoText.quoted(volume["name"].string)) (Projected) has no sources provided")
     }
     for (index, secret) in spec["imagePullSecrets"].list.enumerated() where secret["name"].isUnset {
         warnings.append("\(path).imagePullSecrets[\(index)].name: invalid empty name \"\"")

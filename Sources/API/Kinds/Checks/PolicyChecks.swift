@@ -125,6 +125,16 @@ extension Findings {
                 path + ".scaleTargetRef.apiVersion", .string(version),
                 "apiVersion must specify API group")
         }
+        if spec["minReplicas"] == 0,
+            !spec["metrics"].list.contains(where: {
+                $0["type"] == "Object" || $0["type"] == "External"
+            })
+        {
+            forbidden(
+                path + ".metrics",
+                "must specify at least one Object or External metric to support scaling to zero replicas"
+            )
+        }
         if spec["maxReplicas"].integerValue ?? 0 < spec["minReplicas"].integerValue ?? 1 {
             invalid(
                 path + ".maxReplicas", spec["maxReplicas"],
@@ -196,6 +206,15 @@ extension Findings {
             invalid(
                 path.child(name), rule[name],
                 "if '\(all)' is present, must not specify other \(name)")
+        }
+    }
+
+    mutating func mutableOperations(_ path: String, _ match: JSON?) {
+        for (index, rule) in match["resourceRules"].list.enumerated() {
+            guard let position = rule["operations"].list.firstIndex(of: "DELETE") else { continue }
+            unsupported(
+                "\(path).resourceRules[\(index)].operations[\(position)]", "DELETE",
+                ["*", "CONNECT", "CREATE", "UPDATE"])
         }
     }
 

@@ -31,7 +31,8 @@ package enum SubresourceChecks {
         let targets: [JSON?] = (pod["spec"]["containers"].list + pod["spec"]["initContainers"].list)
             .map { $0["name"] }
         let refused: [String] = [
-            "ports", "resources", "resizePolicy", "restartPolicy", "lifecycle", "livenessProbe",
+            "ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules",
+            "lifecycle", "livenessProbe",
             "readinessProbe", "startupProbe",
         ]
         return Findings.collect { findings in
@@ -63,7 +64,7 @@ package enum SubresourceChecks {
             }
         }
         return Findings.collect { findings in
-            guard !Pod(old).spec.hasPodLevelResources else {
+            guard !Pod(old).spec.hasPodLevelResources, !Pod(pod).spec.hasPodLevelResources else {
                 return findings.forbidden("spec", "pods with pod-level resources cannot be resized")
             }
             if Pod(pod).spec.qosClass != Pod(old).spec.qosClass {
@@ -76,9 +77,13 @@ package enum SubresourceChecks {
                     .enumerated()
                 {
                     let path: String = "spec.\(list)[\(index)]"
-                    if list == "initContainers", new["restartPolicy"] != "Always", new != before {
+                    let restarts: Bool = new["resizePolicy"].list.contains {
+                        $0["restartPolicy"] == "RestartContainer"
+                    }
+                    if list == "initContainers", !Container(new).isSidecar, restarts, new != before
+                    {
                         findings.forbidden(
-                            path, "resources for non-sidecar init containers are immutable")
+                            path, "a non-sidecar init container cannot be restarted for a resize")
                     }
                     for field in ["requests", "limits"]
                     where before["resources"][field].entries.contains(where: {

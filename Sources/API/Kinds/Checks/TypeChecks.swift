@@ -55,6 +55,11 @@ let typeChecks: [String: TypeCheck] = [
         }
     },
     "networking.v1.IngressSpec": { $0.ingressSpec($1, $2) },
+    "networking.v1.IngressBackend": {
+        if let group = $2["resource"]["apiGroup"] {
+            $0.format($1 + ".resource.apiGroup", group, .subdomain)
+        }
+    },
     "networking.v1.HTTPIngressPath": { $0.ingressPath($1, $2) },
     "networking.v1.IngressClassParametersReference": {
         $0.presence($1, $2, "namespace", when: "scope", is: "Namespace")
@@ -66,6 +71,32 @@ let typeChecks: [String: TypeCheck] = [
     "admissionregistration.v1.RuleWithOperations": { $0.wildcards($1, $2) },
     "admissionregistration.v1.NamedRuleWithOperations": { $0.wildcards($1, $2) },
     "admissionregistration.v1.ValidatingAdmissionPolicySpec": { $0.admissionPolicy($1, $2) },
+    "admissionregistration.v1.MutatingAdmissionPolicySpec": { findings, path, spec in
+        guard let constraints = spec["matchConstraints"] else { return }
+        if constraints["resourceRules"] == nil {
+            findings.required(path + ".matchConstraints.resourceRules")
+        }
+        findings.mutableOperations(path + ".matchConstraints", constraints)
+    },
+    "admissionregistration.v1.MutatingAdmissionPolicyBindingSpec": {
+        $0.mutableOperations($1 + ".matchResources", $2["matchResources"])
+    },
+    "admissionregistration.v1.Mutation": {
+        $0.presence($1, $2, "applyConfiguration", when: "patchType", is: "ApplyConfiguration")
+        $0.presence($1, $2, "jsonPatch", when: "patchType", is: "JSONPatch")
+    },
+    "apps.v1.RollingUpdateStatefulSetStrategy": {
+        $0.share($1 + ".maxUnavailable", $2["maxUnavailable"], percentMax: 100)
+        if $2["maxUnavailable"].isZeroShare {
+            $0.invalid($1 + ".maxUnavailable", $2["maxUnavailable"], "cannot be 0")
+        }
+    },
+    "storage.v1.CSIDriverSpec": {
+        guard let flag = $2["serviceAccountTokenInSecrets"], $2["tokenRequests"] == nil else {
+            return
+        }
+        $0.invalid($1 + ".serviceAccountTokenInSecrets", flag, "requires tokenRequests")
+    },
     "node.v1.Scheduling": { $0.tolerations($1 + ".tolerations", $2["tolerations"]) },
     "flowcontrol.v1.PriorityLevelConfigurationSpec": {
         $0.presence($1, $2, "limited", when: "type", is: "Limited")

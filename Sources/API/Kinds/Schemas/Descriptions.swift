@@ -486,6 +486,12 @@ MutatingWebhook,ValidatingWebhook: An admission webhook.
  matchConditions: CEL expressions that must all be true for it to be called.
 ValidatingAdmissionPolicy: Validates requests with CEL expressions.
 ValidatingAdmissionPolicyBinding: Applies a ValidatingAdmissionPolicy to resources.
+MutatingAdmissionPolicy: Changes objects on admission with CEL expressions.
+MutatingAdmissionPolicyBinding: Applies a MutatingAdmissionPolicy to resources.
+ClusterTrustBundle: CA certificates that any pod can mount.
+PodCertificateRequest: A kubelet's request for a pod's X.509 certificate.
+StorageVersionMigration: Rewrites all objects of a resource in its storage version.
+DeviceTaintRule: Taints the devices that match a selector.
 APIService: Registers the server of an API group and version.
 CertificateSigningRequest: A request for an X.509 certificate.
 FlowSchema: Assigns API requests to a priority level.

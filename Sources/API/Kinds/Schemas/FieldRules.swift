@@ -30,6 +30,8 @@ struct FieldRules: Sendable {
     private(set) var isInert: Bool = false
     /// The value of an inert field that asks for what Keelson does anyway: `inert=VALUE`.
     private(set) var neutral: JSON?
+    /// The minor release of Kubernetes that enabled it by default: `since=35`.
+    private(set) var firstRelease: Int = 0
     private var list: ListSchema = ListSchema(of: .boolean)
     private var isAtomicMap: Bool = false
 
@@ -98,6 +100,7 @@ struct FieldRules: Sendable {
         case "unique": isUnique = true
         case "immutable": isImmutable = true
         case "unchecked": isUnchecked = true
+        case "since": firstRelease = Int(value) ?? 0
         case "inert": (isInert, neutral) = (true, try? JSON(parsing: value))
         default:
             format = TextFormat(rawValue: key)

@@ -1,4 +1,4 @@
-// Generated from kube-apiserver 1.34 by `make schemas`. Do not edit.
+// Generated for Kubernetes 1.37 by `make schemas`. Do not edit.
 // swift-format-ignore-file
 
 let generatedResources: String = #"""
@@ -39,7 +39,7 @@ resource.v1.ResourceClaimTemplate resource.k8s.io/v1 resourceclaimtemplates name
 resource.v1.ResourceSlice resource.k8s.io/v1 resourceslices
 scheduling.v1.PriorityClass scheduling.k8s.io/v1 priorityclasses shortNames=pc
 storage.v1.CSIDriver storage.k8s.io/v1 csidrivers
-storage.v1.CSINode storage.k8s.io/v1 csinodes
+storage.v1.CSINode storage.k8s.io/v1 csinodes status
 storage.v1.CSIStorageCapacity storage.k8s.io/v1 csistoragecapacities namespaced
 storage.v1.StorageClass storage.k8s.io/v1 storageclasses shortNames=sc
 storage.v1.VolumeAttachment storage.k8s.io/v1 volumeattachments status
@@ -61,6 +61,12 @@ core.v1.ResourceQuota v1 resourcequotas namespaced status shortNames=quota
 core.v1.Secret v1 secrets namespaced
 core.v1.ServiceAccount v1 serviceaccounts namespaced shortNames=sa
 core.v1.Service v1 services namespaced status shortNames=svc categories=all
+admissionregistration.v1.MutatingAdmissionPolicy admissionregistration.k8s.io/v1 mutatingadmissionpolicies categories=api-extensions since=36
+admissionregistration.v1.MutatingAdmissionPolicyBinding admissionregistration.k8s.io/v1 mutatingadmissionpolicybindings categories=api-extensions since=36
+certificates.v1.ClusterTrustBundle certificates.k8s.io/v1 clustertrustbundles since=37
+certificates.v1.PodCertificateRequest certificates.k8s.io/v1 podcertificaterequests namespaced status since=37
+resource.v1.DeviceTaintRule resource.k8s.io/v1 devicetaintrules status since=37
+storagemigration.v1.StorageVersionMigration storagemigration.k8s.io/v1 storageversionmigrations status since=37
 """#
 
 let generatedTypes: String = #"""
@@ -257,7 +263,7 @@ io.k8s.api.apps.v1.ControllerRevision
  apiVersion 0 string omitempty
  kind 0 string omitempty
  metadata 1 meta.v1.ObjectMeta always
- data 2 raw omitempty
+ data 2 raw always
  revision 3 int64 always required
 io.k8s.api.core.v1.NodeSelectorRequirement
  key 1 string always required
@@ -345,6 +351,7 @@ io.k8s.api.core.v1.HTTPGetAction
  host 3 string omitempty
  scheme 4 string omitempty enum=HTTP,HTTPS
  httpHeaders 5 [core.v1.HTTPHeader omitempty
+ protocol 6 string pointer
 io.k8s.api.core.v1.SleepAction
  seconds 1 int64 always required
 io.k8s.api.core.v1.TCPSocketAction
@@ -362,6 +369,7 @@ io.k8s.api.core.v1.Lifecycle
 io.k8s.api.core.v1.GRPCAction
  port 1 int32 always required
  service 2 string pointer
+ mode 3 string pointer
 io.k8s.api.core.v1.Probe
  exec 1.1 core.v1.ExecAction pointer
  httpGet 1.2 core.v1.HTTPGetAction pointer
@@ -438,6 +446,7 @@ io.k8s.api.core.v1.VolumeMount
  subPath 4 string omitempty
  mountPropagation 5 string pointer enum=Bidirectional,HostToContainer,None
  subPathExpr 6 string omitempty
+ bindMountOptions 8 [string omitempty set
 io.k8s.api.core.v1.Container
  name 1 string always required
  image 2 string omitempty
@@ -498,6 +507,9 @@ io.k8s.api.core.v1.EphemeralContainer
  stdinOnce 1.17 boolean omitempty
  tty 1.18 boolean omitempty
  targetContainerName 2 string omitempty
+io.k8s.api.core.v1.EvictionResponder atomic
+ name 1 string always required
+ priority 2 int32 pointer required
 io.k8s.api.core.v1.HostAlias
  ip 1 string always required
  hostnames 2 [string omitempty
@@ -513,6 +525,8 @@ io.k8s.api.core.v1.PodResourceClaim
  resourceClaimTemplateName 4 string pointer
 io.k8s.api.core.v1.PodSchedulingGate
  name 1 string always required
+io.k8s.api.core.v1.PodSchedulingGroup
+ podGroupName 1 string pointer
 io.k8s.api.core.v1.Sysctl
  name 1 string always required
  value 2 string always required
@@ -577,11 +591,13 @@ io.k8s.api.core.v1.KeyToPath
  key 1 string always required
  path 2 string always required
  mode 3 int32 pointer
+ user 4 int64 pointer
 io.k8s.api.core.v1.ConfigMapVolumeSource
  name 1.1 string omitempty
  items 2 [core.v1.KeyToPath omitempty
  defaultMode 3 int32 pointer
  optional 4 boolean pointer
+ defaultUser 5 int64 pointer
 io.k8s.api.core.v1.CSIVolumeSource
  driver 1 string always required
  readOnly 2 boolean pointer
@@ -593,12 +609,15 @@ io.k8s.api.core.v1.DownwardAPIVolumeFile
  fieldRef 2 core.v1.ObjectFieldSelector pointer
  resourceFieldRef 3 core.v1.ResourceFieldSelector pointer
  mode 4 int32 pointer
+ user 5 int64 pointer
 io.k8s.api.core.v1.DownwardAPIVolumeSource
  items 1 [core.v1.DownwardAPIVolumeFile omitempty
  defaultMode 2 int32 pointer
+ defaultUser 3 int64 pointer
 io.k8s.api.core.v1.EmptyDirVolumeSource
  medium 1 string omitempty
  sizeLimit 2 quantity pointer
+ mode 3 int32 pointer
 io.k8s.api.core.v1.TypedLocalObjectReference atomic
  apiGroup 1 string pointer
  kind 2 string always required
@@ -692,6 +711,7 @@ io.k8s.api.core.v1.ClusterTrustBundleProjection
  labelSelector 3 meta.v1.LabelSelector pointer
  optional 5 boolean pointer
  path 4 string always required
+ user 6 int64 pointer
 io.k8s.api.core.v1.ConfigMapProjection
  name 1.1 string omitempty
  items 2 [core.v1.KeyToPath omitempty
@@ -705,6 +725,8 @@ io.k8s.api.core.v1.PodCertificateProjection
  credentialBundlePath 4 string omitempty
  keyPath 5 string omitempty
  certificateChainPath 6 string omitempty
+ userAnnotations 7 {string omitempty
+ user 8 int64 pointer
 io.k8s.api.core.v1.SecretProjection
  name 1.1 string omitempty
  items 2 [core.v1.KeyToPath omitempty
@@ -713,6 +735,7 @@ io.k8s.api.core.v1.ServiceAccountTokenProjection
  audience 1 string omitempty
  expirationSeconds 2 int64 pointer
  path 3 string always required
+ user 4 int64 pointer
 io.k8s.api.core.v1.VolumeProjection
  secret 1 core.v1.SecretProjection pointer
  downwardAPI 2 core.v1.DownwardAPIProjection pointer
@@ -723,6 +746,7 @@ io.k8s.api.core.v1.VolumeProjection
 io.k8s.api.core.v1.ProjectedVolumeSource
  sources 1 [core.v1.VolumeProjection always
  defaultMode 2 int32 pointer
+ defaultUser 3 int64 pointer
 io.k8s.api.core.v1.QuobyteVolumeSource
  registry 1 string always required
  volume 2 string always required
@@ -755,6 +779,7 @@ io.k8s.api.core.v1.SecretVolumeSource
  items 2 [core.v1.KeyToPath omitempty
  defaultMode 3 int32 pointer
  optional 4 boolean pointer
+ defaultUser 5 int64 pointer
 io.k8s.api.core.v1.StorageOSVolumeSource
  volumeName 1 string omitempty
  volumeNamespace 2 string omitempty
@@ -840,6 +865,8 @@ io.k8s.api.core.v1.PodSpec
  resourceClaims 39 [core.v1.PodResourceClaim omitempty keys=name merge=name retainKeys
  resources 40 core.v1.ResourceRequirements pointer
  hostnameOverride 41 string pointer
+ schedulingGroup 43 core.v1.PodSchedulingGroup pointer
+ evictionResponders 44 [core.v1.EvictionResponder omitempty keys=name merge=name
 io.k8s.api.core.v1.PodTemplateSpec
  metadata 1 meta.v1.ObjectMeta always
  spec 2 core.v1.PodSpec always
@@ -959,6 +986,13 @@ io.k8s.api.core.v1.PersistentVolumeClaimCondition
  lastTransitionTime 4 time omitempty
  reason 5 string omitempty
  message 6 string omitempty
+io.k8s.api.core.v1.VolumeHealthCondition
+ status 1 string always required
+ reason 2 string always required
+ message 3 string omitempty
+io.k8s.api.core.v1.VolumeHealthStatus
+ healthConditions 1 [core.v1.VolumeHealthCondition omitempty keys=status,reason merge=status
+ lastTransitionTime 2 time omitempty
 io.k8s.api.core.v1.ModifyVolumeStatus
  targetVolumeAttributesClassName 1 string omitempty
  status 2 string always required enum=InProgress,Infeasible,Pending
@@ -968,9 +1002,10 @@ io.k8s.api.core.v1.PersistentVolumeClaimStatus
  capacity 3 {quantity omitempty
  conditions 4 [core.v1.PersistentVolumeClaimCondition omitempty keys=type merge=type
  allocatedResources 5 {quantity omitempty
- allocatedResourceStatuses 7 {string omitempty
+ allocatedResourceStatuses 7 {string omitempty granular
  currentVolumeAttributesClassName 8 string pointer
  modifyVolumeStatus 9 core.v1.ModifyVolumeStatus pointer
+ healthStatus 10 core.v1.VolumeHealthStatus pointer
 io.k8s.api.core.v1.PersistentVolumeClaim
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1093,6 +1128,7 @@ io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition
  lastTransitionTime 3 time omitempty
  reason 4 string omitempty
  message 5 string omitempty
+ observedGeneration 6 int64 pointer
 io.k8s.api.autoscaling.v2.MetricValueStatus
  value 1 quantity pointer
  averageValue 2 quantity pointer
@@ -1147,6 +1183,30 @@ io.k8s.api.batch.v1.PodFailurePolicyRule
  onPodConditions 3 [batch.v1.PodFailurePolicyOnPodConditionsPattern omitempty
 io.k8s.api.batch.v1.PodFailurePolicy
  rules 1 [batch.v1.PodFailurePolicyRule always required
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupAllDisruptionMode
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSingleDisruptionMode
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupDisruptionMode
+ single 1 scheduling.v1alpha3.WorkloadPodGroupSingleDisruptionMode pointer
+ all 2 scheduling.v1alpha3.WorkloadPodGroupAllDisruptionMode pointer
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupResourceClaim
+ name 1 string always required
+ resourceClaimName 2 string pointer
+ resourceClaimTemplateName 3 string pointer
+io.k8s.api.scheduling.v1alpha3.TopologyConstraint
+ key 1 string always required
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingConstraints
+ topology 1 [scheduling.v1alpha3.TopologyConstraint omitempty
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupBasicSchedulingPolicy
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupGangSchedulingPolicy
+ minCount 1 int32 pointer
+io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingPolicy
+ basic 1 scheduling.v1alpha3.WorkloadPodGroupBasicSchedulingPolicy pointer
+ gang 2 scheduling.v1alpha3.WorkloadPodGroupGangSchedulingPolicy pointer
+io.k8s.api.batch.v1.JobSchedulingConfiguration
+ schedulingPolicy 1 scheduling.v1alpha3.WorkloadPodGroupSchedulingPolicy pointer
+ schedulingConstraints 2 scheduling.v1alpha3.WorkloadPodGroupSchedulingConstraints pointer
+ disruptionMode 3 scheduling.v1alpha3.WorkloadPodGroupDisruptionMode pointer
+ resourceClaims 4 [scheduling.v1alpha3.WorkloadPodGroupResourceClaim omitempty keys=name merge=name
 io.k8s.api.batch.v1.SuccessPolicyRule
  succeededIndexes 1 string pointer
  succeededCount 2 int32 pointer
@@ -1169,6 +1229,7 @@ io.k8s.api.batch.v1.JobSpec
  suspend 10 boolean pointer
  podReplacementPolicy 14 string pointer enum=Failed,TerminatingOrFailed
  managedBy 15 string pointer
+ scheduling 17 batch.v1.JobSchedulingConfiguration pointer
 io.k8s.api.batch.v1.JobTemplateSpec
  metadata 1 meta.v1.ObjectMeta always
  spec 2 batch.v1.JobSpec always
@@ -1607,6 +1668,9 @@ io.k8s.api.resource.v1.DeviceConstraint
  distinctAttribute 3 string pointer
 io.k8s.api.resource.v1.CapacityRequirements
  requests 1 {quantity omitempty
+io.k8s.api.resource.v1.DeviceDerivedAttribute
+ name 1 string always required
+ expression 2 string always required
 io.k8s.api.resource.v1.DeviceToleration
  key 1 string omitempty
  operator 2 string omitempty default="Equal" enum=Equal,Exists
@@ -1621,6 +1685,7 @@ io.k8s.api.resource.v1.ExactDeviceRequest
  adminAccess 5 boolean pointer
  tolerations 6 [resource.v1.DeviceToleration omitempty
  capacity 7 resource.v1.CapacityRequirements pointer
+ derivedAttributes 8 [resource.v1.DeviceDerivedAttribute omitempty
 io.k8s.api.resource.v1.DeviceSubRequest
  name 1 string always required
  deviceClassName 2 string always required
@@ -1629,6 +1694,7 @@ io.k8s.api.resource.v1.DeviceSubRequest
  count 5 int64 omitempty
  tolerations 6 [resource.v1.DeviceToleration omitempty
  capacity 7 resource.v1.CapacityRequirements pointer
+ derivedAttributes 8 [resource.v1.DeviceDerivedAttribute omitempty
 io.k8s.api.resource.v1.DeviceRequest
  name 1 string always required
  exactly 2 resource.v1.ExactDeviceRequest pointer
@@ -1654,6 +1720,7 @@ io.k8s.api.resource.v1.DeviceRequestAllocationResult
  bindingFailureConditions 8 [string omitempty
  shareID 9 string pointer
  consumedCapacity 10 {quantity omitempty
+ skipNodeOperations 11 [string omitempty set
 io.k8s.api.resource.v1.DeviceAllocationResult
  results 1 [resource.v1.DeviceRequestAllocationResult omitempty
  config 2 [resource.v1.DeviceAllocationConfiguration omitempty
@@ -1701,6 +1768,10 @@ io.k8s.api.resource.v1.DeviceAttribute
  bool 3 boolean pointer
  string 4 string pointer
  version 5 string pointer
+ ints 6 [int64 omitempty
+ bools 7 [boolean omitempty
+ strings 8 [string omitempty
+ versions 9 [string omitempty
 io.k8s.api.resource.v1.CapacityRequestPolicyRange
  min 1 quantity pointer required
  max 2 quantity pointer
@@ -1717,6 +1788,17 @@ io.k8s.api.resource.v1.Counter
 io.k8s.api.resource.v1.DeviceCounterConsumption
  counterSet 1 string always required
  counters 2 {resource.v1.Counter omitempty required
+ compatibilityGroups 3 [string omitempty
+io.k8s.api.resource.v1.NodeAllocatableMapping
+ capacityKey 1 string pointer
+ capacityMultiplier 2 quantity pointer
+ deviceMultiplier 3 quantity pointer
+io.k8s.api.resource.v1.NodeAllocatableOverhead
+ perPod 1 quantity pointer
+ perContainer 2 quantity pointer
+io.k8s.api.resource.v1.NodeAllocatableResource
+ mapping 3 resource.v1.NodeAllocatableMapping pointer
+ overhead 4 resource.v1.NodeAllocatableOverhead pointer
 io.k8s.api.resource.v1.DeviceTaint
  key 1 string always required
  value 2 string omitempty
@@ -1735,6 +1817,7 @@ io.k8s.api.resource.v1.Device
  bindingConditions 10 [string omitempty
  bindingFailureConditions 11 [string omitempty
  allowMultipleAllocations 12 boolean pointer
+ nodeAllocatableResources 14 {resource.v1.NodeAllocatableResource omitempty
 io.k8s.api.resource.v1.ResourcePool
  name 1 string always required
  generation 2 int64 always required
@@ -1748,9 +1831,11 @@ io.k8s.api.resource.v1.ResourceSliceSpec
  nodeName 3 string pointer
  nodeSelector 4 core.v1.NodeSelector pointer
  allNodes 5 boolean pointer
- devices 6 [resource.v1.Device always
+ devices 6 [resource.v1.Device omitempty
  perDeviceNodeSelection 7 boolean pointer
  sharedCounters 8 [resource.v1.CounterSet omitempty
+ partitionTypeAttribute 9 string pointer
+ skipNodeOperations 10 [string omitempty set
 io.k8s.api.resource.v1.ResourceSlice
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1777,6 +1862,8 @@ io.k8s.api.storage.v1.CSIDriverSpec
  requiresRepublish 7 boolean pointer
  seLinuxMount 8 boolean pointer
  nodeAllocatableUpdatePeriodSeconds 9 int64 pointer
+ serviceAccountTokenInSecrets 10 boolean pointer
+ preventPodSchedulingIfMissing 11 boolean pointer
 io.k8s.api.storage.v1.CSIDriver
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -1791,11 +1878,24 @@ io.k8s.api.storage.v1.CSINodeDriver
  allocatable 4 storage.v1.VolumeNodeResources pointer
 io.k8s.api.storage.v1.CSINodeSpec
  drivers 1 [storage.v1.CSINodeDriver always required keys=name merge=name
+io.k8s.api.storage.v1.StorageHealthCondition
+ status 1 string always required
+ reason 2 string always required
+ message 3 string omitempty
+ accessMode 4 string pointer
+ volumeMode 5 string pointer
+ lastTransitionTime 6 time omitempty
+io.k8s.api.storage.v1.StorageHealth
+ name 1 string always required
+ healthConditions 2 [storage.v1.StorageHealthCondition omitempty
+io.k8s.api.storage.v1.CSINodeStatus
+ storageHealth 1 [storage.v1.StorageHealth omitempty keys=name merge=name
 io.k8s.api.storage.v1.CSINode
  apiVersion 0 string omitempty
  kind 0 string omitempty
  metadata 1 meta.v1.ObjectMeta always
  spec 2 storage.v1.CSINodeSpec always required
+ status 3 storage.v1.CSINodeStatus always
 io.k8s.api.storage.v1.CSIStorageCapacity
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -2066,6 +2166,8 @@ io.k8s.api.core.v1.ConfigMapNodeConfigSource
  kubeletConfigKey 5 string always required
 io.k8s.api.core.v1.NodeConfigSource
  configMap 2 core.v1.ConfigMapNodeConfigSource pointer
+io.k8s.api.core.v1.NodePodPreemptionPolicy
+ disableResizePreemption 1 [string omitempty set
 io.k8s.api.core.v1.Taint
  key 1 string always required
  value 2 string omitempty
@@ -2079,6 +2181,7 @@ io.k8s.api.core.v1.NodeSpec
  taints 5 [core.v1.Taint omitempty
  configSource 6 core.v1.NodeConfigSource pointer
  externalID 2 string omitempty
+ podPreemptionPolicy 8 core.v1.NodePodPreemptionPolicy pointer
 io.k8s.api.core.v1.NodeAddress
  type 1 string always required
  address 2 string always required
@@ -2117,6 +2220,7 @@ io.k8s.api.core.v1.NodeSystemInfo
  operatingSystem 9 string always required
  architecture 10 string always required
  swap 11 core.v1.NodeSwapStatus pointer
+ runningInUserNamespace 12 boolean pointer
 io.k8s.api.core.v1.NodeRuntimeHandlerFeatures
  recursiveReadOnlyMounts 1 boolean pointer
  userNamespaces 2 boolean pointer
@@ -2140,6 +2244,7 @@ io.k8s.api.core.v1.NodeStatus
  config 11 core.v1.NodeConfigStatus pointer
  runtimeHandlers 12 [core.v1.NodeRuntimeHandler omitempty
  features 13 core.v1.NodeFeatures pointer
+ declaredFeatures 14 [string omitempty
 io.k8s.api.core.v1.Node
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -2168,6 +2273,7 @@ io.k8s.api.core.v1.PodCondition
 io.k8s.api.core.v1.ResourceHealth
  resourceID 1 string always required
  health 2 string omitempty
+ message 6 string pointer
 io.k8s.api.core.v1.ResourceStatus
  name 1 string always required
  resources 2 [core.v1.ResourceHealth omitempty keys=resourceID
@@ -2194,11 +2300,16 @@ io.k8s.api.core.v1.LinuxContainerUser
  supplementalGroups 3 [int64 omitempty
 io.k8s.api.core.v1.ContainerUser
  linux 1 core.v1.LinuxContainerUser pointer
+io.k8s.api.core.v1.ImageVolumeStatus
+ imageRef 1 string omitempty required
+io.k8s.api.core.v1.VolumeStatus
+ image 1 core.v1.ImageVolumeStatus pointer
 io.k8s.api.core.v1.VolumeMountStatus
  name 1 string always required
  mountPath 2 string always required
  readOnly 3 boolean omitempty
  recursiveReadOnly 4 string pointer
+ volumeStatus 5 core.v1.VolumeStatus pointer
 io.k8s.api.core.v1.ContainerStatus
  name 1 string always required
  state 2 core.v1.ContainerState always
@@ -2224,11 +2335,27 @@ io.k8s.api.core.v1.PodExtendedResourceClaimStatus
  resourceClaimName 2 string always required
 io.k8s.api.core.v1.HostIP
  ip 1 string always required
+io.k8s.api.core.v1.NodeAllocatableMappedResources
+ name 1 string always required
+ quantity 2 quantity pointer required
+io.k8s.api.core.v1.NodeAllocatableOverheadResources
+ name 1 string always required
+ perPod 2 quantity pointer
+ perContainer 3 quantity pointer
+io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus
+ resourceClaimName 1 string always required
+ containers 2 [string omitempty set
+ mapping 4 [core.v1.NodeAllocatableMappedResources omitempty keys=name merge=name
+ overhead 5 [core.v1.NodeAllocatableOverheadResources omitempty keys=name merge=name
 io.k8s.api.core.v1.PodIP
  ip 1 string always required
 io.k8s.api.core.v1.PodResourceClaimStatus
  name 1 string always required
  resourceClaimName 2 string pointer
+io.k8s.api.core.v1.PodVolumeHealth
+ name 1 string always required
+ healthConditions 2 [core.v1.VolumeHealthCondition omitempty keys=status,reason merge=status
+ lastTransitionTime 3 time omitempty
 io.k8s.api.core.v1.PodStatus
  observedGeneration 17 int64 omitempty
  phase 1 string omitempty enum=Failed,Pending,Running,Succeeded,Unknown
@@ -2248,6 +2375,10 @@ io.k8s.api.core.v1.PodStatus
  resize 14 string omitempty
  resourceClaimStatuses 15 [core.v1.PodResourceClaimStatus omitempty keys=name merge=name retainKeys
  extendedResourceClaimStatus 18 core.v1.PodExtendedResourceClaimStatus pointer
+ allocatedResources 19 {quantity omitempty
+ resources 20 core.v1.ResourceRequirements pointer
+ nodeAllocatableResourceClaimStatuses 21 [core.v1.NodeAllocatableResourceClaimStatus omitempty keys=resourceClaimName merge=resourceClaimName
+ volumeHealth 22 [core.v1.PodVolumeHealth omitempty keys=name
 io.k8s.api.core.v1.Pod
  apiVersion 0 string omitempty
  kind 0 string omitempty
@@ -2386,4 +2517,94 @@ io.k8s.api.policy.v1.Eviction
  kind 0 string omitempty
  metadata 1 meta.v1.ObjectMeta always
  deleteOptions 2 meta.v1.DeleteOptions pointer
+io.k8s.api.admissionregistration.v1.ApplyConfiguration
+ expression 1 string omitempty
+io.k8s.api.admissionregistration.v1.JSONPatch
+ expression 1 string omitempty
+io.k8s.api.admissionregistration.v1.Mutation
+ patchType 2 string always required
+ applyConfiguration 3 admissionregistration.v1.ApplyConfiguration pointer
+ jsonPatch 4 admissionregistration.v1.JSONPatch pointer
+io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec
+ paramKind 1 admissionregistration.v1.ParamKind pointer
+ matchConstraints 2 admissionregistration.v1.MatchResources pointer
+ variables 3 [admissionregistration.v1.Variable omitempty
+ mutations 4 [admissionregistration.v1.Mutation omitempty
+ failurePolicy 5 string pointer
+ matchConditions 6 [admissionregistration.v1.MatchCondition omitempty keys=name merge=name
+ reinvocationPolicy 7 string omitempty
+io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy
+ apiVersion 0 string omitempty enum=admissionregistration.k8s.io/v1
+ kind 0 string omitempty enum=MutatingAdmissionPolicy
+ metadata 1 meta.v1.ObjectMeta always
+ spec 2 admissionregistration.v1.MutatingAdmissionPolicySpec always
+io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec
+ policyName 1 string omitempty
+ paramRef 2 admissionregistration.v1.ParamRef pointer
+ matchResources 3 admissionregistration.v1.MatchResources pointer
+io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding
+ apiVersion 0 string omitempty enum=admissionregistration.k8s.io/v1
+ kind 0 string omitempty enum=MutatingAdmissionPolicyBinding
+ metadata 1 meta.v1.ObjectMeta always
+ spec 2 admissionregistration.v1.MutatingAdmissionPolicyBindingSpec always
+io.k8s.api.certificates.v1.ClusterTrustBundleSpec
+ signerName 1 string omitempty
+ trustBundle 2 string always required
+io.k8s.api.certificates.v1.ClusterTrustBundle
+ apiVersion 0 string omitempty enum=certificates.k8s.io/v1
+ kind 0 string omitempty enum=ClusterTrustBundle
+ metadata 1 meta.v1.ObjectMeta always
+ spec 2 certificates.v1.ClusterTrustBundleSpec always required
+io.k8s.api.certificates.v1.PodCertificateRequestSpec
+ signerName 1 string always required
+ podName 2 string always required
+ podUID 3 string always required
+ serviceAccountName 4 string always required
+ serviceAccountUID 5 string always required
+ nodeName 6 string always required
+ nodeUID 7 string always required
+ maxExpirationSeconds 8 int32 pointer
+ stubPKCS10Request 12 bytes always required
+ unverifiedUserAnnotations 11 {string omitempty
+io.k8s.api.certificates.v1.PodCertificateRequestStatus
+ conditions 1 [meta.v1.Condition omitempty keys=type merge=type
+ certificateChain 2 string omitempty
+ notBefore 4 time pointer
+ beginRefreshAt 5 time pointer
+ notAfter 6 time pointer
+io.k8s.api.certificates.v1.PodCertificateRequest
+ apiVersion 0 string omitempty enum=certificates.k8s.io/v1
+ kind 0 string omitempty enum=PodCertificateRequest
+ metadata 1 meta.v1.ObjectMeta always
+ spec 2 certificates.v1.PodCertificateRequestSpec always required
+ status 3 certificates.v1.PodCertificateRequestStatus always
+io.k8s.api.resource.v1.DeviceTaintSelector
+ driver 2 string pointer
+ pool 3 string pointer
+ device 4 string pointer
+io.k8s.api.resource.v1.DeviceTaintRuleSpec
+ deviceSelector 1 resource.v1.DeviceTaintSelector pointer
+ taint 2 resource.v1.DeviceTaint always required
+io.k8s.api.resource.v1.DeviceTaintRuleStatus
+ conditions 1 [meta.v1.Condition omitempty keys=type merge=type
+io.k8s.api.resource.v1.DeviceTaintRule
+ apiVersion 0 string omitempty enum=resource.k8s.io/v1
+ kind 0 string omitempty enum=DeviceTaintRule
+ metadata 1 meta.v1.ObjectMeta always
+ spec 2 resource.v1.DeviceTaintRuleSpec always required
+ status 3 resource.v1.DeviceTaintRuleStatus always
+io.k8s.apimachinery.pkg.apis.meta.v1.GroupResource
+ group 1 string always required
+ resource 2 string always required
+io.k8s.api.storagemigration.v1.StorageVersionMigrationSpec
+ resource 1 meta.v1.GroupResource always required
+io.k8s.api.storagemigration.v1.StorageVersionMigrationStatus
+ conditions 1 [meta.v1.Condition omitempty keys=type merge=type
+ resourceVersion 2 string omitempty
+io.k8s.api.storagemigration.v1.StorageVersionMigration
+ apiVersion 0 string omitempty enum=storagemigration.k8s.io/v1
+ kind 0 string omitempty enum=StorageVersionMigration
+ metadata 1 meta.v1.ObjectMeta always
+ spec 2 storagemigration.v1.StorageVersionMigrationSpec always
+ status 3 storagemigration.v1.StorageVersionMigrationStatus always
 """#

@@ -63,6 +63,16 @@ extension KindDefinition {
         }
     }
 
+    /// As in `core.v1.Pod`.
+    var catalogName: String { schema.name.split(separator: ".").suffix(3).joined(separator: ".") }
+
+    /// The minor release of Kubernetes that first served it by default; 0 if all that can be emulated do.
+    var firstRelease: Int {
+        resources[catalogName]?.first { $0.hasPrefix("since=") }.flatMap {
+            Int($0.keyAndValue.value)
+        } ?? 0
+    }
+
     private static func hostnameWarnings(of object: JSON, kind: String) -> [String] {
         let name: String = object["metadata"]["name"].stringValue ?? ""
         let problems: [String] =
@@ -125,7 +135,7 @@ extension KindTraits {
             case "Namespace": .frames
             case "ConfigMap", "Secret", "Service", "ServiceAccount", "Node", "StorageClass", "Role",
                 "RoleBinding", "ClusterRole", "ClusterRoleBinding", "PriorityClass", "RuntimeClass",
-                "IngressClass", "LimitRange", "NetworkPolicy":
+                "IngressClass", "LimitRange", "NetworkPolicy", "ClusterTrustBundle":
                 .settings
             case "PersistentVolume": .volumes
             case "PersistentVolumeClaim": .claims
@@ -133,7 +143,8 @@ extension KindTraits {
             case "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job":
                 .podMakers
             case "APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
-                "ValidatingAdmissionPolicyBinding", "ResourceQuota":
+                "ValidatingAdmissionPolicyBinding", "MutatingAdmissionPolicyBinding",
+                "ResourceQuota":
                 .admission
             default: .rest
             }
@@ -164,12 +175,15 @@ extension KindTraits {
         "DeviceClass", "EndpointSlice", "FlowSchema", "Ingress", "IngressClass",
         "MutatingWebhookConfiguration", "NetworkPolicy", "PodDisruptionBudget", "PriorityClass",
         "PriorityLevelConfiguration", "ResourceSlice", "ValidatingAdmissionPolicy",
-        "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
+        "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration", "DeviceTaintRule",
+        "HorizontalPodAutoscaler", "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding",
     ]
 
     /// The kinds that are stored but not acted on.
     private static let consequences: [String: String] = [
         "DeviceClass": "does not allocate devices",
+        "DeviceTaintRule": "does not allocate devices",
+        "PodCertificateRequest": "its nodes do not mount the certificates",
         "IPAddress": "does not allocate Service addresses by them",
         "ResourceClaim": "does not allocate devices",
         "ResourceClaimTemplate": "does not allocate devices",

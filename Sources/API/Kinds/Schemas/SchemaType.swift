@@ -83,7 +83,7 @@ final class SchemaType: Sendable {
         }
     }
 
-    /// Adds what is wrong with a normalized value. A status is taken as its author wrote it.
+    /// Adds what is wrong with a normalized value. A status is left to `StatusChecks`.
     /// - Parameter old: the stored value, where fields can be matched: not inside lists.
     func validate(_ value: JSON, old: JSON?, at path: String, _ findings: inout Findings) {
         guard findings.errors.count < Findings.errorsMax else { return }
@@ -111,6 +111,39 @@ final class SchemaType: Sendable {
             findings.union(path, value, of: names, isRequired: isRequired)
         }
         check?(&findings, path, value)
+    }
+
+    /// The names of the fields, at any depth, that a release does not have yet.
+    func fields(in value: JSON, newerThan minor: Int) -> Set<String> {
+        var copy: JSON = value
+        return dropFields(in: &copy, newerThan: minor, except: [])
+    }
+
+    /// - Returns: the names of those that were dropped.
+    @discardableResult
+    func dropFields(in value: inout JSON, newerThan minor: Int, except kept: Set<String>) -> Set<
+        String
+    > {
+        var dropped: Set<String> = []
+        for member in value.objectValue?.members ?? [] where member.name != "metadata" {
+            guard let index = position(of: member.name) else { continue }
+            var inner: JSON = member.value
+            if let element = fields[index].rules.element {
+                var below: Set<String> = element.dropFields(
+                    in: &inner, newerThan: minor, except: kept)
+                inner.updateItems {
+                    below.formUnion(element.dropFields(in: &$1, newerThan: minor, except: kept))
+                }
+                if !below.isEmpty { value[member.name] = inner }
+                dropped.formUnion(below)
+            }
+            guard fields[index].rules.firstRelease > minor, !kept.contains(member.name) else {
+                continue
+            }
+            value[member.name] = nil
+            dropped.insert(member.name)
+        }
+        return dropped
     }
 
     /// The paths of the fields that are set and that Keelson does not act on.

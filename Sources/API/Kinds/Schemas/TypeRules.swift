@@ -11,6 +11,8 @@ meta.v1
 LabelSelector matchLabels labels
 LabelSelectorRequirement key qualifiedName
 LabelSelectorRequirement values labelValue
+GroupResource group optional subdomain
+GroupResource resource label
 
 core.v1
 PodSpec restartPolicy default="Always"
@@ -21,8 +23,8 @@ PodSpec schedulerName default="default-scheduler"
 PodSpec schedulingGates,resourceClaims unique
 PodSpec overhead keyFormat=containerResource min=0
 PodSpec runtimeClassName subdomain
-PodSpec resourceClaims,hostnameOverride inert
-PodSpec hostUsers inert=true
+PodSpec resourceClaims,schedulingGroup,evictionResponders inert
+PodSpec hostnameOverride subdomain size=64 since=35
 PodSchedulingGate name qualifiedName
 PodReadinessGate conditionType qualifiedName
 PodResourceClaim name label
@@ -42,15 +44,27 @@ WindowsSecurityContextOptions gmsaCredentialSpec,runAsUserName nonEmpty
 SeccompProfile localhostProfile relativePath
 Container,EphemeralContainer terminationMessagePath default="/dev/termination-log"
 Container,EphemeralContainer terminationMessagePolicy default="File"
-Container,EphemeralContainer restartPolicy enum=Always
-Container,EphemeralContainer restartPolicyRules inert unchecked
+Container,EphemeralContainer restartPolicy enum=Always,Never,OnFailure
+Container,EphemeralContainer restartPolicyRules size=20 since=35
+ContainerRestartRule action enum=Restart,RestartAllContainers
+ContainerRestartRule exitCodes required
+ContainerRestartRuleOnExitCodes operator enum=In,NotIn
+ContainerRestartRuleOnExitCodes values size=255
 Container,EphemeralContainer volumeDevices unique
 ContainerResizePolicy resourceName enum=cpu,memory
 ContainerResizePolicy restartPolicy enum=NotRequired,RestartContainer
 ResourceRequirements limits,requests keyFormat=containerResource
 ResourceRequirements claims unique
 Lifecycle stopSignal inert
-EnvVarSource fileKeyRef inert
+EnvVarSource fileKeyRef since=35
+FileKeySelector volumeName label
+FileKeySelector path relativePath
+FileKeySelector optional default=false
+VolumeMount bindMountOptions inert
+HTTPGetAction protocol inert
+GRPCAction,EmptyDirVolumeSource mode inert
+ConfigMapVolumeSource,SecretVolumeSource,DownwardAPIVolumeSource,ProjectedVolumeSource defaultUser inert
+KeyToPath,DownwardAPIVolumeFile,ServiceAccountTokenProjection,ClusterTrustBundleProjection user inert
 ObjectFieldSelector apiVersion default="v1" enum=v1
 ConfigMapKeySelector,SecretKeySelector,ConfigMapEnvSource,SecretEnvSource name subdomain
 VolumeMount recursiveReadOnly enum=Disabled,Enabled,IfPossible
@@ -72,7 +86,12 @@ ConfigMapVolumeSource,SecretVolumeSource,DownwardAPIVolumeSource,ProjectedVolume
 ServiceAccountTokenProjection expirationSeconds default=3600 min=600 max=4294967296
 HostPathVolumeSource type default=""
 EmptyDirVolumeSource sizeLimit min=0
-VolumeProjection clusterTrustBundle,podCertificate inert
+VolumeProjection podCertificate inert
+VolumeProjection clusterTrustBundle,podCertificate since=37
+ClusterTrustBundleProjection . one=name,signerName atMostOne=name,labelSelector
+ClusterTrustBundleProjection name nonEmpty
+ClusterTrustBundleProjection signerName domainPath
+ClusterTrustBundleProjection path relativePath
 Volume gitRepo inert
 Volume,PersistentVolumeSpec gcePersistentDisk,awsElasticBlockStore,iscsi,glusterfs,rbd inert
 Volume,PersistentVolumeSpec flexVolume,cinder,cephfs,flocker,fc,azureFile,vsphereVolume inert
@@ -100,7 +119,10 @@ ContainerStatus state,lastState default={}
 NodeStatus daemonEndpoints default={}
 NodeDaemonEndpoints kubeletEndpoint default={"Port":0}
 NodeSpec podCIDR,podCIDRs cidr
+NodeSpec podPreemptionPolicy inert
 NodeSpec podCIDRs size=2 unique
+NamespaceStatus phase default="Active"
+LinuxContainerUser uid,gid,supplementalGroups min=0 max=2147483647
 NamespaceSpec finalizers qualifiedName
 ServiceSpec type default="ClusterIP"
 ServiceSpec sessionAffinity default="None"
@@ -139,12 +161,15 @@ StatefulSetSpec podManagementPolicy default="OrderedReady"
 StatefulSetSpec persistentVolumeClaimRetentionPolicy default={}
 StatefulSetSpec serviceName label
 RollingUpdateStatefulSetStrategy partition default=0
+RollingUpdateStatefulSetStrategy maxUnavailable default=1 since=37
+DeploymentStatus,ReplicaSetStatus terminatingReplicas since=35
 StatefulSetPersistentVolumeClaimRetentionPolicy whenDeleted,whenScaled default="Retain" enum=Delete,Retain
 StatefulSetStatus availableReplicas default=0
 
 batch.v1
 JobSpec managedBy domainPath size=63
 JobSpec backoffLimitPerIndex immutable
+JobSpec scheduling inert
 PodFailurePolicy rules optional size=20
 PodFailurePolicyOnExitCodesRequirement values unique size=255
 PodFailurePolicyOnPodConditionsPattern status default="True" enum=False,True,Unknown
@@ -162,7 +187,8 @@ HorizontalPodAutoscalerSpec maxReplicas,targetCPUUtilizationPercentage min=1
 CrossVersionObjectReference kind,name pathSegment
 
 autoscaling.v2
-HorizontalPodAutoscalerSpec minReplicas default=1 min=1
+HorizontalPodAutoscalerSpec minReplicas default=1 min=0
+HPAScalingRules tolerance min=0 since=35
 HorizontalPodAutoscalerSpec maxReplicas min=1
 CrossVersionObjectReference kind,name pathSegment
 MetricSpec type enum=ContainerResource,External,Object,Pods,Resource
@@ -239,6 +265,12 @@ certificates.v1
 CertificateSigningRequestSpec signerName domainPath
 CertificateSigningRequestSpec expirationSeconds min=600
 CertificateSigningRequestSpec usages required unique
+ClusterTrustBundleSpec,PodCertificateRequestSpec signerName domainPath immutable
+PodCertificateRequest spec immutable
+PodCertificateRequestSpec maxExpirationSeconds default=86400 min=3600 max=7862400
+
+storagemigration.v1
+StorageVersionMigration spec immutable
 
 apiregistration.v1
 ServiceReference port default=443 port
@@ -250,8 +282,8 @@ APIServiceSpec versionPriority min=1 max=1000
 
 admissionregistration.v1
 MutatingWebhookConfiguration,ValidatingWebhookConfiguration webhooks unique
-MutatingWebhook,ValidatingWebhook,ValidatingAdmissionPolicySpec failurePolicy default="Fail"
-MutatingWebhook,ValidatingWebhook,ValidatingAdmissionPolicySpec matchConditions unique size=64
+MutatingWebhook,ValidatingWebhook,ValidatingAdmissionPolicySpec,MutatingAdmissionPolicySpec failurePolicy default="Fail"
+MutatingWebhook,ValidatingWebhook,ValidatingAdmissionPolicySpec,MutatingAdmissionPolicySpec matchConditions unique size=64
 MutatingWebhook,ValidatingWebhook,MatchResources matchPolicy default="Equivalent"
 MutatingWebhook,ValidatingWebhook,MatchResources namespaceSelector,objectSelector default={}
 MutatingWebhook,ValidatingWebhook timeoutSeconds default=10 min=1 max=30
@@ -266,12 +298,17 @@ RuleWithOperations,NamedRuleWithOperations operations,apiGroups,apiVersions,reso
 RuleWithOperations,NamedRuleWithOperations apiVersions,resources nonEmpty
 NamedRuleWithOperations resourceNames unique pathSegment
 MatchCondition name qualifiedName
-ValidatingAdmissionPolicySpec matchConstraints required
+ValidatingAdmissionPolicySpec,MutatingAdmissionPolicySpec matchConstraints required
 ParamKind apiVersion,kind required
 Validation reason enum=Forbidden,Invalid,RequestEntityTooLarge,Unauthorized
 Variable name identifier
 AuditAnnotation key qualifiedName
-ValidatingAdmissionPolicyBindingSpec policyName required subdomain
+MutatingAdmissionPolicySpec failurePolicy enum=Fail,Ignore
+MutatingAdmissionPolicySpec reinvocationPolicy required enum=IfNeeded,Never
+MutatingAdmissionPolicySpec mutations required
+Mutation patchType enum=ApplyConfiguration,JSONPatch
+ApplyConfiguration,JSONPatch expression required
+ValidatingAdmissionPolicyBindingSpec,MutatingAdmissionPolicyBindingSpec policyName required subdomain
 ValidatingAdmissionPolicyBindingSpec validationActions required unique
 ParamRef . one=name,selector
 ParamRef name pathSegment
@@ -287,7 +324,10 @@ CSIDriverSpec fsGroupPolicy default="ReadWriteOnceWithFSType" enum=File,None,Rea
 CSIDriverSpec volumeLifecycleModes default=["Persistent"] enum=Ephemeral,Persistent immutable
 TokenRequest audience optional
 TokenRequest expirationSeconds min=600 max=4294967296
-CSIDriverSpec nodeAllocatableUpdatePeriodSeconds inert
+CSIDriverSpec nodeAllocatableUpdatePeriodSeconds inert min=10 since=35
+CSIDriverSpec serviceAccountTokenInSecrets since=35
+CSIDriverSpec preventPodSchedulingIfMissing since=37
+CSINode status since=37
 CSINodeSpec drivers optional unique
 CSINodeDriver name driver
 CSINodeDriver nodeID size=256
@@ -316,9 +356,14 @@ DeviceRequest firstAvailable unique size=8
 ExactDeviceRequest,DeviceSubRequest deviceClassName subdomain
 ExactDeviceRequest,DeviceSubRequest allocationMode default="ExactCount" enum=All,ExactCount
 ExactDeviceRequest,DeviceSubRequest count min=1
+ExactDeviceRequest,DeviceSubRequest capacity since=36
+DeviceAllocationConfiguration source enum=FromClaim,FromClass
+DeviceAllocationConfiguration opaque required
+DeviceRequestAllocationResult driver driver
+DeviceRequestAllocationResult device label
 DeviceConstraint matchAttribute prefixedName
 DeviceConstraint . one=matchAttribute,distinctAttribute
-DeviceAttribute . one=int,bool,string,version
+DeviceAttribute . one=int,bool,string,version,ints,bools,strings,versions
 ResourceSliceSpec driver driver immutable
 ResourceSliceSpec nodeName subdomain immutable
 ResourceSliceSpec . one=nodeName,nodeSelector,allNodes,perDeviceNodeSelection

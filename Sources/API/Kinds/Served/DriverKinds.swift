@@ -18,7 +18,13 @@ extension KindDefinition {
                 "RequiresRepublish", at: "spec.requiresRepublish", "Whether mounts are refreshed."),
             .joined("Modes", at: "spec.volumeLifecycleModes", "Its volume lifecycle modes."), .age,
         ],
-        strategy: Strategy(allowsUnconditionalUpdate: false))
+        strategy: Strategy(
+            prepareForUpdate: { object, old in
+                // Unlike other kinds it has no generation until its first change.
+                guard object["spec"] != old["spec"] else { return }
+                object["metadata"]["generation"] = .integer(
+                    1 + (old["metadata"]["generation"].integerValue ?? 0))
+            }, allowsUnconditionalUpdate: false))
 
     static let csiNode: KindDefinition = KindDefinition(
         "storage.v1.CSINode",
@@ -49,6 +55,14 @@ extension KindDefinition {
 
     static let deviceClass: KindDefinition = KindDefinition(
         "resource.v1.DeviceClass", columns: [.age])
+
+    static let deviceTaintRule = KindDefinition(
+        "resource.v1.DeviceTaintRule",
+        columns: [
+            .text("Key", at: "spec.taint.key", "The taint's key."),
+            .text("Value", at: "spec.taint.value", "Its value."),
+            .text("Effect", at: "spec.taint.effect", "Its effect."), .age,
+        ])
 
     static let resourceClaim: KindDefinition = KindDefinition(
         "resource.v1.ResourceClaim",

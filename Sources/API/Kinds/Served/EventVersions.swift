@@ -16,11 +16,25 @@ package enum EventVersions {
     }
 
     package static func core(_ grouped: JSON) -> JSON {
-        converted(grouped, to: .coreEvent, names.map { ($0.grouped, $0.core) })
+        var core: JSON = converted(grouped, to: .coreEvent, names.map { ($0.grouped, $0.core) })
+        if core["action"] == nil, core["eventTime"] == impliedTime(of: core) {
+            core["eventTime"] = nil
+        }
+        return core
     }
 
     package static func grouped(_ core: JSON) -> JSON {
-        converted(core, to: .event, names.map { ($0.core, $0.grouped) })
+        var grouped: JSON = converted(core, to: .event, names.map { ($0.core, $0.grouped) })
+        if core["eventTime"].stringValue == nil, let time = impliedTime(of: core) {
+            grouped["eventTime"] = time
+        }
+        return grouped
+    }
+
+    /// The group's schema requires `eventTime`, and the Python client refuses a list in which one Event lacks it.
+    private static func impliedTime(of core: JSON) -> JSON? {
+        (core["firstTimestamp"].stringValue ?? core["metadata"]["creationTimestamp"].stringValue)
+            .flatMap { Timestamp.canonical($0, isMicro: true) }.map(JSON.string)
     }
 
     private static func converted(

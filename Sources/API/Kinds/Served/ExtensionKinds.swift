@@ -50,6 +50,70 @@ extension KindDefinition {
                 ]
             }, allowsUnconditionalUpdate: false))
 
+    static let mutatingAdmissionPolicy = KindDefinition(
+        "admissionregistration.v1.MutatingAdmissionPolicy",
+        columns: [Column.count("Mutations", at: "spec.mutations", "The number of mutations.")]
+            + validatingAdmissionPolicy.columns.dropFirst(),
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    static let mutatingAdmissionPolicyBinding = KindDefinition(
+        "admissionregistration.v1.MutatingAdmissionPolicyBinding",
+        columns: validatingAdmissionPolicyBinding.columns,
+        strategy: Strategy(allowsUnconditionalUpdate: false))
+
+    static let storageVersionMigration = KindDefinition(
+        "storagemigration.v1.StorageVersionMigration",
+        columns: [
+            .shown("Resource", "The resource to migrate.") { object in
+                ["resource", "group"].map { object["spec"]["resource"][$0].string }.filter {
+                    !$0.isEmpty
+                }.joined(separator: ".")
+            },
+            .shown("Status", "How far it is.") { object in
+                ["Failed", "Succeeded", "Running"].first(where: Conditions(of: object).isTrue)
+                    ?? "Pending"
+            }, .age,
+        ])
+
+    static let clusterTrustBundle = KindDefinition(
+        "certificates.v1.ClusterTrustBundle",
+        columns: [.text("SignerName", at: "spec.signerName", absent: "<none>", "Its signer.")],
+        strategy: Strategy(
+            validate: { object, _ in
+                let (name, signer): (String, String) = (
+                    object["metadata"]["name"].string, object["spec"]["signerName"].string
+                )
+                let prefix: String = signer.isEmpty ? "" : signer.replacing("/", with: ":") + ":"
+                let problems: [String] =
+                    name.hasPrefix(prefix)
+                    ? NameRule.dns1123Subdomain.problems(String(name.dropFirst(prefix.count)))
+                    : [
+                        "ClusterTrustBundle for signerName \(signer) must be named with prefix \(prefix)"
+                    ]
+                return problems.map { .invalid("metadata.name", .string(name), $0) }
+            },
+            selectableFields: { [("spec.signerName", $0["spec"]["signerName"].string)] },
+            allowsUnconditionalUpdate: false, nameIsPathSegment: true))
+
+    static let podCertificateRequest = KindDefinition(
+        "certificates.v1.PodCertificateRequest",
+        columns: [
+            .text("PodName", at: "spec.podName", "The pod."),
+            .text("ServiceAccountName", at: "spec.serviceAccountName", "The pod's ServiceAccount."),
+            .text("NodeName", at: "spec.nodeName", "The pod's node."),
+            .text("SignerName", at: "spec.signerName", "The requested signer."),
+            .shown("State", "Whether it is issued.") { object in
+                ["Issued", "Denied", "Failed"].first(where: Conditions(of: object).isTrue)
+                    ?? "Pending"
+            },
+        ],
+        strategy: Strategy(
+            selectableFields: { object in
+                ["spec.signerName", "spec.podName", "spec.nodeName"].map {
+                    ($0, object.value(at: $0).string)
+                }
+            }, allowsUnconditionalUpdate: false))
+
     package static let apiService: KindDefinition = KindDefinition(
         "apiregistration.v1.APIService",
         columns: [

@@ -34,6 +34,7 @@ extension KindDefinition {
         strategy: Strategy(
             prepareForCreate: { object in
                 object["status"] = ["phase": "Pending"]
+                object["status"]["lastPhaseTransitionTime"] = object["metadata"]["creationTimestamp"]
                 object.addFinalizer("kubernetes.io/pv-protection")
             },
             validate: { object, old in

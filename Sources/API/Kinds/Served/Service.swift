@@ -31,7 +31,7 @@ extension KindDefinition {
                 Findings.collect { findings in
                     if old == nil {
                         findings.form(
-                            "metadata.name", object.value(at: "metadata.name"), .dns1035Label)
+                            "metadata.name", object.value(at: "metadata.name"), .dns1123Label)
                     }
                     findings.serviceSpec(object["spec"])
                     if let old { findings.serviceUpdate(object, old) }

@@ -159,7 +159,7 @@ struct ApplySet {
         if parent.kind.isNamespaced { metadata["namespace"] = .string(parent.namespace) }
         metadata["labels"] = [Self.prefix + "id": .string(id)]
         metadata["annotations"] = [
-            Self.tooling: .string("\(Self.tool)/v1.34.3"),
+            Self.tooling: .string("\(Self.tool)/v1.37.0"),
             Self.kinds: .string(kinds.sorted().joined(separator: ",")),
             Self.namespaces: .string(namespaces.sorted().joined(separator: ",")),
         ]

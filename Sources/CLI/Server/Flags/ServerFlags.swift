@@ -32,7 +32,8 @@ extension ServerSettings {
         var machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
             ["api-listen", "advertise-address", "token-auth-file", "roles", "default-backup-dir"]
-                + ["restore-from"] + RestoreRequest.momentFlags, from: arguments)
+                + ["restore-from", "emulated-version"] + RestoreRequest.momentFlags, from: arguments
+        )
         let environment: [String: String] = ProcessInfo.processInfo.environment
         guard case .run(var store) = try StoreFlags.parse(rest, environment: environment) else {
             return nil
@@ -90,6 +91,7 @@ extension ServerSettings {
             }
             api.advertiseAddress = text
         }
+        try api.emulate(values["emulated-version"])
         api.tokenFile = values["token-auth-file"] ?? ""
         if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }
         api.dataDirectory = store.dataDirectory

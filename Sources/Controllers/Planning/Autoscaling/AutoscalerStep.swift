@@ -50,7 +50,9 @@ package struct AutoscalerStep {
         fields["currentReplicas"] = current == 0 ? nil : JSON.integer(Int64(current))
         var desired: Int = current
         var ability: (String, String) = ("SucceededGetScale", "the target's scale was read")
-        if current == 0 {
+        // Zero replicas that a user has set pause the autoscaler.
+        if current > 0, conditions.isTrue("ScaledToZero") { noteZero(false) }
+        if current == 0, !conditions.isTrue("ScaledToZero") {
             conditions.set(
                 "ScalingActive", "False", "ScalingDisabled",
                 "scaling is disabled while the target has no replicas", at: now)
@@ -74,7 +76,16 @@ package struct AutoscalerStep {
         return desired
     }
 
+    /// Stored before the target is scaled to zero: after a crash in between it would otherwise stay there.
+    package mutating func noteZero(_ isZero: Bool) {
+        conditions.set(
+            "ScaledToZero", isZero ? "True" : "False", isZero ? "ScaledToZero" : "NotScaledToZero",
+            isZero ? "the autoscaler scaled the target to zero" : "the target has replicas", at: now
+        )
+    }
+
     package mutating func noteRescale(to replicas: Int) {
+        if replicas > 0, conditions.isTrue("ScaledToZero") { noteZero(false) }
         fields["lastScaleTime"] = now.json
         conditions.set(
             "AbleToScale", "True", "SucceededRescale", "the target was scaled to \(replicas)",

@@ -90,11 +90,13 @@ package struct ReplicaProposal: Sendable {
         let count: Double = Double(max(1, replicas))
         if let target = metric.target("averageValue"), target > 0 {
             status = metric.status(["averageValue": Self.quantity(sum / count)])
-            if !tolerated.contains(sum / (target * count)) { replicas = Self.whole(sum / target) }
+            if replicas == 0 || !tolerated.contains(sum / (target * count)) {
+                replicas = Self.whole(sum / target)
+            }
         } else if let target = metric.target("value"), target > 0 {
             status = metric.status(["value": Self.quantity(sum)])
-            let ready: Int = pods.count { $0.phase == .running && $0.isReady }
-            if !tolerated.contains(sum / target) {
+            let ready: Int = replicas == 0 ? 1 : pods.count { $0.phase == .running && $0.isReady }
+            if replicas == 0 || !tolerated.contains(sum / target) {
                 replicas = Self.whole(sum / target * Double(ready))
             }
         } else {

@@ -46,7 +46,7 @@ package struct ScalingHistory: Sendable {
             let recent: Int = changes.filter { now.seconds(since: $0.time) < period }
                 .reduce(0) { $0 + $1.replicas }
             let start: Int = min(max(0, current - recent), Int(Int32.max))
-            let step: Int = policy["type"] == "Pods" ? value : (start * value + 99) / 100
+            let step: Int = policy["type"] == "Pods" ? value : (max(1, start) * value + 99) / 100
             return max(0, isUp ? start + step - current : current - start + step)
         }
         let step: Int = (rules["selectPolicy"] == "Min" ? steps.min() : steps.max()) ?? 0

@@ -72,7 +72,7 @@ package struct DisruptionPlanner: Planner {
         }
         plan.updateStatus(of: budget, to: status)
         guard budget.integer("spec.minAvailable") == nil else { return plan }
-        if !plan.isSettled, pods.contains(where: { $0.controller == nil }) {
+        if pods.contains(where: { $0.controller == nil }) {
             plan.emit(
                 .warning, "UnmanagedPods",
                 "Some of its pods have no controller, so their expected number is unknown; use an integer minAvailable",

@@ -65,6 +65,16 @@ extension Observed {
         }
     }
 
+    /// Whether a driver with `preventPodSchedulingIfMissing` has yet to register on a node.
+    func awaitsDriver(_ driver: String, on node: String) -> Bool {
+        guard
+            self[.csiDriver][ObjectKey("", driver)]?.json["spec"]["preventPodSchedulingIfMissing"]
+                == true
+        else { return false }
+        let drivers: JSON? = self[.csiNode][ObjectKey("", node)]?.json["spec"]["drivers"]
+        return !(drivers.arrayValue ?? []).contains { $0["name"] == .string(driver) }
+    }
+
     /// The names of a driver's volumes that the pods of a node use.
     func volumes(of driver: String, on node: String) -> Set<String> {
         let claims: [ObjectReference] = self[.pod].pods(on: node).filter { !$0.isFinished }

@@ -112,9 +112,13 @@ extension [PersistentVolume] {
     ///   - node: has to reach it; nil if any node may.
     ///   - taken: the names of those that others are to have.
     func smallest(on node: Resource?, besides taken: Set<String> = []) -> PersistentVolume? {
-        filter { volume in
+        // Immediate binding saves volumes with more access modes for the claims that need them.
+        func modes(_ volume: PersistentVolume) -> Int {
+            node == nil ? volume.json.value(at: "spec.accessModes").arrayValue?.count ?? 0 : 0
+        }
+        return filter { volume in
             !taken.contains(volume.name) && node.map { volume.isReachable(from: $0) } ?? true
-        }.min { ($0.capacity, $0.name) < ($1.capacity, $1.name) }
+        }.min { (modes($0), $0.capacity, $0.name) < (modes($1), $1.capacity, $1.name) }
     }
 }
 

@@ -75,6 +75,11 @@ struct PodClaims {
                 ? "node(s) did not have enough free storage"
                 : "node(s) didn't find available persistent volumes to bind"
         }
+        let drivers: [String] =
+            volumes.compactMap { $0.csi?.driver } + waiting.compactMap { observed.storageClass(of: $0)?.provisioner }
+        if let missing = drivers.first(where: { observed.awaitsDriver($0, on: node.name) }) {
+            return "\(missing) CSI driver is not installed on the node"
+        }
         return exceedsLimit(of: node) ? "node(s) exceed max volume count" : nil
     }
 

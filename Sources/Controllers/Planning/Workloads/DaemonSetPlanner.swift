@@ -111,6 +111,7 @@ private struct DaemonStep {
         } else if !set.updatesOnDelete {
             replaceBeforehand()
         }
+        if !set.updatesOnDelete, surplus.isEmpty { retireMisscheduled() }
         for pod in surplus.prefix(ReplicaSetPlanner.burstMax) {
             plan.append(.delete(pod.reference, uid: pod.uid, .background))
             tell("SuccessfulDelete", "Deleted pod: \(pod.name)")
@@ -228,6 +229,12 @@ extension DaemonStep {
             }
         }
         vacant += next.prefix(max(0, spare))
+    }
+
+    /// Old pods of nodes that take no new one go last. Those of a lost node hold up no update.
+    private mutating func retireMisscheduled() {
+        guard places.allSatisfy({ $0.answer != .takes || $0.active.contains { isNew($0) && isAvailable($0) } }) else { return }
+        surplus += places.filter { $0.answer != .takes }.flatMap(\.active).filter { !isNew($0) && isAvailable($0) }
     }
 
     /// Of several pods on a node the first one counts.

@@ -37,11 +37,12 @@ package struct DeploymentPlanner: Planner {
             of: deployment, sets: claim.owned.filter { !$0.isTerminating }, plan: claim.plan,
             at: now)
         if !deployment.isTerminating {
-            if !deployment.isPaused, rollout.claimRevision() { return rollout.plan }
+            if !deployment.isPaused || rollout.new != nil, rollout.claimRevision() { return rollout.plan }
             if rollout.scaleInProportion() { return rollout.plan }
             rollout.notePause()
             if deployment.isPaused {
                 rollout.scaleWhilePaused()
+                if let new = rollout.new { rollout.update(new) }
             } else if deployment.recreates {
                 rollout.recreate(in: observed)
             } else {
@@ -153,7 +154,7 @@ extension Rollout {
         return annotations
     }
 
-    private mutating func update(_ set: ReplicaSet) {
+    mutating func update(_ set: ReplicaSet) {
         let present = set.metadata["annotations"]
         var patch = JSON.emptyObject
         for member in annotations.objectValue?.members ?? []

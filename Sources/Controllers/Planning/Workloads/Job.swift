@@ -46,6 +46,7 @@ extension Job {
 struct JobTally {
     private(set) var succeeded: Int
     private(set) var failed: Int
+    private(set) var heldFailures: Int = 0
     private(set) var uncounted: [Outcome: [String]] = [:]
 
     enum Outcome: String, CaseIterable {
@@ -57,7 +58,7 @@ struct JobTally {
     ///   - pods: all pods of the job that are there.
     ///   - isComplete: whether those are all that were there when the job became what it is; else
     ///     what is missing may not have been seen yet.
-    init(of job: Job, pods: [Pod], isComplete: Bool, _ plan: inout Plan) {
+    init(of job: Job, pods: [Pod], isComplete: Bool, holding held: Set<String>, _ plan: inout Plan) {
         succeeded = job.status.succeeded
         failed = job.status.failed
         let tracked = pods.filter { $0.finalizers.contains(Job.trackingFinalizer) }
@@ -77,7 +78,12 @@ struct JobTally {
         }
         for pod in tracked where !noted.contains(pod.uid) {
             guard let outcome = Self.outcome(of: pod, in: job) else { continue }
-            if PodFailure(of: pod, in: job).action == "Ignore" {
+            let isIgnored: Bool = PodFailure(of: pod, in: job).action == "Ignore"
+            if held.contains(pod.uid) {
+                heldFailures += isIgnored ? 0 : 1
+                continue
+            }
+            if isIgnored {
                 Self.release(pod, &plan)
                 continue
             }

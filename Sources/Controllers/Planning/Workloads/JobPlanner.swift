@@ -99,10 +99,12 @@ private struct JobStep {
         self.now = now
         self.plan = plan
         active = pods.filter(\.isActive)
-        tally = JobTally(of: job, pods: pods, isComplete: isComplete, &self.plan)
+        let indexes: JobIndexes? = job.isIndexed ? JobIndexes(of: job, pods: pods) : nil
+        let held: Set<String> = indexes?.awaitingReplacement(among: pods) ?? []
+        tally = JobTally(of: job, pods: pods, isComplete: isComplete, holding: held, &self.plan)
         conditions = Conditions(job)
         startTime = job.startTime
-        indexes = job.isIndexed ? JobIndexes(of: job, pods: pods) : nil
+        self.indexes = indexes
     }
 
     mutating func take(in cache: ObjectCache) {
@@ -151,7 +153,9 @@ extension JobStep {
 
     private mutating func noteSuspension() {
         if job.isSuspended {
-            guard !conditions.isTrue("Suspended") else { return }
+            // A work queue with one success is complete once its other pods are dismissed.
+            let isDone: Bool = job.completions == nil && tally.count(.succeeded) > 0
+            guard !conditions.isTrue("Suspended"), !isDone else { return }
             startTime = nil
             conditions.set("Suspended", "True", "JobSuspended", "Job suspended", at: now)
             plan.emit(.normal, "Suspended", "Job suspended", about: job, by: JobPlanner.name)
@@ -176,7 +180,7 @@ extension JobStep {
             let failure: PodFailure = PodFailure(of: pod, in: job)
             if failure.action == "FailJob" { return fail("PodFailurePolicy", failure.message) }
         }
-        if tally.count(.failed) > job.backoffLimit || isRestartedTooOften {
+        if tally.count(.failed) + tally.heldFailures > job.backoffLimit || isRestartedTooOften {
             return fail("BackoffLimitExceeded", "Job has reached the specified backoff limit")
         }
         if let indexes {
@@ -195,7 +199,8 @@ extension JobStep {
             }
         }
         let succeeded = indexes?.completed.total ?? tally.count(.succeeded)
-        if job.completions.map({ succeeded >= $0 }) ?? (succeeded > 0 && active.isEmpty) {
+        let mayStillFail: Bool = pods.contains { job.awaitsEnd(of: $0) && $0.finalizers.contains(Job.trackingFinalizer) }
+        if job.completions.map({ succeeded >= $0 }) ?? (succeeded > 0 && active.isEmpty && !mayStillFail) {
             return conditions.set(
                 "SuccessCriteriaMet", "True", "CompletionsReached",
                 "Reached expected number of succeeded pods", at: now)
@@ -233,7 +238,9 @@ extension JobStep {
 
     /// The end is told once all pods have ended and are counted.
     private mutating func finish() {
-        guard active.isEmpty, tally.uncounted.isEmpty, pods.allSatisfy(\.isFinished) else { return }
+        guard active.isEmpty, tally.uncounted.isEmpty, pods.allSatisfy(\.isFinished),
+            indexes?.awaitingReplacement(among: pods).isEmpty ?? true
+        else { return }
         for (verdict, end) in [("FailureTarget", "Failed"), ("SuccessCriteriaMet", "Complete")] {
             guard conditions.isTrue(verdict), let cause = conditions[verdict] else { continue }
             conditions.set(
@@ -282,9 +289,7 @@ extension JobStep {
             wanted = min(job.parallelism, max(0, completions - tally.count(.succeeded)))
         } else {
             // Once one has succeeded the others end by themselves.
-            wanted =
-                tally.count(.succeeded) > 0
-                ? min(active.count, job.parallelism) : job.parallelism
+            wanted = tally.count(.succeeded) > 0 ? active.count : job.parallelism
         }
         if active.count > wanted {
             dismiss(DeletionOrder.first(active.count - wanted, of: active))

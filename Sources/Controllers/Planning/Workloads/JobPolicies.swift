@@ -59,13 +59,15 @@ struct JobIndexes {
         all = 0..<max(0, job.completions ?? 0)
         completed = RangeSet(indexes: job.json.value(at: "status.completedIndexes"))
         failed = RangeSet(indexes: job.json.value(at: "status.failedIndexes"))
+        // The pods that a failed Job stops say nothing about their indexes.
+        let hasFailed: Bool = Conditions(job).isTrue("FailureTarget")
         for pod in pods {
             guard let index = Self.index(of: pod), all.contains(index) else { continue }
             let outcome: JobTally.Outcome? = JobTally.outcome(of: pod, in: job)
             // A pod that has lost its finalizer is counted, or was dismissed.
             let isTracked: Bool = pod.finalizers.contains(Job.trackingFinalizer)
             if outcome == .succeeded, isTracked { completed.insert(contentsOf: index..<index + 1) }
-            guard outcome == .failed, isTracked || !pod.isTerminating,
+            guard outcome == .failed, !hasFailed, isTracked || !pod.isTerminating,
                 let limit = job.backoffLimitPerIndex
             else { continue }
             let action: String = PodFailure(of: pod, in: job).action
@@ -85,6 +87,28 @@ struct JobIndexes {
 
     /// The indexes that still need a pod to succeed.
     var open: RangeSet<Int> { RangeSet(all).subtracting(completed).subtracting(failed) }
+
+    /// The UIDs of failed pods that keep their finalizer: until it is replaced, such a pod is the only record
+    /// of how often its index has failed.
+    func awaitingReplacement(among pods: [Pod]) -> Set<String> {
+        guard job.backoffLimitPerIndex != nil, !job.isTerminating,
+            !["FailureTarget", "SuccessCriteriaMet", "Failed", "Complete"].contains(
+                where: Conditions(job).isTrue)
+        else { return [] }
+        let open: RangeSet<Int> = open
+        func order(_ pod: Pod) -> (Int, WallTime) {
+            (pod.annotation(Self.failuresKey).flatMap { Int($0) } ?? 0, pod.creation)
+        }
+        return Set(
+            Dictionary(grouping: pods, by: Self.index).compactMap { index, family -> String? in
+                guard let index, open.contains(index), !family.contains(where: \.isActive) else {
+                    return nil
+                }
+                return family.filter { $0.finalizers.contains(Job.trackingFinalizer) }.max {
+                    order($0) < order($1)
+                }?.uid
+            })
+    }
 
     /// The first rule of `successPolicy` that is met.
     var metSuccessRule: Int? {

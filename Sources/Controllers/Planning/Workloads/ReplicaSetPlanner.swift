@@ -17,8 +17,10 @@ package struct ReplicaSetPlanner: Planner {
     /// The source of its events.
     private var component: String = ReplicaSetPlanner.name
 
-    /// Makes a planner.
-    package init() {}
+    private var countsTerminating: Bool = false
+
+    /// - Parameter countsTerminating: whether the API has `status.terminatingReplicas`.
+    package init(countsTerminating: Bool = false) { self.countsTerminating = countsTerminating }
 
     init(component: String) {
         self.component = component
@@ -42,7 +44,11 @@ package struct ReplicaSetPlanner: Planner {
         var plan = claim.plan
         let pods = claim.owned
         let failure = observed.failures[reference]
-        let status = status(of: set, pods, failure, at: now)
+        var status = status(of: set, pods, failure, at: now)
+        if countsTerminating {
+            let count: Int = candidates.count { $0.isTerminating && !$0.isFinished && $0.controller?.uid == set.uid }
+            status["terminatingReplicas"] = .integer(Int64(count))
+        }
         // What failed last time may fail again, and nothing after it is done: so tell it first.
         if failure != nil { plan.updateStatus(of: set, to: status) }
         let finished: FinishedReplicas = FinishedReplicas(of: set, among: candidates)

@@ -11,7 +11,13 @@ extension Rollout {
         let isCountNew = active.contains {
             $0.desiredReplicas != nil && $0.desiredReplicas != deployment.replicas
         }
-        guard isCountNew, !isNewAlone, deployment.isPaused || !deployment.recreates else {
+        let isPausedMidway: Bool = deployment.isPaused && active.count > 1
+        if isPausedMidway, let new, [new.replicas, new.availableReplicas, new.desiredReplicas].allSatisfy({ $0 == deployment.replicas }) {
+            for set in old { scale(set, to: 0) }
+            return true
+        }
+        let isDue: Bool = isCountNew || isPausedMidway && (totalReplicas != maxReplicas || deployment.replicas == 0)
+        guard isDue, !isNewAlone, deployment.isPaused || !deployment.recreates else {
             return false
         }
         // There may be too many pods only where two versions share them.

@@ -35,6 +35,8 @@ extension Rollout {
         for (name, count) in counts.members where count > 0 {
             status[name] = .integer(Int64(count))
         }
+        let terminating: [Int] = all.compactMap { $0.integer("status.terminatingReplicas") }
+        if !terminating.isEmpty { status["terminatingReplicas"] = .integer(Int64(terminating.reduce(0, +))) }
         if !conditions.list.isEmpty { status["conditions"] = conditions.json }
         if collisionCount > 0 { status["collisionCount"] = .integer(Int64(collisionCount)) }
         plan.updateStatus(of: deployment, to: status)

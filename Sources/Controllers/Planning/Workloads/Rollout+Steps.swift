@@ -54,24 +54,10 @@ extension Rollout {
         if let new { scale(new, to: deployment.replicas) }
     }
 
-    /// A paused deployment keeps its mix of versions, but can be scaled. Where replica sets do not
-    /// tell for which count they have their size, the newest grow and the oldest shrink.
+    /// A paused deployment can be scaled. Several versions are left to `scaleInProportion`.
     mutating func scaleWhilePaused() {
         let active = all.filter { $0.replicas > 0 }
-        guard active.count > 1 else {
-            if let only = active.first ?? all.last { scale(only, to: deployment.replicas) }
-            return
-        }
-        var missing = deployment.replicas - totalReplicas
-        if missing > 0, let newest = active.last {
-            return scale(newest, to: newest.replicas + missing)
-        }
-        missing += deployment.maxSurge
-        for set in active where missing < 0 {
-            let count = min(set.replicas, -missing)
-            scale(set, to: set.replicas - count)
-            missing += count
-        }
+        if active.count <= 1, let only = active.first ?? all.last { scale(only, to: deployment.replicas) }
     }
 
     /// Deletes the oldest replica sets beyond the limit, once nothing is under way.

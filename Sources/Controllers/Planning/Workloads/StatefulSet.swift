@@ -19,6 +19,12 @@ extension StatefulSet {
     var updatesOnDelete: Bool { json.value(at: "spec.updateStrategy.type") == "OnDelete" }
     /// How many pods, from the first one on, keep their version.
     var partition: Int { max(0, integer("spec.updateStrategy.rollingUpdate.partition") ?? 0) }
+    /// Nil where the API has no such field, or the strategy no `rollingUpdate`.
+    var maxUnavailable: Int? {
+        json.value(at: "spec.updateStrategy.rollingUpdate.maxUnavailable").map {
+            max(1, Deployment.count($0, of: replicas, isRoundedUp: false))
+        }
+    }
     /// The revision before, as it was last told; nil if there was none.
     var currentRevision: String? { json.value(at: "status.currentRevision").stringValue }
 
@@ -53,6 +59,10 @@ extension StatefulSet {
     /// Whether the claims go with the set.
     var takesClaimsAlong: Bool {
         json.value(at: "spec.persistentVolumeClaimRetentionPolicy.whenDeleted") == "Delete"
+    }
+
+    var deletesClaimsWhenScaled: Bool {
+        json["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"] == "Delete"
     }
 
     private func claimPrefix(_ template: JSON) -> String {

@@ -105,8 +105,9 @@ private struct StatefulSetStep {
         guard !set.isTerminating else { return }
         plan.append(history.plan)
         tieClaims()
-        tieSurplusClaims()
-        guard keepPods(), removeSurplus(), changeCount == 0 else { return }
+        let mayScaleDown: Bool = keepPods()
+        tieSurplusClaims(mayScaleDown: mayScaleDown)
+        guard mayScaleDown, removeSurplus(), changeCount == 0 else { return }
         update()
     }
 
@@ -180,7 +181,17 @@ extension StatefulSetStep {
     /// made anew when it is gone.
     private mutating func update() {
         guard !set.updatesOnDelete else { return }
-        for ordinal in set.ordinals.dropFirst(set.partition).reversed() {
+        let updatable: [Int] = set.ordinals.dropFirst(set.partition).reversed()
+        if let most = set.maxUnavailable {
+            let down: Int = set.ordinals.count { pods[$0].map { $0.isTerminating || !isAvailable($0) } ?? true }
+            let old: [Pod] = updatable.compactMap { pods[$0] }.filter { !$0.isTerminating && !isOfRevision($0, revision) }
+            // Replacing a pod that is down costs no availability, and may be its repair.
+            let broken: [Pod] = old.filter { !isAvailable($0) }
+            let due: [Pod] = Array(broken.prefix(max(0, most - down + broken.count))) + old.filter(isAvailable).prefix(max(0, most - down))
+            for pod in due.prefix(ReplicaSetPlanner.burstMax) { delete(pod) }
+            return
+        }
+        for ordinal in updatable {
             guard let pod = pods[ordinal], !pod.isTerminating else { return }
             guard isOfRevision(pod, revision) else { return delete(pod) }
             guard isAvailable(pod) else { return }
@@ -299,11 +310,10 @@ extension StatefulSetStep {
 
     /// With `whenScaled: Delete` a surplus pod owns its claims, so that the garbage collector
     /// deletes them after it. A pod that is wanted again gives them up.
-    private mutating func tieSurplusClaims() {
-        let policy: JSON? = set.json["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"]
+    private mutating func tieSurplusClaims(mayScaleDown: Bool) {
         for (ordinal, pod) in pods.sorted(by: { $0.key < $1.key }) {
-            let isDue: Bool = policy == "Delete" && !set.ordinals.contains(ordinal)
-            for name in set.claimNames(ordinal) {
+            let isDue: Bool = set.deletesClaimsWhenScaled && !set.ordinals.contains(ordinal)
+            for name in set.claimNames(ordinal) where mayScaleDown || !isDue {
                 guard let claim = claims[ObjectKey(set.namespace, name)], !isLeaving(claim),
                     claim.owners.contains(where: { $0.uid == pod.uid }) != isDue
                 else { continue }
@@ -323,9 +333,12 @@ extension StatefulSetStep {
     /// be tied to it by others, whose business they are.
     private mutating func tieClaims() {
         let takesAlong = set.takesClaimsAlong
+        let ofPods = Set(set.deletesClaimsWhenScaled ? [] : pods.keys.flatMap(set.claimNames))
         let concerned =
             takesAlong
-            ? claims.inNamespace(set.namespace).filter { set.isClaim($0.name, of: set.ordinals) }
+            ? claims.inNamespace(set.namespace).filter {
+                set.isClaim($0.name, of: set.ordinals) || ofPods.contains($0.name)
+            }
             : claims.owned(by: set.uid).filter { set.isClaim($0.name) }
         for claim in concerned where !isLeaving(claim) {
             let others = claim.owners.filter { $0.uid != set.uid }.map(\.json)

@@ -52,6 +52,8 @@ extension CRI {
         let hostPath: Field<String> = 2
         let readonly: Field<Bool> = 3
         let propagation: Field<MountPropagation> = 5
+        let uidMappings: Field<[Message<IDMapping>]> = 6
+        let gidMappings: Field<[Message<IDMapping>]> = 7
         let image: Field<Message<ImageSpec>> = 9
     }
 

@@ -34,6 +34,16 @@ enum CRI {
     struct StatusResponse: ProtobufSchema {
         let status: Field<Message<RuntimeStatus>> = 1
         let info: Field<[String: String]> = 2
+        let runtimeHandlers: Field<[Message<RuntimeHandler>]> = 3
+    }
+
+    struct RuntimeHandler: ProtobufSchema {
+        let name: Field<String> = 1
+        let features: Field<Message<RuntimeHandlerFeatures>> = 2
+    }
+
+    struct RuntimeHandlerFeatures: ProtobufSchema {
+        let userNamespaces: Field<Bool> = 2
     }
 
     struct RuntimeStatus: ProtobufSchema {
@@ -127,6 +137,18 @@ enum CRI {
         let pid: Field<NamespaceMode> = 2
         let ipc: Field<NamespaceMode> = 3
         let targetID: Field<String> = 4
+        let usernsOptions: Field<Message<UserNamespace>> = 5
+    }
+
+    struct UserNamespace: ProtobufSchema {
+        let mode: Field<NamespaceMode> = 1
+        let uids: Field<[Message<IDMapping>]> = 2
+        let gids: Field<[Message<IDMapping>]> = 3
+    }
+
+    struct IDMapping: ProtobufSchema {
+        let hostID: Field<Int64> = 1
+        let length: Field<Int64> = 3
     }
 
     enum ProfileType: Int64, ProtobufEnum {

@@ -16,6 +16,9 @@ struct CRIRequests: Sendable {
     static let cgroupLabel: String = "dev.keelson.cgroup"
     /// The CPU request of a Burstable pod, in thousandths.
     static let burstableLabel: String = "dev.keelson.burstable-cpu"
+    /// Where a sandbox's user namespace begins among the node's IDs.
+    static let firstHostIDLabel: String = "dev.keelson.first-host-id"
+    static let idsPerPod: Int64 = 65_536
 
     private static let maskedPaths: [String] = [
         "/proc/acpi", "/proc/asound", "/proc/interrupts", "/proc/kcore", "/proc/keys",
@@ -53,6 +56,7 @@ struct CRIRequests: Sendable {
         }
         var labels: [String: String] = labels(spec).merging(spec.labels) { own, _ in own }
         labels[Self.cgroupLabel] = cgroup
+        labels[Self.firstHostIDLabel] = spec.isolation.firstHostID.map { String($0) }
         if spec.resources.qosClass == .burstable {
             labels[Self.burstableLabel] = String(spec.resources.cpuRequestThousandths)
         }
@@ -86,7 +90,7 @@ struct CRIRequests: Sendable {
         config.args = spec.arguments
         config.workingDir = spec.workingDirectory
         config.envs = spec.environment.map(Self.variable)
-        config.mounts = spec.mounts.map(Self.mount)
+        config.mounts = spec.mounts.map { Self.mount($0, ids: Self.mappings(sandbox.isolation)) }
         config.devices = spec.devices.files.map { file in
             ProtobufMessage {
                 $0.containerPath = file.target
@@ -141,13 +145,26 @@ struct CRIRequests: Sendable {
         }
     }
 
-    private static func mount(_ mount: Mount) -> ProtobufMessage<CRI.Mount> {
+    private static func mappings(_ isolation: PodIsolation) -> [ProtobufMessage<CRI.IDMapping>] {
+        guard let first = isolation.firstHostID else { return [] }
+        var mapping = ProtobufMessage<CRI.IDMapping>()
+        mapping.hostID = first
+        mapping.length = idsPerPod
+        return [mapping]
+    }
+
+    /// With ID-mapped mounts a volume's files have the same owners with and without a user namespace.
+    private static func mount(_ mount: Mount, ids: [ProtobufMessage<CRI.IDMapping>])
+        -> ProtobufMessage<CRI.Mount>
+    {
         let modes: [String: CRI.MountPropagation] = [
             "HostToContainer": .hostToContainer, "Bidirectional": .bidirectional,
         ]
         return ProtobufMessage {
             $0.containerPath = mount.target
             if mount.isImage { $0.image.image = mount.source } else { $0.hostPath = mount.source }
+            $0.uidMappings = ids
+            $0.gidMappings = ids
             $0.readonly = mount.isReadOnly
             $0.propagation = modes[mount.propagation] ?? .private
         }
@@ -223,6 +240,12 @@ struct CRIRequests: Sendable {
             $0.network = isolation.hasHostNetwork ? .node : .pod
             $0.pid = isolation.hasHostPID ? .node : isolation.sharesPID ? .pod : .container
             $0.ipc = isolation.hasHostIPC ? .node : .pod
+            guard isolation.hasUserNamespace else { return }
+            $0.usernsOptions = ProtobufMessage {
+                $0.mode = .pod
+                $0.uids = mappings(isolation)
+                $0.gids = mappings(isolation)
+            }
         }
     }
 

@@ -28,6 +28,11 @@ extension ContainerFactory {
         }
         let grant: DeviceGrant = try await node.devices.grant(to: container, of: pod)
         surroundings.nodeVariables.merge(grant.variables) { $1 }
+        surroundings.readFile = { [folder] volume, path in
+            HostFiles.read(
+                path, beneath: "\(folder)/volumes/\(volume)", bytesMax: EnvironmentFile.bytesMax + 1
+            )
+        }
         let environment: ContainerEnvironment = try ContainerEnvironment(
             of: container, in: pod, surroundings)
         let volumes: [String: String] = try await prepareVolumes(sources, surroundings)
@@ -49,6 +54,7 @@ extension ContainerFactory {
         var spec: ContainerSpec = try await makeSpec(of: container, attempt, environment, ground)
         spec.labels[PodWorker.uidLabel] = uid
         spec.labels[ContainerRecord.imageLabel] = container["image"].stringValue
+        if epoch > 0 { spec.labels[ContainerRecord.epochLabel] = String(epoch) }
         spec.sandbox = sandbox.spec
         // Files from the API are the node's to change.
         let projected: [String] = volumes.values.filter {
@@ -134,6 +140,9 @@ extension ContainerFactory {
             sources.claims[name] = try await preparedStorage(ofClaim: name)
         }
         try await requestInlineMounts()
+        if TrustBundles.areUsed(by: pod) {
+            sources.trustBundles = try await client.list(TrustBundles.kind).objects
+        }
         sources.tokens = try await currentTokens()
         var surroundings: PodSurroundings = PodSurroundings()
         func text(_ entries: [String: Bytes]) -> [String: String] {

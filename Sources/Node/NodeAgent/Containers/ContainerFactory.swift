@@ -11,6 +11,7 @@ actor ContainerFactory: VolumeInputs {
     let node: NodeParts
     private(set) var pod: JSON
     private(set) var podAddress: String = ""
+    private(set) var epoch: Int = 0
     /// What a volume driver has brought.
     private(set) var driven: DrivenVolumes?
     /// Whether the node mounts the ServiceAccount token; nil until that is decided.
@@ -48,6 +49,7 @@ actor ContainerFactory: VolumeInputs {
 
     func follow(_ life: PodLife) {
         (pod, podAddress, driven) = (life.pod, life.podAddress, life.volumes)
+        epoch = life.epoch
     }
 
     func warnOnce(_ reason: String, _ message: String) {

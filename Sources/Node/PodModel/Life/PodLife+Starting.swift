@@ -90,7 +90,7 @@ extension PodLife {
         // One that was created and never started keeps its attempt.
         if let latest, case .waiting = latest.state {
             launch.attempt = latest.attempt
-            guard latest.sandboxID != sandbox.current?.id else {
+            guard latest.sandboxID != sandbox.current?.id || latest.epoch < epoch else {
                 return created(launch, id: latest.id)
             }
             steps = [.effect(.removeContainer(latest))]

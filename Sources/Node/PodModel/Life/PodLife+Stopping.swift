@@ -19,7 +19,9 @@ extension PodLife {
             return
         }
         // An eviction gives no grace, as with the kubelet's hard thresholds.
-        var deadline: Duration = now + .seconds(rejection?.reason == "Evicted" ? 0 : graceSeconds)
+        var deadline: Duration =
+            now
+            + .seconds(rejection?.reason == "Evicted" || reason == .allRestart ? 0 : graceSeconds)
         if reason == .podEnds {
             // Sidecars, which end later, share the pod's one grace period.
             deadline = min(deadline, podEndsAt ?? deadline)
@@ -70,10 +72,11 @@ extension PodLife {
                 "Container \(run.name) failed \(purpose.rawValue.lowercased()) probe, will be restarted"
             case .imageChanged: "Container \(run.name) definition changed, will be restarted"
             case .resized: "Container \(run.name) resize requires restart"
+            case .allRestart: "Stopping container \(run.name) to restart all containers"
             case .hookFailed: "FailedPostStartHook"
             }
         record(.normal("Killing", message))
-        stop.runsPreStop = graceSeconds > 0
+        stop.runsPreStop = graceSeconds > 0 && reason != .allRestart
         guard reason == .podEnds else { return stop }
         // At shutdown its endpoints may never leave, so hook and signal keep most of the time.
         let spare: Int64 =

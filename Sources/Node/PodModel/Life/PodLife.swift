@@ -246,6 +246,8 @@ package struct PodLife: Sendable {
             if hasEngine, let id = sandbox.current?.id { steps.append(.effect(.stopSandbox(id))) }
             steps.append(.effect(.releaseDevices))
         }
+        // The end is stored before sidecars are stopped, whose exit must not restart the pod.
+        if isOver, canRestartAll { steps.append(.report) }
         steps += isOver || isTerminating ? [.plan] : [.plan, .refresh]
         next(steps + [.confirm, .report, .prune])
     }
@@ -346,10 +348,12 @@ package struct PodLife: Sendable {
         func prober(_ run: ContainerRun) -> ContainerProber? {
             self[run.name].prober.flatMap { $0.containerID == run.id ? $0 : nil }
         }
-        return ContainerObservation.observations(
+        var all: [ContainerObservation] = ContainerObservation.observations(
             view.containers, waiting: containers.compactMapValues(\.waiting),
             isStarted: { prober($0)?.isStarted == true },
             isReady: { !isShuttingDown && prober($0)?.isReady == true })
+        supersede(&all, in: view)
+        return all
     }
 
     private mutating func failed(_ effect: PodEffect, _ failure: PodFailure) {

@@ -35,6 +35,8 @@ package struct ContainerRun: Sendable, Equatable {
     package var imageID: String = ""
     /// As the pod named it.
     package var image: String?
+    /// How often all containers of its pod had been restarted together when it was created.
+    package var epoch: Int = 0
     package var logPath: String = ""
 
     package init(

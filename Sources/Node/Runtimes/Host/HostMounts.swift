@@ -119,6 +119,14 @@ package enum HostMounts {
 }
 
 extension HostFiles {
+    /// A regular file that a container may have written; nil if there is none, or if the path leaves the directory.
+    package static func read(_ path: String, beneath directory: String, bytesMax: Int) -> [UInt8]? {
+        guard let root = try? open(directory, O_RDONLY | O_DIRECTORY),
+            let file = openRegularFile(path, beneath: root)
+        else { return nil }
+        return withExtendedLifetime(file) { try? read(file.path, bytesMax: bytesMax) }
+    }
+
     /// Opens a regular file for reading; nil if there is none, or if the path leaves the directory.
     package static func openRegularFile(_ path: String, beneath directory: Descriptor)
         -> Descriptor?

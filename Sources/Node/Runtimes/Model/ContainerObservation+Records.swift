@@ -4,12 +4,14 @@ internal import ResourceModel
 extension ContainerRecord {
     /// The label that has the image as the pod named it.
     package static let imageLabel: String = "dev.keelson.image"
+    package static let epochLabel: String = "dev.keelson.epoch"
 
     package var run: ContainerRun {
         var run = ContainerRun(
             id: id, name: spec.name, attempt: spec.attempt, sandboxID: spec.sandboxID, state: observed)
         (run.containerID, run.imageID) = (containerID, imageReference)
         (run.image, run.logPath) = (spec.labels[Self.imageLabel], spec.log.path)
+        run.epoch = spec.labels[Self.epochLabel].flatMap { Int($0) } ?? 0
         return run
     }
 

@@ -68,7 +68,7 @@ extension ContainerSpec {
             if self.command.isEmpty { throw ConfigurationFailure("no command specified") }
             if environment["PATH"] == nil { self.environment.append(Self.defaultPath) }
             if environment["HOSTNAME"] == nil {
-                let host = pod.value(at: "metadata.name").stringValue ?? ""
+                let host: String = PodHosts.kernelName(of: pod)
                 self.environment.append("HOSTNAME=\(host)")
             }
             if workingDirectory.isEmpty { workingDirectory = "/" }

@@ -107,6 +107,10 @@ extension Operator {
         {
             try desk.keelson("certificate rotate ca --finish")
         }
+        for node in cluster.machines.map(\.node)
+        where !intent.nodes.contains(node) && calls(for: "keelson node admit \(node),", node) {
+            try remove(node)
+        }
         for machine in cluster.machines
         where machine.role == .server || intent.nodes.contains(machine.node) {
             let node: String = machine.node

@@ -52,7 +52,7 @@ extension WrongInputs {
                 ["spec.ports[0].port", "spec.ports[0].targetPort"]),
             invalid(
                 "a service's name", services,
-                #"{"metadata":{"name":"1a"},"spec":{"ports":[{"port":1}]}}"#, ["metadata.name"]),
+                #"{"metadata":{"name":"a.b"},"spec":{"ports":[{"port":1}]}}"#, ["metadata.name"]),
             invalid(
                 "a namespace's name", "/api/v1/namespaces", #"{"metadata":{"name":"a.b"}}"#,
                 ["metadata.name"]),

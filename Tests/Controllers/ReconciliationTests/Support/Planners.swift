@@ -107,12 +107,12 @@ final class Listening: Planner {
 
 /// Holds one request back until it is opened.
 final class GatedTransport: APITransport {
-    private let api: FakeAPI
+    private let api: any APITransport
     private let gated: String
     private let (asks, ask) = AsyncStream<Void>.makeStream()
     private let (openings, opening) = AsyncStream<Void>.makeStream()
 
-    init(_ api: FakeAPI, gated: String) {
+    init(_ api: any APITransport, gated: String) {
         self.api = api
         self.gated = gated
     }
@@ -132,11 +132,11 @@ final class GatedTransport: APITransport {
 
 /// Holds creations back until so many of them wait together, those aside that come first.
 final class CrowdTransport: APITransport {
-    private let api: FakeAPI
+    private let api: any APITransport
     private let crowd: Int
     private let state: Mutex<(free: Int, waiting: [CheckedContinuation<Void, Never>])>
 
-    init(_ api: FakeAPI, free: Int, crowd: Int) {
+    init(_ api: any APITransport, free: Int, crowd: Int) {
         self.api = api
         self.crowd = crowd
         state = Mutex((free, []))

@@ -29,9 +29,9 @@ IGNORED_FIELDS = re.compile(r"""
   | PersistentVolumeClaim\ spec\.storageClassName
   | (PersistentVolume|Node|CustomResourceDefinition)\ status
 """, re.VERBOSE)
-# Fields behind feature gates that are off in 1.34: Kubernetes drops them, Keelson keeps them.
+# Fields behind feature gates that are off in 1.34. newer.py compares those that later releases have enabled.
 GATED_FIELDS = re.compile(r"""(^|.*\.)(
-    fileKeyRef|restartPolicyRules|hostnameOverride|stopSignal|podCertificate|clusterTrustBundle
+    fileKeyRef|restartPolicyRules|hostnameOverride|stopSignal|podCertificate|clusterTrustBundle|nodeAllocatableUpdatePeriodSeconds
   | volumes\.\d+\.image|tolerance|preferredHolder|dataSourceRef\.namespace|sharedCounters
   | consumesCounters|perDeviceNodeSelection|distinctAttribute|extendedResourceName
   | terminatingReplicas|extendedResourceClaimStatus|allocatedResourcesStatus|errorCode
@@ -132,6 +132,10 @@ class Comparison:
         self.counts[difference] += 1
         print(f"{difference}: {title}: {detail[:400]}", flush=True)
 
+    def verdict(self):
+        print(*(f"{count} {name}" for name, count in sorted(self.counts.items())), sep="\n")
+        return int(any("Keelson" in name or "differently" in name for name in self.counts) or not self.counts["requests"])
+
     def manifest(self, title, object):
         """Creates an object, applies it again, and deletes it unless others may need it."""
         kind, path = object["kind"], self.path(object)
@@ -208,7 +212,11 @@ class Comparison:
         for index, object in enumerate(objects):
             name = f"view-{index}"
             self.send("POST", paths[index], dict(object, metadata={"name": name}))
-            self.compare(f"Event {name}", "Event", self.send("GET", f"{paths[1 - index]}/{name}"))
+            responses = list(self.send("GET", f"{paths[1 - index]}/{name}"))
+            if responses[0][1]["eventTime"] is None:
+                self.counts["accepted: an Event shows its first timestamp as eventTime, which the Python client requires"] += 1
+                responses[0][1]["eventTime"] = "2025-01-01T00:00:00.000000Z"
+            self.compare(f"Event {name}", "Event", responses)
 
     def names(self):
         """Each kind has a rule of its own for names."""
@@ -218,7 +226,20 @@ class Comparison:
                 self.compare(f"{object['kind']} named {name[:9]} ({len(name)})", object["kind"],
                              self.send("POST", self.path(named) + "?dryRun=All", named))
 
-    def seeded(self, seed, count, kinds):
+    def statuses(self, seed, count, kinds):
+        """One field of a status at a time."""
+        schemas, cases = mutations.Schemas(self.servers[0]), []
+        for object in yaml.safe_load(pathlib.Path(__file__).with_name("seeds.yaml").read_text()):
+            status = schemas.of(object)["properties"].get("status")
+            if status and re.fullmatch(kinds, object["kind"]) and not NEVER_STORED.match(object["kind"]):
+                object = dict(object, metadata={"name": "reporting"})
+                self.send("POST", self.path(object), object)
+                cases += [(object, *change) for change in schemas.visit({"status": {}}, ["status"], schemas.resolve(status), GATED_FIELDS.match)]
+        for object, text, change in random.Random(seed).sample(cases, min(count, len(cases))):
+            self.compare(f"{object['kind']} update {text}", object["kind"], self.send(
+                "PATCH", self.path(object) + "/reporting/status?dryRun=All", mutations.changed(*change), "application/merge-patch+json"))
+
+    def seeded(self, seed, count, kinds, only=None):
         schemas = mutations.Schemas(self.servers[0])
         cases = []
         for object in yaml.safe_load(pathlib.Path(__file__).with_name("seeds.yaml").read_text()):
@@ -226,7 +247,8 @@ class Comparison:
                 continue
             object = dict(object, metadata={"name": "seed"})
             self.manifest(f"{object['kind']} seed", dict(object, metadata={"name": "first"}))
-            cases += [(object, *change) for change in schemas.changes(object, GATED_FIELDS.match)]
+            cases += [(object, *change) for change in schemas.changes(object, lambda text: not only and GATED_FIELDS.match(text))
+                      if not only or re.search(only, change[0])]
         stored = set()
         for object, text, change in random.Random(seed).sample(cases, min(count, len(cases))):
             kind, path, new = object["kind"], self.path(object), mutations.changed(*change)
@@ -264,7 +286,7 @@ def main():
     parser.add_argument("--sequences", type=int, default=200, help="sequences of requests to try")
     parser.add_argument("--kinds", default=".*", help="a regular expression")
     options = parser.parse_args()
-    with servers.kubernetes() as real, servers.keelson(options.keelson) as ours:
+    with servers.pair(options.keelson) as (real, ours):
         comparison = Comparison(real, ours)
         if options.corpus:
             comparison.corpus(options.corpus)
@@ -274,11 +296,10 @@ def main():
             comparison.events()
             comparison.names()
             comparison.seeded(options.seed, options.count, options.kinds)
+            comparison.statuses(options.seed, options.count, options.kinds)
             sequences.Sequences(comparison, GATED_FIELDS.match, NEVER_STORED).run(
                 options.seed, options.sequences, options.kinds)
-    print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))
-    differs = any("Keelson" in name or "differently" in name for name in comparison.counts)
-    return 1 if differs or not comparison.counts["requests"] else 0
+    return comparison.verdict()
 
 
 if __name__ == "__main__":

@@ -25,6 +25,17 @@ ACCEPTED = [
     (r"ControllerRevision\(.*\)\.labels\.controller-revision-hash", "", '"chosen"', "one label finds the revisions of StatefulSets and DaemonSets"),
     (r"Job\(w\)\.labels\.(batch.kubernetes.io/)?(controller-uid|job-name)", '"(chosen|w)"', "", "a Job's own labels do not depend on whether a webhook patched it"),
     (r"Job\(w\)\.status\.startTime", '"chosen"', "", "a suspended Job shows no growing duration"),
+    (r"Event\(\w+\)\.\w+\.race", '"(object has been modified|already exists|informer cache is out of date|not found|Not Found|status unknown for quota)"', "",
+     "a controller that loses a race with its own cache warns nobody"),
+    (r"Pod\(.*\)\.status\.conditions\.Ready", '("False",?)+', '("False( NodeNotReady)?",?)+', "a pod says that it is unready because of its node"),
+    (r"Pod\(.*\)\.labels\.pod-template-generation", r'"1"(,"\d")*', r'("\d",?)+', "a DaemonSet that adopts its history goes on counting"),
+    (r"Event\(StatefulSet\)\.RecreatingFailedPod", "", '"exists"', "routine Events do not use up an object's allowance for warnings"),
+]
+# Only while Kubernetes has a pod that is not ready.
+ACCEPTED_IN_STALL = [
+    (r"PersistentVolumeClaim\(data-w-\d\)\.owners", "", r'\["StatefulSet controller"\]', "an adopted StatefulSet's retention policy also holds behind an unready member"),
+    (r"Deployment\(\w+\)\.status\.conditions\.Progressing", '"True (FoundNewReplicaSet|NewReplicaSetCreated)"', '"True ReplicaSetUpdated"',
+     "an adopted rollout that has moved says so"),
 ]
 
 
@@ -40,8 +51,12 @@ def perform(side, namespace, step):
             return side.send("PATCH", path(kind, namespace, name), step["body"], MERGE)[0]
         case "delete":
             return side.send("DELETE", path(kind, namespace, name), {"propagationPolicy": step["policy"]})[0]
+        case "silence":
+            return side.silent.add(name)
         case "condition":
-            return side.send("PATCH", path("Node", name=name) + "/status", {"status": {"conditions": [{key: step[key] for key in ("type", "status")}]}}, STRATEGIC)[0]
+            side.silent.discard(name)
+            return side.send("PATCH", path("Node", name=name) + "/status", {"status": {"conditions": [
+                {"type": step["type"], "status": step["status"], "lastHeartbeatTime": time.strftime("%FT%TZ", time.gmtime())}]}}, STRATEGIC)[0]
         case "taint":
             taints = [each for each in side.objects[namespace]["Node", name]["spec"].get("taints", []) if each["key"] != "own"]
             return side.send("PATCH", path("Node", name=name), {"spec": {"taints": taints + [{"key": "own", "effect": step["effect"]}] * bool(step["effect"])}}, MERGE)[0]
@@ -72,52 +87,82 @@ class Comparison:
             for role, zone in stories.NODES.items():
                 labels = {"sequence": namespace, "role": role, "kubernetes.io/hostname": f"{namespace}-{role}", "topology.kubernetes.io/zone": zone}
                 code, body = side.send("POST", path("Node"), {"metadata": {"name": f"{namespace}-{role}", "labels": labels}, "status": {
-                    "capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}})
+                    "capacity": room, "allocatable": room, "conditions": [
+                        {"type": name, "status": str(name == "Ready")} for name in ("Ready", "MemoryPressure", "DiskPressure", "PIDPressure")]}})
                 assert code == 201, body
             servers.until("the nodes", lambda: len(side.all(namespace, "Node")) == len(stories.NODES))
         yield namespace
         # Deleting the namespace would cost Kubernetes more than the whole sequence.
-        for side, kind in itertools.product(self.sides, "Service PodDisruptionBudget Deployment ReplicaSet ReplicationController StatefulSet DaemonSet Job Pod "
+        for side, kind in itertools.product(self.sides, "Service PodDisruptionBudget Deployment ReplicaSet ReplicationController StatefulSet DaemonSet CronJob Job Pod "
                                                         "PersistentVolumeClaim PersistentVolume Node".split()):
             for item in side.all(namespace, kind):
                 side.send("DELETE", path(kind, namespace, item["metadata"]["name"]), {"gracePeriodSeconds": 0, "propagationPolicy": "Background"})
 
-    def settle(self, namespace):
+    def nudge(self, namespace, found):
+        """Kubernetes overlooks a new schedule, a node's NoSchedule taint, or a new size of a budget's workload, until something else changes."""
+        for kind in {"CronJob", "DaemonSet", "PodDisruptionBudget"} & {key.partition("(")[0] for key, *_ in found}:
+            self.counts[f"touches of a {kind} in Kubernetes, which had stalled"] += 1
+            self.sides[0].send("PATCH", path(kind, namespace, "w"), {"metadata": {"annotations": {"touched": str(time.time())}}}, MERGE)
+
+    def settle(self, namespace, seen):
         """The differences that remain. Controllers have timers, so those get much longer than agreement does."""
-        start = time.monotonic()
+        start, compared, found, nudges = time.monotonic(), None, [], 0
         while True:
             time.sleep(0.5)
             waited = time.monotonic() - start
             quiet = min(waited, *(side.quiet_seconds(namespace) for side in self.sides))
-            is_over = quiet > self.options.timeout or waited > 4 * self.options.timeout
-            if quiet < 1.5 and not is_over:
+            is_over = quiet > self.options.timeout or waited > 120 + self.options.timeout
+            if quiet > 3 * (nudges + 1) and compared and nudges < 3:
+                nudges += 1
+                self.nudge(namespace, found)
+            state = [(side.changed_at[namespace], len(side.objects[namespace])) for side in self.sides]
+            if (quiet < 1.5 or state == compared) and not is_over:
                 continue
+            compared = state
             real, ours = (observing.snapshot(side, namespace) for side in self.sides)
             found = [(key, real.get(key, ""), ours.get(key, "")) for key in sorted(real.keys() | ours.keys()) if real.get(key) != ours.get(key)]
-            excuses = [next((rule[3] for rule in ACCEPTED if all(map(re.fullmatch, rule, difference))), None) for difference in found]
+            rules = ACCEPTED + ACCEPTED_IN_STALL * (not all(map(observing.is_ready, self.sides[0].all(namespace, "Pod"))))
+            excuses = [next((rule[3] for rule in rules if all(map(re.fullmatch, rule, difference))), None) for difference in found]
             if all(excuses) or is_over:
+                seen.append(real)
                 self.counts.update(f"accepted: {excuse}" for excuse in excuses if excuse)
                 found = [difference for difference, excuse in zip(found, excuses) if not excuse] + [("quiet", "", "")] * (quiet < 1.5)
                 absent = tuple(key + "." for key, *_ in found if key.endswith(")"))
                 return [difference for difference in found if not difference[0].startswith(absent)]
 
-    def difference(self, sequence, planted=None):
-        """None, or the steps up to the first difference, and that. `planted` is a step that only Keelson gets, with the last one."""
+    def difference(self, sequence, planted=None, seen=None):
+        """None, or the steps up to the first difference, and that. `planted` is a step that only Keelson gets, with the last one.
+        `seen` collects what Kubernetes has after each step."""
         with self.namespace() as namespace:
             for index, step in enumerate(json.loads(json.dumps(sequence).replace("NS", namespace))):
                 codes = [perform(side, namespace, step) for side in self.sides]
                 if planted and index == len(sequence) - 1:
                     perform(self.sides[1], namespace, json.loads(json.dumps(planted).replace("NS", namespace)))
                 self.counts["steps"] += 1
-                if found := [("code", *codes)] if codes[0] != codes[1] else self.settle(namespace):
+                if found := [("code", *codes)] if codes[0] != codes[1] else self.settle(namespace, [] if seen is None else seen):
                     return sequence[:index + 1], found
         return None
+
+    def is_chance(self, sequence, steps, found):
+        """Some outcomes depend on the order in which Kubernetes' controllers hear of changes. Ours must be one of them."""
+        is_theirs = has_passed = False
+        for _ in range(self.options.repeats):
+            seen = []
+            has_passed |= not self.difference(sequence, seen=seen)
+            is_theirs |= len(seen) >= len(steps) and all(key != "quiet" and seen[len(steps) - 1].get(key, "") == ours for key, _, ours in found)
+            if is_theirs and has_passed:
+                return True
+        return False
 
     def run(self, number):
         chance = random.Random(f"{self.options.seed} {number}")
         family = chance.choice([name for name in stories.FAMILIES if re.match(self.options.families, name)])
         self.counts["sequences"] += 1
-        if not (result := self.difference(getattr(stories.Story(chance), family)())):
+        sequence = getattr(stories.Story(chance), family)()
+        if not (result := self.difference(sequence)):
+            return
+        if self.is_chance(sequence, *result):
+            self.counts["accepted: Kubernetes has our outcome too when the sequence is repeated"] += 1
             return
         self.counts["sequences that differ"] += 1
 
@@ -125,7 +170,7 @@ class Comparison:
             return frozenset(re.sub(r"\(.*\)", "", difference[0]) for difference in found)
 
         if signature(result[1]) <= self.reported:
-            return
+            return print(f"{family}, sequence {number}, after {result[0][-1]['do']}:", *result[1][:3], flush=True)
         self.reported |= signature(result[1])
         for index in reversed(range(len(result[0]) - 1) if self.options.shrink else []):
             shorter = self.difference(result[0][:index] + result[0][index + 1:])
@@ -153,16 +198,18 @@ def main():
     parser.add_argument("--width", type=int, default=20, help="sequences at a time")
     parser.add_argument("--timeout", type=int, default=40, help="quiet seconds after which a difference counts")
     parser.add_argument("--shrink", action=argparse.BooleanOptionalAction, default=True)
+    parser.add_argument("--repeats", type=int, default=6, help="runs to see whether Kubernetes differs from itself")
+    parser.add_argument("--only", type=int, nargs="+", help="the numbers of the sequences to run")
     options = parser.parse_args()
-    with (servers.kubernetes() as real, servers.keelson(options.keelson, "store,api,controllers") as ours,
-          servers.stock_controllers(real, "--pvclaimbinder-sync-period=3s", "--node-monitor-grace-period=10m")):
+    flags = ["--pvclaimbinder-sync-period=3s", "--node-eviction-rate=10", "--controllers=*,-ttl,-root-ca-cert-publisher"]
+    with servers.pair(options.keelson, "store,api,controllers") as (real, ours), servers.stock_controllers(real, *flags):
         comparison = Comparison([playing.Side(real), playing.Side(ours)], options)
         servers.until("the controllers", lambda: all(server.request("GET", "/api/v1/namespaces/default/serviceaccounts/default")[0] == 200 for server in (real, ours)))
         with concurrent.futures.ThreadPoolExecutor(options.width + len(PLANTED)) as pool:
-            list(itertools.chain(pool.map(comparison.plant, PLANTED), pool.map(comparison.run, range(options.sequences))))
+            list(itertools.chain(pool.map(comparison.plant, PLANTED), pool.map(comparison.run, options.only or range(options.sequences))))
         for side in comparison.sides:
             side.is_running = False
-    print(", ".join(f"{count} {name}" for name, count in comparison.counts.items()))
+    print(*(f"{count} {name}" for name, count in sorted(comparison.counts.items())), sep="\n")
     return any(" that " in name and not name.startswith("accepted") for name in comparison.counts)
 
 

@@ -6,8 +6,8 @@ import json
 import re
 
 CHOSEN = re.compile(r".*(Time|timeAdded|[uU]id|[-/]hash|Revision|resourceVersion)$")
-# Kubernetes reports the races of its own caches.
-RACE = re.compile("object has been modified|already exists|informer cache is out of date|not found$|status unknown for quota")
+# An Event of a lost race has that cause as its value, so that it can be told from others of its reason.
+RACE = re.compile("object has been modified|already exists|informer cache is out of date|not found$|Not Found|status unknown for quota")
 
 
 def image(template):
@@ -22,7 +22,7 @@ def identity(pod):
     """Pods that agree in this are interchangeable."""
     labels = pod["metadata"].get("labels", {})
     index = labels.get("apps.kubernetes.io/pod-index") or labels.get("batch.kubernetes.io/job-completion-index") or ""
-    return " ".join(filter(None, [index, image(pod), pod["status"]["phase"], "ready" * is_ready(pod), "relabelled" * (labels.get("app") == "other"),
+    return " ".join(filter(None, [index, labels.get("job-name", "")[2:], image(pod), pod["status"]["phase"], "ready" * is_ready(pod), "relabelled" * (labels.get("app") == "other"),
                                   "terminating" * ("deletionTimestamp" in pod["metadata"])]))
 
 
@@ -49,10 +49,13 @@ def described(kind, item):
             name, facts["status"] = identity(item), {"conditions": status.get("conditions")}
             facts.update(hostname=spec.get("hostname"), subdomain=spec.get("subdomain"), tolerations=sorted(each["key"] for each in spec.get("tolerations", [])))
         case "Node":
+            name = metadata["labels"]["role"]
             facts["taints"] = sorted(f"{each['key']}:{each['effect']}" for each in spec.get("taints", []))
         case "Deployment" | "ReplicaSet":
             name = image(spec["template"])
             facts.update(replicas=spec["replicas"], number=metadata.get("annotations", {}).get("deployment.kubernetes.io/revision"))
+        case "CronJob":
+            status.update(active=sorted(each["name"] for each in status.get("active", [])), scheduled=status.get("lastScheduleTime"))
         case "StatefulSet":
             facts["isUpdated"] = status.get("currentRevision") == status.get("updateRevision")
         case "ControllerRevision":
@@ -83,7 +86,7 @@ def snapshot(side, namespace):
         subject = objects.get((about["kind"], about["name"]))
         # A pod or a claim may have had to wait for a moment.
         if subject and subject["metadata"]["uid"] == about.get("uid") and subject.get("status", {}).get("phase", "Pending") == "Pending":
-            if about["kind"] in ("Pod", "PersistentVolumeClaim") or not RACE.search(item["message"]):
-                found[f"Event({about['kind']}).{item['reason']}"] = ['"exists"']
+            race = RACE.search(item["message"]) if about["kind"] not in ("Pod", "PersistentVolumeClaim") else None
+            found[f"Event({about['kind']}).{item['reason']}" + ".race" * bool(race)] = [json.dumps(race[0] if race else "exists")]
     nodes = collections.Counter(pod["spec"]["nodeName"] for pod in side.all(namespace, "Pod") if "nodeName" in pod["spec"])
-    return {**{path: ",".join(sorted(values)) for path, values in found.items()}, "spread": str(sorted(nodes.values()))}
+    return {**{path: ",".join(sorted(values)).replace(namespace + "-", "") for path, values in found.items()}, "spread": str(sorted(nodes.values()))}

@@ -7,11 +7,12 @@ import queue
 import threading
 import time
 
+import observing
 import servers
 
 KINDS = {
     "v1": "Pod Node Service Endpoints PersistentVolumeClaim PersistentVolume ResourceQuota ReplicationController Event",
-    "apps/v1": "Deployment ReplicaSet StatefulSet DaemonSet ControllerRevision", "batch/v1": "Job",
+    "apps/v1": "Deployment ReplicaSet StatefulSet DaemonSet ControllerRevision", "batch/v1": "Job CronJob",
     "policy/v1": "PodDisruptionBudget", "discovery.k8s.io/v1": "EndpointSlice"}
 VERSIONS = {kind: version for version, kinds in KINDS.items() for kind in kinds.split()}
 MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-patch+json"
@@ -37,7 +38,7 @@ class Side:
     def __init__(self, server):
         self.server, self.local, self.pods = server, threading.local(), queue.Queue()
         self.objects, self.changed_at = collections.defaultdict(dict), collections.defaultdict(float)
-        self.addresses, self.is_running = itertools.count(256), True
+        self.addresses, self.is_running, self.silent = itertools.count(256), True, set()
         for work, *arguments in [*((self.follow, kind) for kind in VERSIONS), *[(self.play,)] * 4, (self.beat,)]:
             threading.Thread(target=self.guarded, args=(work, *arguments), daemon=True).start()
 
@@ -67,10 +68,14 @@ class Side:
                 if event["type"] == "BOOKMARK":
                     continue
                 namespace = item["metadata"].get("namespace") or name.split("-")[0]
+                old = self.objects[namespace].get((kind, name))
                 self.objects[namespace][kind, name] = item
                 if event["type"] == "DELETED":
                     del self.objects[namespace][kind, name]
-                if kind != "Event":
+                # The message of a pod that fits nowhere counts the nodes of all sequences.
+                is_reworded = kind == "Pod" and event["type"] == "MODIFIED" and "nodeName" not in item["spec"] and old and old["status"].get("conditions") and (
+                    dict(observing.leaves(observing.described(kind, old)[1], "")) == dict(observing.leaves(observing.described(kind, item)[1], "")))
+                if kind != "Event" and not is_reworded:
                     self.changed_at[namespace] = time.monotonic()
                 for pod in [item] if kind == "Pod" else self.all(namespace, "Pod") if kind == "Node" else []:
                     self.pods.put((namespace, pod["metadata"]["name"]))
@@ -78,7 +83,7 @@ class Side:
     def duty(self, namespace, pod):
         """What a kubelet would do next: `remove`, or a status. A pod with the image `broken` never becomes ready."""
         node = self.objects[namespace].get(("Node", pod["spec"].get("nodeName")))
-        if not node or not any(each["type"] == "Ready" and each["status"] == "True" for each in node["status"]["conditions"]):
+        if not node or not observing.is_ready(node):
             return None
         status, metadata = pod["status"], pod["metadata"]
         if status["phase"] in ("Succeeded", "Failed"):
@@ -106,13 +111,22 @@ class Side:
 
     def beat(self):
         while True:
+            start = time.monotonic()
             for namespace in list(self.objects):
-                for name in [node["metadata"]["name"] for node in self.all(namespace, "Node")]:
+                for name in {node["metadata"]["name"] for node in self.all(namespace, "Node")} - self.silent:
                     lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": name},
                              "spec": {"renewTime": datetime.datetime.now(datetime.UTC).strftime("%FT%T.%fZ")}}
                     self.send("PATCH", f"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}?fieldManager=kubelet",
                               lease, "application/apply-patch+yaml")
-            time.sleep(15)
+            time.sleep(max(0, start + 15 - time.monotonic()))
+
+    def awaits_timer(self, namespace):
+        """A lost node is tainted, and the pods of a deleted one are collected, only after a while."""
+        nodes = {node["metadata"]["name"]: node for node in self.all(namespace, "Node")}
+        return any(pod["spec"].get("nodeName") not in (None, *nodes) for pod in self.all(namespace, "Pod")) or any(
+            (name in self.silent) != any(each["effect"] == "NoExecute" and each["key"] != "own" for each in node["spec"].get("taints", []))
+            for name, node in nodes.items())
 
     def quiet_seconds(self, namespace):
-        return 0 if any(self.duty(namespace, pod) for pod in self.all(namespace, "Pod")) else time.monotonic() - self.changed_at[namespace]
+        is_busy = self.awaits_timer(namespace) or any(self.duty(namespace, pod) for pod in self.all(namespace, "Pod"))
+        return 0 if is_busy else time.monotonic() - self.changed_at[namespace]

@@ -12,6 +12,7 @@ import time
 
 import yaml
 
+import accepted
 import mutations
 import servers
 import steps
@@ -23,9 +24,6 @@ CONTENT_TYPES = {"apply": "application/apply-patch+yaml", "merge": "application/
 # Each server chooses these itself; only their presence is compared.
 CHOSEN = re.compile(r"""(.*\.)?(uid|resourceVersion|creationTimestamp|deletionTimestamp|last\w+Time
   | clusterIP|clusterIPs\.0|nodePort|healthCheckNodePort|.*controller-uid)$""", re.VERBOSE)
-# Bookkeeping that docs/reference/compatibility/objects.md lists as not kept.
-NOT_KEPT = re.compile(r"""^DaemonSet\ .*metadata\.(annotations\.deprecated|managedFields.*f:annotations(\.f:deprecated|$))
-  | ^PersistentVolume\ .*lastPhaseTransitionTime | ^CSIDriver\ .*generation | f:currentMetrics$""", re.VERBOSE)
 # Kinds that a controller or the allocator inside one of the servers changes meanwhile.
 LEFT_OUT = re.compile(r"Namespace|Node|VolumeAttributesClass|ControllerRevision|CSINode")
 
@@ -37,6 +35,8 @@ class Session:
         self.server, self.subject, self.collection, self.name = server, subject, collection, name
         self.is_peer = is_peer
         self.since = self.version()
+        # The first object as it was before its first change.
+        self.first, self.has_changed = None, False
 
     def version(self):
         return self.send("GET", self.collection + "?limit=1")[1]["metadata"]["resourceVersion"]
@@ -46,6 +46,15 @@ class Session:
         while (response := self.server.request(*request, **options))[0] == 429:
             time.sleep(0.02)
         return response[:2]
+
+    def observed(self, step):
+        """The response, and what is stored after it."""
+        response = self.run(step)
+        stored = self.send("GET", f"{self.collection}/{self.name}")
+        self.has_changed |= bool(self.first) and not is_unchanged(self.first, stored[1])
+        if stored[0] == 200 and not self.has_changed:
+            self.first = stored[1]
+        return response, stored
 
     def run(self, step):
         if step["do"] == "redefine":
@@ -61,20 +70,25 @@ class Session:
         def laid_over(base):
             return functools.reduce(steps.overlay, step["parts"], base)
 
+        old = {field: self.first["metadata"][field] for field in step.get("reuses", []) if self.first}
+
+        def reusing(body):
+            return steps.overlay(body, {"metadata": old}) if old else body
+
         def write(how, path, body):
             if how == "update":
                 live = self.send("GET", path)
-                return self.send("PUT", path + query, {**live[1], **body}) if live[0] == 200 else live
+                return self.send("PUT", path + query, reusing({**live[1], **body})) if live[0] == 200 else live
             force = "&force=true" * (how == "apply" and step["force"])
-            return self.send("PATCH", path + query + force, body, CONTENT_TYPES[how])
+            return self.send("PATCH", path + query + force, body if how == "json" else reusing(body), CONTENT_TYPES[how])
 
         match step["do"]:
             case "get":
                 return self.send("GET", path)
             case "delete":
-                return self.send("DELETE", path, step["options"])
+                return self.send("DELETE", path, {**step["options"], **({"preconditions": old} if old else {})})
             case "create":
-                return self.send("POST", collection + query, laid_over({**seed, **named}))
+                return self.send("POST", collection + query, reusing(laid_over({**seed, **named})))
             case "apply":
                 return write("apply", path, laid_over({**seed, **named} if step["seeded"] else named))
             case "merge" | "strategic":
@@ -97,7 +111,7 @@ class Session:
         if code == 200:
             version = {"stale": "1", "unversioned": ""}.get(step["from"], live["metadata"]["resourceVersion"])
             body["metadata"] = dict(body["metadata"], resourceVersion=version)
-        return self.send("PUT", path + query, body)
+        return self.send("PUT", path + query, reusing(body))
 
     def redefine(self, revision, storage):
         define(self.server, revision, storage)
@@ -105,7 +119,7 @@ class Session:
         self.since = self.version()
         return 200, {}
 
-    def events(self):
+    def events(self, counts):
         """What a watch shows of the object. A second object marks the end."""
         last = self.name + "-end"
         code, body = self.send("POST", self.collection, dict(self.subject.seed, metadata={"name": last}))
@@ -118,11 +132,16 @@ class Session:
             # kube-apiserver stores some writes that change nothing, and both store new owners of fields without a value.
             new = event["object"]
             old = previous if event["type"] == "MODIFIED" else None
-            is_repeated = old and dict(leaves(old)) == dict(leaves(new)) and old.get("status") == new.get("status") and (
+            is_repeated = old and is_unchanged(old, new) and old.get("status") == new.get("status") and (
                 self.is_peer or old["metadata"].get("managedFields") != new["metadata"].get("managedFields"))
             if name == self.name:
                 previous = new
-                seen += [event] * (not is_repeated)
+                if is_repeated:
+                    counts["accepted: a write that changes nothing wakes no watcher"] += 1
+                    continue
+                if self.is_peer and event["type"] == "DELETED" and is_marked_in_passing(seen):
+                    seen.pop()
+                seen.append(event)
         return 200, {"types": " ".join(event["type"] for event in seen), "events": seen}
 
     def close(self):
@@ -131,6 +150,20 @@ class Session:
             code, left = self.send("DELETE", path + "?propagationPolicy=Background&gracePeriodSeconds=0")
             if code < 300 and left.get("metadata", {}).get("finalizers"):
                 self.send("PATCH", path, {"metadata": {"finalizers": None}}, CONTENT_TYPES["merge"])
+
+
+def is_unchanged(old, new):
+    """But for a DaemonSet's deprecated annotation, whose owner can change by itself in Kubernetes."""
+    def kept(body):
+        return {path: value for path, value in leaves(body) if not accepted.rule_for(accepted.LASTING, f"{body['kind']} get", path, json.dumps(value), "")}
+
+    return kept(old) == kept(new) if old["kind"] == "DaemonSet" else dict(leaves(old)) == dict(leaves(new))
+
+
+def is_marked_in_passing(events):
+    """Kubernetes marks a pod before it removes it, also one that waits for nothing."""
+    last = events[-1]["object"] if events else {}
+    return last.get("kind") == "Pod" and last["metadata"].get("deletionGracePeriodSeconds") == 0 and not last["metadata"].get("finalizers")
 
 
 def define(server, revision=0, storage="v1"):
@@ -144,10 +177,6 @@ def define(server, revision=0, storage="v1"):
     servers.until("the definition", is_served, pause=0.02)
 
 
-class Block(str):
-    """Marks what is owned as the block around values."""
-
-
 def members(fields, path, value):
     """The paths of a fieldsV1, but for times and for fields without a value: Go writes some as null, and Kubernetes owns that."""
     for name, inner in fields.items():
@@ -157,19 +186,21 @@ def members(fields, path, value):
         else:
             below = (value or {}).get(name[2:]) if name.startswith("f:") else True
         if name != "." and below not in (None, []) and not re.search(r"[tT]ime(stamp)?$", name):
-            is_block = name.startswith("f:") and ("." in inner or below == {})
-            yield from [(f"{path}.{name}", Block("owned") if is_block else "owned")] * (not inner or "." in inner)
+            is_block = name.startswith("f:") and isinstance(below, dict)
+            yield from [(f"{path}.{name}", "block" if is_block else "owned")] * (not inner or "." in inner)
             yield from members(inner, f"{path}.{name}", below)
 
 
 def leaves(value, path=""):
     """What is compared of a body, by path. Null, an empty list and absence are the same."""
     if isinstance(value, dict) and "managedFields" in value.get("metadata", {}):
-        metadata = dict(value["metadata"])
+        metadata, owners = dict(value["metadata"]), set()
         for entry in metadata.pop("managedFields"):
             owner = " ".join(entry.get(key, "") for key in ("manager", "operation", "apiVersion", "subresource"))
             place = f"{path}.metadata.managedFields.({owner.strip()})".lstrip(".")
             yield from members(entry["fieldsV1"], place, value)
+            yield from [(place + ".entries", "two")] * (owner in owners)
+            owners.add(owner)
         yield from leaves(dict(value, metadata=metadata), path)
     elif isinstance(value, (dict, list)) and value:
         inner = [leaf for key, item in (value.items() if isinstance(value, dict) else enumerate(value))
@@ -183,78 +214,26 @@ def leaves(value, path=""):
         yield path, value
 
 
-def compared(kind, code, body):
+def compared(code, body):
     if code < 300:
-        found = {re.sub(r"kube-api-access-\w{5}", "", path): value for path, value in leaves(body)
-                 if not NOT_KEPT.search(f"{kind} {path}")}
-        return {"code": code, **found}
-    causes = body.get("details", {}).get("causes", [])
-    conflicts = sorted((cause["field"], cause["message"]) for cause in causes
-                       if cause.get("reason") == "FieldManagerConflict")
-    return {"code": code, "reason": body.get("reason"), "conflicts": re.sub(r" at 2\S+Z", "", str(conflicts))}
+        # Only a custom resource can store an empty list.
+        empty = {f"{part}.{key}": [] for part in ("spec", "status") if body.get("kind") == "Widget" for key, value in body.get(part, {}).items() if value == []}
+        return {"code": code, **empty, **{re.sub(r"kube-api-access-\w{5}", "", path): value for path, value in leaves(body)}}
+    conflicts = collections.defaultdict(list)
+    for cause in body.get("details", {}).get("causes", []):
+        if cause.get("reason") == "FieldManagerConflict":
+            conflicts["conflict" + cause["field"]].append(re.sub(r'conflict with | at 2\S+Z|"', "", cause["message"]))
+    return {"code": code, "reason": body.get("reason"), **{field: ", ".join(sorted(owners)) for field, owners in conflicts.items()}}
 
 
-def explained(earlier, step, paths, real, ours, live):
-    """The name of a difference that docs/reference/compatibility/objects.md lists. `live` is Keelson's object before the step."""
-    (code, body), (our_code, our_body) = real, ours
-    if code == 500 and our_code in (400, 422):
-        return "a malformed request is a client error"
-    is_unchanged = our_body.get("metadata", {}).get("resourceVersion", "") == live.get("metadata", {}).get("resourceVersion")
-    if is_unchanged and step["do"] != "apply" and all("managedFields" in path for path in paths):
-        return "a write that changes nothing moves no owner"
-    found = [compared("", *response) for response in (real, ours)]
-    if all(any(isinstance(each.get(path), Block) for each in found) for path in paths):
-        return "a block has owners only through what is in it"
-    theirs, own = ({cause.get("field", "") for cause in each.get("details", {}).get("causes", [])} for each in (body, our_body))
-    if code == 409 and step["do"] == "apply" and own < theirs and all(
-            f"'{field.rpartition('.')[2]}'" not in str(live) for field in theirs - own):
-        return "a block that is gone has no owner"
-    if step["do"] == "apply" and "{}" in str(step["parts"]) and all(
-            path not in found[0] and (found[1][path] == {} or isinstance(found[1][path], Block)) for path in paths):
-        return "a block that is applied empty stays"
-    if code == 422 and our_code < 300 and step["do"] == "apply" and 'Invalid value: "null"' in body["message"]:
-        return "an apply that empties a block leaves no null"
-    if all(re.search(r'f:observedGeneration$', path) for path in paths) and body.get("kind") == "Pod" or (
-            "'protocol': ''" in str([*earlier, step]) and all("f:ports" in path for path in paths)):
-        return "a field that a write leaves as it is keeps its owners"
-    if step["do"] == "scale" and (code, our_code) == (500, 200) and "invalid group/version: autoscaling/v1" in body["message"]:
-        return "an apply to a custom resource's scale works where Kubernetes fails to convert it"
-    scales = [before for before in [*earlier, step] if before["do"] == "scale"]
-    is_about_owners = "types" in paths or all("managedFields" in path for path in paths) or any(
-        "FieldManagerConflict" in str(each.get("details")) for each in (body, our_body))
-    if scales and is_about_owners and ("version" in scales[0] or "before-first-apply" in str(body)
-                   or str(body).count("'scale'") < str(our_body).count("'scale'")
-                   or all(re.search(r"managedFields.*f:replicas$", path) for path in paths)
-                   or "types" in paths and len(scales) > 1 and scales[-1]["replicas"] == scales[-2]["replicas"]):
-        return "a write of scale owns the replicas, and changes no other owner"
-    if step["do"] == "scale" and code == our_code == 409:
-        return "a conflict on scale names the owner's own version"
-    generation, our_generation = (each.get("metadata", {}).get("generation", 0) for each in (body, our_body))
-    if "'opaque'" in str(earlier) and (generation > our_generation or "immutable" in body.get("message", "")
-                                       or "types" in paths or all("f:config" in path for path in paths)):
-        return "opaque parameters that are encoded anew are no change"
-    if all(re.search(r"status\)\.f:status", path) for path in paths) and len({each.get("version") for each in [*earlier, step]}) > 1:
-        return "a write in another version leaves the status its owners"
-    references = r"\.(f:)?(resource|parameters|dataSource|dataSourceRef)\b"
-    if step["do"] == "apply" and (re.search(references, str(body.get("details"))) or all(re.search(references, path) for path in paths)):
-        return "a reference without apiGroup that is applied again is no change"
-    if step["do"] == "status" and code == 422 and our_code == 404:
-        return "the status of a missing object is not found"
-    if step["do"] == "create" and code == 403 and our_code == 409:
-        return "the default PriorityClass exists already"
-    if step["do"] == "apply" and our_body.get("kind") == "Widget" and all(
-            path == "spec" or "f:spec" in path for path in paths) and "[]" in str(our_body.get("spec")):
-        return "an empty list keeps its parent"
-    not_kept = {"DaemonSet": "annotations", "PersistentVolume": "lastPhaseTransitionTime"}
-    if "types" in paths and not_kept.get(our_body["events"][0]["object"]["kind"], "\0") in str(body):
-        return "bookkeeping that is not kept makes no event"
-    if step["do"] == "delete" and body.get("kind") == "Pod" and "deletionTimestamp" not in our_body["metadata"]:
-        return "a pod that need not wait is removed in one write"
-    if step["do"] == "status" and code == 422 and our_code < 300:
-        return "a status is checked only for its types"
-    if code == 422 and our_code < 300 and "pod updates may not change" in body["message"]:
-        return "a pod may be updated without its token volume"
-    return None
+def differences(*responses):
+    """Each field that differs, with both values."""
+    real, ours = (compared(*response) for response in responses)
+    if real["code"] != ours["code"]:
+        return [("code", *(f"{code} {body['message']}" if code >= 300 else str(code) for code, body in responses))]
+    keys = ["types"] if real.get("types") != ours.get("types") else sorted(real.keys() | ours.keys())
+    return [(re.sub(r"^events\.\d+\.object\.", "", key), *(json.dumps(side[key]) if key in side else "" for side in (real, ours)))
+            for key in keys if real.get(key) != ours.get(key)]
 
 
 class Sequences:
@@ -283,38 +262,52 @@ class Sequences:
         path = self.comparison.path(seed)
         subresources = self.served[servers.prefix(seed["apiVersion"]), path.rpartition("/")[2]]
 
-        def is_valid(object):
+        @functools.cache
+        def is_valid(text):
             """Where the servers differ in a single create, the seeded run reports it."""
-            real, ours = ({key: value for key, value in compared(seed["kind"], *response[:2]).items()
-                           if "managedFields" not in key}
-                          for response in self.comparison.send("POST", path + "?dryRun=All", object))
-            return real["code"] == 201 and real == ours
+            responses = [response[:2] for response in self.comparison.send("POST", path + "?dryRun=All", json.loads(text))]
+            return responses[0][0] == 201 and all(
+                "managedFields" in each[0] or accepted.rule_for(accepted.LASTING, seed["kind"] + " create", *each) for each in differences(*responses))
 
         return steps.Subject(seed, self.schemas, subresources,
-                             lambda text: self.is_skipped(text) or text == "secrets", is_valid)
+                             lambda text: self.is_skipped(text) or text == "secrets", lambda object: is_valid(json.dumps(object)))
 
-    def difference(self, subject, sequence):
-        """None, or the index of the step that differs, the first path that does, and the details."""
+    def difference(self, subject, sequence, counts, planted=None):
+        """None, or the steps up to the first difference that is not accepted, and its fields."""
+        while True:
+            lasting = collections.Counter()
+            if not (result := self.play(subject, sequence, lasting, planted)):
+                counts.update(lasting)
+                return None
+            index, title, found = result
+            rules = [accepted.rule_for(accepted.PASSING, title, *each) for each in found]
+            if not all(rules) or index == len(sequence):
+                return sequence[:index + 1], title, [each for each, rule in zip(found, rules) if not rule] or found
+            counts.update({f"accepted: {rule.benefit}" for rule in rules})
+            sequence = sequence[:index] + sequence[index + 1:]
+
+    def play(self, subject, sequence, counts, planted):
+        """`planted` changes the last step on Keelson."""
         name, path = next(self.names), self.comparison.path(subject.seed)
         sessions = [Session(server, subject, path, name, is_peer)
                     for server, is_peer in zip(self.comparison.servers, (True, False))]
-        objects = [{}]
         try:
             for index, step in enumerate([*sequence, {"do": "watch"}]):
-                responses = [session.events() if step["do"] == "watch" else session.run(step) for session in sessions]
-                self.comparison.counts["requests"] += 1
-                real, ours = (compared(subject.seed["kind"], *response) for response in responses)
-                objects.append(responses[1][1] if responses[1][1].get("kind") == subject.seed["kind"] else objects[-1])
-                if real == ours:
-                    continue
-                paths = sorted((key for key in real.keys() | ours.keys() if real.get(key) != ours.get(key)),
-                               key=lambda key: (key not in ("code", "types"), key))
-                if reason := explained(sequence[:index], step, paths, *responses, objects[-2]):
-                    self.comparison.counts[f"known: {reason}"] += 1
-                    return None
-                details = [f"{key}: {json.dumps(real.get(key))} in Kubernetes, {json.dumps(ours.get(key))} in Keelson"
-                           for key in paths[:1 if paths[0] in ("code", "types") else 4]]
-                return index, paths[0], details + [body["message"] for code, body in responses if code >= 300]
+                own = {**step, **planted} if planted and index == len(sequence) - 1 else step
+                real, ours = ([session.events(counts)] if step["do"] == "watch" else session.observed(step if session.is_peer else own)
+                              for session in sessions)
+                counts["requests"] += 1
+                found = differences(real[0], ours[0])
+                if (real[0][0] < 300) == (ours[0][0] < 300):
+                    found += [each for each in differences(real[-1], ours[-1]) if each not in found]
+                if step["do"] == "scale" and step["by"] != "apply":
+                    writer = f"({step['manager']} Update example.org/{step.get('version', 'v1')} scale"
+                    found = [(field.replace(writer, "(writer Update own scale"), *values) for field, *values in found]
+                title = " ".join(filter(None, [subject.seed["kind"], step["do"], step.get("by")]))
+                rules = [accepted.rule_for(accepted.LASTING, title, *each) for each in found]
+                counts.update({f"accepted: {rule.benefit}" for rule in rules if rule})
+                if not all(rules):
+                    return index, title, [each for each, rule in zip(found, rules) if not rule]
             return None
         finally:
             for session in sessions:
@@ -322,7 +315,7 @@ class Sequences:
                 if any(step["do"] == "redefine" for step in sequence):
                     define(session.server)
 
-    def shrunk(self, subject, sequence, found):
+    def shrunk(self, subject, sequence, title, found):
         def smaller():
             for index, step in enumerate(sequence):
                 yield sequence[:index] + sequence[index + 1:]
@@ -331,27 +324,35 @@ class Sequences:
                     rest = dict(step, parts=[other for other in step["parts"] if other is not part])
                     yield [*sequence[:index], rest, *sequence[index + 1:]]
 
-        sequence = sequence[:found[0] + 1]
         for candidate in smaller():
-            if (again := self.difference(subject, candidate)) and again[1] == found[1]:
-                return self.shrunk(subject, candidate, again)
-        return sequence, found
+            if (again := self.difference(subject, candidate, collections.Counter())) and again[2][0][0] == found[0][0]:
+                return self.shrunk(subject, *again)
+        return sequence, title, found
+
+    def plant(self):
+        subject = self.subject(dict(steps.WIDGET, metadata={"name": "seed"}))
+        first = {"do": "create", "manager": "alice", "parts": []}
+        for step, planted in steps.PLANTED:
+            excuses = collections.Counter()
+            if not (is_found := self.difference(subject, [first, {"manager": "bob", "force": True, **step}], excuses, planted)):
+                print("unnoticed:", step, planted, *excuses)
+            self.comparison.counts["planted differences " + ("found" if is_found else "that went unnoticed in Keelson")] += 1
 
     def run(self, seed, count, kinds):
         subjects, weights = self.subjects(kinds)
+        self.plant()
         reported = set()
         for number in range(count):
             chance = random.Random(f"{seed} {number}")
             subject = chance.choices(subjects, weights)[0]()
-            sequence = subject.sequence(chance, LENGTH)
             self.comparison.counts["sequences"] += 1
-            if not (found := self.difference(subject, sequence)):
+            if not (result := self.difference(subject, subject.sequence(chance, LENGTH), self.comparison.counts)):
                 continue
             self.comparison.counts["sequences that end differently"] += 1
-            signature = ([*sequence, {"do": "watch"}][found[0]]["do"], re.sub(r"\(.*\)|\d", "", found[2][0]))
+            signature = result[1].split()[1], re.sub(r'\(.*?\)|s\d+|\S+ ?"s\d+"|[-0-9a-f]{36}|alice|bob|carol', "", " ".join(result[2][0]))[:70], result[2][0][2][:3]
             if signature not in reported:
                 reported.add(signature)
-                sequence, found = self.shrunk(subject, sequence, found)
-                lines = [json.dumps(step) for step in sequence] + ["=> " + line for line in found[2]]
-                print(f"{subject.seed['kind']}, sequence {number}:", *(line[:600] for line in lines),
-                      sep="\n  ", flush=True)
+                sequence, title, found = self.shrunk(subject, *result)
+                lines = [" ".join(json.dumps(value, separators=",:").replace('"', "") for value in step.values()) for step in sequence]
+                lines += [f"=> {field}: {real[:300] or 'absent'} in Kubernetes, {ours[:300] or 'absent'} in Keelson" for field, real, ours in found[:4]]
+                print(f"{title}, sequence {number}:", *(line[:800] for line in lines), sep="\n  ", flush=True)

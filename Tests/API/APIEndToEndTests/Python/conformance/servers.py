@@ -47,7 +47,7 @@ class Server:
                    "Accept": accept or "application/json", "User-Agent": "conformance"}
         try:
             self.connection.request(
-                method, path, None if body is None else json.dumps(body).encode(), headers)
+                method, path, None if body is None else json.dumps(body, separators=",:").encode(), headers)
             response = self.connection.getresponse()
             data = response.read()
         except (OSError, http.client.HTTPException):
@@ -110,7 +110,7 @@ def wait_until_ready(port, child, *others):
 
 
 @contextlib.contextmanager
-def kubernetes(syncs=False):
+def kubernetes(syncs=False, flags=()):
     """kube-apiserver on an etcd of its own. It calls no webhook."""
     with scratch() as directory:
         client, peer = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
@@ -130,20 +130,31 @@ def kubernetes(syncs=False):
             f"--token-auth-file={directory}/tokens", "--authorization-mode=RBAC",
             "--allow-privileged",
             "--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook,"
-            "TaintNodesByCondition"]
+            "TaintNodesByCondition", *flags]
         with process(etcd, directory) as store, process(apiserver, directory) as child:
             yield wait_until_ready(port, child, store)
 
 
 @contextlib.contextmanager
-def keelson(program, roles="store,api"):
+def keelson(program, roles="store,api", flags=()):
     """Keelson's store and API server. Without controllers and a node, nothing runs."""
     with scratch() as directory:
         port = free_port()
         command = [program, "server", "--roles", roles, "--data-dir", f"{directory}/data",
-                   "--api-listen", f"127.0.0.1:{port}", "--token-auth-file", f"{directory}/tokens"]
+                   "--api-listen", f"127.0.0.1:{port}", "--token-auth-file", f"{directory}/tokens", *flags]
         with process(command, directory) as child:
             yield wait_until_ready(port, child)
+
+
+@contextlib.contextmanager
+def pair(program, roles="store,api", gates=""):
+    """Both servers for a comparison. Keelson emulates Kubernetes' release, unless feature gates bring that closer to ours."""
+    # Kubernetes would spend a third of a run collecting garbage.
+    os.environ.setdefault("GOGC", "500")
+    flags = [f"--feature-gates={gates}", "--runtime-config=admissionregistration.k8s.io/v1beta1=true"] * bool(gates)
+    with kubernetes(flags=["--enable-priority-and-fairness=false", *flags]) as real:
+        with keelson(program, roles, [f"--emulated-version=1.{real.get('/version')['minor']}"] * (not gates)) as ours:
+            yield real, ours
 
 
 @contextlib.contextmanager

@@ -70,6 +70,12 @@ WIDGET_PARTS = [{"spec": part} for part in (
     {"values": {}}, {"values": {"a": "1"}}, {"values": {"a": "2", "b": "1"}}, {"blocks": {"a": {"left": "1"}}},
     {"blocks": {"a": {"right": "1"}}}, {"free": {"a": {"b": 1}}}, {"free": {"a": {"c": [1]}}}, {"free": {"a": 1}})]
 WIDGET_STATUSES = [{}, {"replicas": 2}, {"phase": "Up"}, {"phase": "Down", "block": {"left": "a"}}]
+# A step, and what is different about it on Keelson: the comparison must notice each.
+SCALE = {"do": "scale", "by": "merge", "replicas": 2}
+PLANTED = [(SCALE, {"replicas": 3}), (SCALE, {"manager": "carol"}), (SCALE, {"version": "v9"}),
+           ({"do": "apply", "seeded": False, "parts": [{"spec": {"replicas": 2}}]}, {"force": False}),
+           ({"do": "merge", "parts": [{"spec": {"text": "a"}}]}, {"manager": "alice"}), ({"do": "delete", "options": {}}, {"options": {"dryRun": ["All"]}}),
+           ({"do": "status", "by": "merge", "status": {"phase": "Up"}}, {"status": {}})]
 
 
 def overlay(base, part):
@@ -119,7 +125,9 @@ class Subject:
         # kube-apiserver takes up to a second to serve a changed definition.
         kinds += ["redefine"] * 2 * (self.is_custom and random.random() < 0.1)
         first = random.choice(["create", "apply"])
-        return [self.step(kind, pool, random) for kind in [first, *random.choices(kinds, k=length - 1)]]
+        # So that the first UID is that of an object that is gone.
+        start = [first, *random.choice([[]] * 8 + [["delete"], ["delete", first]])]
+        return [self.step(kind, pool, random) for kind in [*start, *random.choices(kinds, k=length - 1)]]
 
     def step(self, kind, pool, random):
         step = {"do": kind, "manager": random.choice(MANAGERS)}
@@ -145,6 +153,8 @@ class Subject:
             step["options"] = random.choice(DELETE_OPTIONS)
         if kind == "redefine":
             step.update(revision=random.randint(0, 3), storage=random.choice(["v1", "v2"]))
+        if kind in ("create", "apply", "update", "merge", "delete", "status", "scale") and random.random() < 0.15:
+            step["reuses"] = random.choice([["uid"], ["uid"], ["resourceVersion"], ["uid", "resourceVersion"]])
         return step
 
 

@@ -1,6 +1,9 @@
 """Seeded sequences for the controllers' comparison. Each avoids choices that Kubernetes makes at random: pods are pinned to a
 node, except where only their spread is compared."""
 
+import itertools
+import time
+
 LABELS = {"app": "w"}
 NODES = {"a": "east", "b": "west", "c": "north"}
 
@@ -70,17 +73,22 @@ class Story:
         return create("Service", {"selector": LABELS, "ports": [{"port": 80, "targetPort": self.pick("http", 8080, "absent")}], **self.some(
             clusterIP=["None"], publishNotReadyAddresses=[True], trafficDistribution=["PreferClose", "PreferSameZone", "PreferSameNode"])}, labels={"tier": "a"})
 
-    def budget(self):
+    def budget(self, **spec):
         return create("PodDisruptionBudget", {"selector": {"matchLabels": LABELS}, self.pick("minAvailable", "maxUnavailable"): self.pick(0, 1, 2, "50%"),
-                                              **self.some(unhealthyPodEvictionPolicy=["AlwaysAllow"])})
+                                              **self.some(unhealthyPodEvictionPolicy=["AlwaysAllow"]), **spec})
 
-    def beside(self):
-        return [make() for make in (self.service, self.budget) if self.chance.random() < 0.5]
+    def beside(self, **budget):
+        return [make() for make in (self.service, lambda: self.budget(**budget)) if self.chance.random() < 0.5]
 
     def workload(self, kind, node="a", **spec):
         return create(kind, {"selector": {"matchLabels": LABELS}, "template": template(node), **spec})
 
-    def ending(self, first):
+    def ending(self, first, may_lose_node=True):
+        if self.chance.random() < 0.1 and may_lose_node:
+            lost, back = {"do": "silence", "name": "NS-a"}, {"do": "condition", "name": "NS-a", "status": "True", "type": "Ready"}
+            # Kubernetes collects a deleted node's pods in any order, and an ordered StatefulSet reacts in between.
+            is_ordered = first["kind"] == "StatefulSet" and "podManagementPolicy" not in first["spec"]
+            return self.pick([lost, back], [lost] * is_ordered + [delete("Node", "NS-a")])
         return self.pick([], [delete(first["kind"], policy=self.pick("Foreground", "Background"))], [delete(first["kind"], policy="Orphan"), first])
 
     def deployment(self):
@@ -104,11 +112,14 @@ class Story:
         policies = [{"whenDeleted": deleted, "whenScaled": scaled} for deleted in ("Retain", "Delete") for scaled in ("Retain", "Delete")]
         first = self.workload(kind, replicas=3, serviceName="w", **self.some(
             podManagementPolicy=["Parallel"], ordinals=[{"start": 2}], revisionHistoryLimit=[0], persistentVolumeClaimRetentionPolicy=policies,
-            updateStrategy=[{"type": "RollingUpdate"}, {"type": "OnDelete"}, {"type": "RollingUpdate", "rollingUpdate": {"partition": 1}}],
+            updateStrategy=[{"type": "RollingUpdate"}, {"type": "OnDelete"}, {"type": "RollingUpdate", "rollingUpdate": {"partition": 1}},
+                            {"type": "RollingUpdate", "rollingUpdate": {"maxUnavailable": 2}}],
             volumeClaimTemplates=[[{"metadata": {"name": "data"}, "spec": claim()}]]))
         volumes = [{"do": "all", "steps": [volume(str(number)) for number in range(12)]}] * ("volumeClaimTemplates" in first["spec"])
+        # Without that block, the revisions of pods that are lost together depend on the order in which they go.
+        has_faults = first["spec"].get("updateStrategy") != {"type": "RollingUpdate"}
         return self.steps([*volumes, first, *self.beside()], lambda: self.new_image(kind), lambda: self.new_image(kind), lambda: self.resize(kind),
-                          lambda: self.pod_fault("fail"), self.pod_fault, self.node_fault) + self.ending(first)
+                          lambda: self.pod_fault("fail"), self.pod_fault, *[self.node_fault] * has_faults) + self.ending(first, has_faults)
 
     def daemons(self):
         kind = "DaemonSet"
@@ -116,7 +127,8 @@ class Story:
         first = self.workload(kind, template=template(**self.some(hostNetwork=[True])), **self.some(updateStrategy=[{"type": "OnDelete"}, *rolling]))
         # Which node a stuck update has reached is chance, so nodes fail only beside updates that finish.
         makers = self.pick([lambda: self.new_image(kind), self.pod_fault], [lambda: self.new_image(kind, "one", "second"), self.node_fault])
-        return self.steps([first, *self.beside()], *makers, count=5) + self.ending(first)
+        # A budget that needs a replica count keeps the status of any instant in which a DaemonSet had no pod.
+        return self.steps([first, *self.beside(minAvailable=1, maxUnavailable=None)], *makers, count=5) + self.ending(first, self.node_fault in makers)
 
     def job(self):
         rules = [{"action": action, "onExitCodes": {"operator": "In", "values": [1]}} for action in ("FailJob", "Ignore")]
@@ -131,12 +143,24 @@ class Story:
                           lambda: patch("Job", spec={"suspend": self.pick(True, False, False)}),
                           lambda: patch("Job", spec={"parallelism": self.pick(0, 4)}), count=7) + [delete("Job", policy=self.pick("Foreground", "Orphan", "Background"))]
 
+    def cron(self):
+        """Runs are due in the first minutes of this year, so moving the schedule by a minute starts one."""
+        minutes = itertools.count(1)
+        job = {"metadata": {"labels": LABELS}, "spec": {"template": template("a", restartPolicy="Never"), "backoffLimit": 0, "podReplacementPolicy": "Failed"}}
+        first = create("CronJob", {"schedule": "0 0 1 1 *", "timeZone": "UTC", "jobTemplate": job, **self.some(
+            concurrencyPolicy=["Forbid", "Replace"], successfulJobsHistoryLimit=[0, 1], failedJobsHistoryLimit=[0])})
+        began = patch("CronJob", "w/status", status={"lastScheduleTime": f"{time.gmtime(time.time() - 3600).tm_year - 1}-12-31T00:00:00Z"})
+        return self.steps([first, began], *[lambda: patch("CronJob", spec={"schedule": f"{next(minutes)} 0 1 1 *"})] * 2,
+                          *[lambda: {"do": self.pick("fail", "succeed"), "index": self.chance.randrange(6)}] * 2,
+                          lambda: patch("CronJob", spec={"suspend": self.pick(True, False)})) + [delete("CronJob")]
+
     def storage(self):
         def modes():
             return self.pick(["ReadWriteOnce"], ["ReadWriteOnce"], ["ReadWriteMany"], ["ReadWriteOnce", "ReadWriteMany"])
 
         def new_volume(size):
-            return volume(str(size), f"{size}Gi", modes(), **self.pick(
+            """The one that may be reserved has one access mode: Kubernetes passes over it for a volume with fewer."""
+            return volume(str(size), f"{size}Gi", modes()[:1] if size == 2 else modes(), **self.pick(
                 {}, {}, {}, {"volumeMode": "Block"}, {"storageClassName": "NS-other"}, {"claimRef": {"namespace": "NS", "name": "x"}} if size == 2 else {}))
 
         def new_claim():
@@ -158,4 +182,4 @@ class Story:
                 *(patch("Deployment", spec={"replicas": count}) for count in (self.pick(4, 5), self.pick(6, 7)))]
 
 
-FAMILIES = "deployment deployment replicas stateful stateful daemons job job storage spread".split()
+FAMILIES = "deployment deployment replicas stateful stateful daemons job job cron storage spread".split()

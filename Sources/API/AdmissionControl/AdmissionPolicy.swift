@@ -1,8 +1,8 @@
-internal import CEL
+package import CEL
 package import ResourceModel
 
-/// A ValidatingAdmissionPolicy, compiled.
-package struct ValidatingPolicy: Sendable {
+/// A ValidatingAdmissionPolicy or a MutatingAdmissionPolicy, compiled.
+package struct AdmissionPolicy: Sendable {
     /// Why a request does not pass.
     package struct Violation: Sendable, Equatable {
         package var message: String
@@ -14,6 +14,16 @@ package struct ValidatingPolicy: Sendable {
         }
     }
 
+    package struct Mutation: Sendable {
+        /// Otherwise an apply configuration.
+        package let isJSONPatch: Bool
+        fileprivate let expression: AdmissionExpression
+
+        fileprivate var field: String { isJSONPatch ? "jsonPatch" : "applyConfiguration" }
+    }
+
+    package let mutations: [Mutation]
+    package let allowsReinvocation: Bool
     package let name: String
     package let matcher: RequestMatcher
     package let paramKind: JSON?
@@ -33,6 +43,7 @@ package struct ValidatingPolicy: Sendable {
         ignoresFailures = spec["failurePolicy"] == "Ignore"
         var types: [String: CELType] = AdmissionExpression.variables
         if paramKind != nil { types["params"] = .dyn }
+        if spec["mutations"] != nil { types.merge(MutationTypes.variables) { $1 } }
         // Each variable sees only those before it, so there are no cycles.
         variables = spec["variables"].items.map { variable in
             let name: String = "variables." + variable["name"].text
@@ -52,13 +63,29 @@ package struct ValidatingPolicy: Sendable {
                     ? nil : AdmissionExpression(message, messageTypes, results: [.string])
             )
         }
+        allowsReinvocation = spec["reinvocationPolicy"] == "IfNeeded"
+        mutations = spec["mutations"].items.map { mutation in
+            let isJSONPatch: Bool = mutation["patchType"] == "JSONPatch"
+            let source: String = (mutation["jsonPatch"] ?? mutation["applyConfiguration"])[
+                "expression"
+            ].text
+            let results: [CELType] =
+                isJSONPatch
+                ? [.list(MutationTypes.jsonPatch), .list(.dyn)] : [MutationTypes.object]
+            return Mutation(
+                isJSONPatch: isJSONPatch,
+                expression: AdmissionExpression(source, types, results: results + [.dyn]))
+        }
         annotations = spec["auditAnnotations"].items.map {
             AdmissionExpression($0["valueExpression"].text, types, results: [.string, .null])
         }
     }
 
     package var usesAuthorizer: Bool {
-        (conditions + variables.map(\.expression) + validations.map(\.test))
+        [
+            conditions, variables.map(\.expression), validations.map(\.test),
+            mutations.map(\.expression),
+        ].joined()
             .contains(where: \.usesAuthorizer)
     }
 
@@ -72,12 +99,31 @@ package struct ValidatingPolicy: Sendable {
                 validation.message?.problems(at: "spec.validations[\(index)].messageExpression")
                 ?? []
         }
+        for (index, mutation) in mutations.enumerated() {
+            errors += mutation.expression.problems(
+                at: "spec.mutations[\(index)].\(mutation.field).expression")
+        }
         return errors + annotations.problems(at: "spec.auditAnnotations", field: "valueExpression")
     }
 
-    package func violations(in scope: ExpressionScope, params: JSON?) -> [Violation] {
+    package func conditionsHold(in scope: ExpressionScope, params: JSON?) -> Result<
+        Bool, EvaluationError
+    > {
         scope.reset(params: params, definitions: Dictionary(variables) { first, _ in first })
-        switch scope.allHold(conditions) {
+        return scope.allHold(conditions)
+    }
+
+    package func patch(of mutation: Mutation, in scope: ExpressionScope, params: JSON?)
+        throws(EvaluationError) -> JSON
+    {
+        scope.reset(params: params, definitions: Dictionary(variables) { first, _ in first })
+        return try scope.value(of: mutation.expression).mapError {
+            EvaluationError("expression '\(mutation.expression.source)' resulted in error: \($0)")
+        }.get().json()
+    }
+
+    package func violations(in scope: ExpressionScope, params: JSON?) -> [Violation] {
+        switch conditionsHold(in: scope, params: params) {
         case .failure(let error): return ignoresFailures ? [] : [Violation(error.description)]
         case .success(let isMatch): if !isMatch { return [] }
         }
@@ -100,7 +146,7 @@ package struct ValidatingPolicy: Sendable {
     }
 }
 
-/// A ValidatingAdmissionPolicyBinding.
+/// The binding of either kind of policy.
 package struct PolicyBinding: Sendable {
     package let name: String
     package let policyName: String
@@ -120,12 +166,22 @@ package struct PolicyBinding: Sendable {
 
     private var title: String { "ValidatingAdmissionPolicy '\(policyName)' with binding '\(name)'" }
 
-    package func warning(_ violation: ValidatingPolicy.Violation) -> String {
+    package func warning(_ violation: AdmissionPolicy.Violation) -> String {
         "Validation failed for \(title): \(violation.message)"
     }
 
+    package func failedMutation(_ problem: String, of request: AdmissionRequest) -> APIFailure {
+        var failure: APIFailure = request.forbidden(problem)
+        failure.message = "policy '\(policyName)' with binding '\(name)' denied request: \(problem)"
+        failure.reason = .invalid
+        failure.details?.causes = [
+            APIFailure.Cause(reason: "", message: failure.message, field: "")
+        ]
+        return failure
+    }
+
     package func denial(
-        _ violation: ValidatingPolicy.Violation, of request: AdmissionRequest
+        _ violation: AdmissionPolicy.Violation, of request: AdmissionRequest
     ) -> APIFailure {
         let message: String = "\(title) denied request: \(violation.message)"
         var failure: APIFailure = request.forbidden(message)
