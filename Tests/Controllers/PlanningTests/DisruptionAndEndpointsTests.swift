@@ -46,6 +46,7 @@ import Testing
             loop.cluster[.disruptionBudget, "a", "web"]["status"]["disruptionsAllowed"]
                 == .integer(allowed))
         // An evicted pod stops counting at once, and counts again if its deletion never comes.
+        loop.cluster.now = loop.cluster.now.adding(seconds: 1)
         let (name, now) = (loop.cluster.all(.pod)[0].name, loop.cluster.now)
         loop.cluster.edit(ObjectReference(.disruptionBudget, "a", "web")) {
             $0["status"]["disruptedPods"] = [name: now.json]
@@ -53,6 +54,14 @@ import Testing
         #expect(loop.run() != nil)
         #expect(loop.cluster[.disruptionBudget, "a", "web"]["status"]["currentHealthy"] == 3)
         loop.cluster.now = now.adding(seconds: 121)
+        #expect(loop.run() != nil)
+        #expect(loop.cluster[.disruptionBudget, "a", "web"]["status"]["currentHealthy"] == 4)
+        // The entry of an earlier pod of its name does not count.
+        let created = loop.cluster.all(.pod)[0].creation
+        loop.cluster.edit(ObjectReference(.disruptionBudget, "a", "web")) {
+            $0["status"]["disruptedPods"] = [name: created.json]
+        }
+        loop.cluster.now = created
         #expect(loop.run() != nil)
         #expect(loop.cluster[.disruptionBudget, "a", "web"]["status"]["currentHealthy"] == 4)
     }

@@ -31,9 +31,6 @@ enum ObjectMetadata {
         _ object: inout JSON, _ kind: KindDefinition, _ birth: Birth
     ) throws(APIFailure) {
         var metadata = object["metadata"] ?? .emptyObject
-        guard version(of: object) == nil else {
-            throw .badRequest("resourceVersion should not be set on objects to be created")
-        }
         try settleNamespace(of: &metadata, birth.namespace, kind)
         for name in ["resourceVersion", "selfLink"] + kept where name != "generateName" {
             metadata[name] = nil

@@ -121,6 +121,9 @@ struct ObjectWriter: Sendable {
             try ObjectMetadata.prepareForCreate(&object, kind, surroundings.birth(in: namespace))
             object = try ObjectAdmission.admitted(
                 object, old: nil, call.resource, .main, hasDefaults: true, warnings: call.warnings)
+            guard ObjectMetadata.version(of: given) == nil else {
+                throw .badRequest("resourceVersion should not be set on objects to be created")
+            }
             let name = object["metadata"]["name"].stringValue ?? ""
             let trusts: Bool = attempt == 0 && !options.isDryRun
             let conditions = try await committer.checkNamespace(call, of: name, trusts: trusts)

@@ -118,7 +118,8 @@ extension Findings {
 
     mutating func replicaBounds(_ path: String, _ spec: JSON) {
         let target: JSON? = spec["scaleTargetRef"]
-        if let version = target["apiVersion"].stringValue, !version.contains("/"),
+        let version: String = target["apiVersion"].stringValue ?? ""
+        if !version.contains("/"),
             target["kind"] != "ReplicationController"
         {
             invalid(

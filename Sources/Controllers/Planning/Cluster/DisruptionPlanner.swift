@@ -36,7 +36,8 @@ package struct DisruptionPlanner: Planner {
             let time: JSON? = budget.json["status"]["disruptedPods"][pod.name]
             let left: Int64 =
                 WallTime(time)?.adding(seconds: Self.deletionSecondsMax).seconds(since: now) ?? 0
-            if left > 0 {
+            // A StatefulSet's next pod has the name of the one that was evicted.
+            if left > 0, WallTime(time).map({ pod.creation < $0 }) == true {
                 disrupted[pod.name] = time
                 plan.append(.requeue(afterSeconds: left))
             } else if pod.isReady {

@@ -99,10 +99,10 @@ class Comparison:
                 side.send("DELETE", path(kind, namespace, item["metadata"]["name"]), {"gracePeriodSeconds": 0, "propagationPolicy": "Background"})
 
     def nudge(self, namespace, found):
-        """Kubernetes overlooks a new schedule, a node's NoSchedule taint, or a new size of a budget's workload, until something else changes."""
-        for kind in {"CronJob", "DaemonSet", "PodDisruptionBudget"} & {key.partition("(")[0] for key, *_ in found}:
-            self.counts[f"touches of a {kind} in Kubernetes, which had stalled"] += 1
-            self.sides[0].send("PATCH", path(kind, namespace, "w"), {"metadata": {"annotations": {"touched": str(time.time())}}}, MERGE)
+        """Kubernetes overlooks a new schedule, a node's NoSchedule taint, room in a quota, or a new size of a budget's workload, until something else changes."""
+        for kind in {"CronJob", "DaemonSet", "PodDisruptionBudget", "ReplicaSet", "ReplicationController"} & {key.partition("(")[0] for key, *_ in found}:
+            if self.sides[0].send("PATCH", path(kind, namespace, "w"), {"metadata": {"annotations": {"touched": str(time.time())}}}, MERGE)[0] == 200:
+                self.counts[f"touches of a {kind} in Kubernetes, which had stalled"] += 1
 
     def settle(self, namespace, seen):
         """The differences that remain. Controllers have timers, so those get much longer than agreement does."""

@@ -300,7 +300,9 @@ class Sequences:
                 found = differences(real[0], ours[0])
                 if (real[0][0] < 300) == (ours[0][0] < 300):
                     found += [each for each in differences(real[-1], ours[-1]) if each not in found]
-                if step["do"] == "scale" and step["by"] != "apply":
+                # The writer must own the replicas, if only in the version in which it has set them before.
+                if step["do"] == "scale" and step["by"] != "apply" and not any(
+                        re.search(rf"\({step['manager']} Update \S+/(?!{step.get('version', 'v1')})\w+ scale\)", field) and value for field, _, value in found):
                     writer = f"({step['manager']} Update example.org/{step.get('version', 'v1')} scale"
                     found = [(field.replace(writer, "(writer Update own scale"), *values) for field, *values in found]
                 title = " ".join(filter(None, [subject.seed["kind"], step["do"], step.get("by")]))
