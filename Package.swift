@@ -875,6 +875,10 @@ func module(
     if !isTest {
         settings += [.strictMemorySafety(), .enableUpcomingFeature("InternalImportsByDefault")]
     }
+    #if compiler(<6.3)
+    // The cross-compiler has other warnings than the one that CI holds the sources to.
+    settings.append(.treatAllWarnings(as: .warning))
+    #endif
     let isOptimised: Bool = optimisedForTests.union(optimisedForCluster).contains(name) || !(isTest || isTested)
     let isRaised: Bool = optimisedForCluster.contains(name) && release == "-Onone"
     let level: String? = isRaised ? "-O" : isOptimised ? release : "-Onone"

@@ -116,6 +116,8 @@ private final class FileSink: BackupSink {
             file = try PosixDisk().openLocked(path + ".part")
         } catch DiskError.locked {
             throw ArchiveError.failed("\(path) is being written by another process")
+        } catch {
+            throw error
         }
         do {
             // The previous holder of the lock may just have finished.

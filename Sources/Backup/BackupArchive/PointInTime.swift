@@ -150,6 +150,8 @@ package struct PointInTime {
             throw failure("\(error)", restorable: restorable)
         } catch DiskError.notFound(let path) {
             throw failure("\(path) is missing", restorable: restorable)
+        } catch {
+            throw error
         }
     }
 

@@ -71,6 +71,8 @@ package struct BackupFolder {
             } catch DiskError.notFound {
                 // A server that makes backups here has just removed it.
                 continue
+            } catch {
+                throw error
             }
         }
         let bySecond = Dictionary(grouping: entries, by: \.writtenSeconds)

@@ -42,7 +42,8 @@ package enum EtcdSnapshot {
         defer { file.close() }
         // etcd holds this lock while it runs. Snapshots are not locked: several may read one.
         if try !hasHash(file) {
-            do throws(DiskError) { try file.lock() } catch .locked {
+            do throws(DiskError) { try file.lock() } catch {
+                guard case .locked = error else { throw error }
                 throw EtcdFileError("\(path) is in use: stop etcd, or use `etcdctl snapshot save`")
             }
         }

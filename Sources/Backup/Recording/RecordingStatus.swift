@@ -159,6 +159,8 @@ package struct RecordingStatus: Sendable, Equatable {
             try store.read(name, count: nil) { try reader.write($0) }
         } catch DiskError.notFound {
             return nil
+        } catch {
+            throw error
         }
         try reader.finish()
         let json: JSON = try JSON(parsing: content)

@@ -102,6 +102,8 @@ private struct BucketVolumes: VolumeStorage {
             return true
         } catch  where error.isDenied {
             return false
+        } catch {
+            throw error
         }
     }
 }

@@ -36,7 +36,7 @@ public enum GoText {
         }
         let (digits, exponent) = decimal(value.magnitude)
         let fraction = digits.dropFirst()
-        let mantissa = digits.prefix(1) + (fraction.isEmpty ? "" : "." + fraction)
+        let mantissa = String(digits.prefix(1)) + (fraction.isEmpty ? "" : "." + fraction)
         let power = String(exponent.magnitude)
         return (value < 0 ? "-" : "") + mantissa + (exponent < 0 ? "e-" : "e+")
             + (power.count < 2 ? "0" + power : power)
@@ -50,7 +50,7 @@ public enum GoText {
         let sign = value < 0 ? "-" : ""
         if value.magnitude < 1e-6 || value.magnitude >= 1e21 {
             let fraction = digits.dropFirst()
-            let mantissa = digits.prefix(1) + (fraction.isEmpty ? "" : "." + fraction)
+            let mantissa = String(digits.prefix(1)) + (fraction.isEmpty ? "" : "." + fraction)
             return "\(sign)\(mantissa)e\(exponent < 0 ? "-" : "+")\(exponent.magnitude)"
         }
         if exponent < 0 {

@@ -24,6 +24,9 @@ public struct ByteWriter: Sendable {
     /// Appends a number, least significant byte first.
     @inlinable
     public mutating func write<Number: FixedWidthInteger & BitwiseCopyable>(_ number: Number) {
+        #if compiler(<6.3)
+        unsafe withUnsafeBytes(of: number.littleEndian) { unsafe bytes.append(contentsOf: $0) }
+        #else
         let width = Number.bitWidth / 8
         bytes.append(addingCapacity: width) { room in
             unsafe room.withUnsafeMutableBufferPointer { buffer, count in
@@ -32,6 +35,7 @@ public struct ByteWriter: Sendable {
                 count += width
             }
         }
+        #endif
     }
 
     /// Appends a number, most significant byte first, so that bytes sort as the numbers do.

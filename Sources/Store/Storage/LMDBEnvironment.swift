@@ -113,6 +113,7 @@ final class LMDBEnvironment: @unchecked Sendable {
         guard let environment = unsafe created else {
             throw .failed(operation: "create environment", reason: "no handle")
         }
+        var opened: Int32 = 0
         do {
             let pageBytes = Int(sysconf(Int32(_SC_PAGESIZE)))
             let mapBytes = max(1, sizeMax / pageBytes) * pageBytes
@@ -126,11 +127,12 @@ final class LMDBEnvironment: @unchecked Sendable {
             var flags = MDB_NOTLS
             // Building in a folder that is thrown away after a crash needs no sync before its end.
             if case .building = purpose { flags |= MDB_NOSYNC }
-            try LMDBFailure.check(
-                "open", unsafe mdb_env_open(environment, path, UInt32(flags), 0o600),
-                path: dataPath)
+            opened = unsafe mdb_env_open(environment, path, UInt32(flags), 0o600)
+            try LMDBFailure.check("open", opened, path: dataPath)
         } catch {
             unsafe mdb_env_close(environment)
+            // Some kernels for arm64 have little address space, and emulators count it as memory.
+            if opened == ENOMEM, sizeMax > 4 << 30 { return try unsafe open(path, sizeMax / 2, purpose) }
             throw error
         }
         return unsafe environment

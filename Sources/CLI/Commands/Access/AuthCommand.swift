@@ -106,7 +106,7 @@ struct CanICommand: ClusterCommand {
                 for resource in texts(rule, "resources") {
                     let type: Substring = resource.prefix { $0 != "/" }
                     let shown: String =
-                        type + (group.isEmpty ? "" : "." + group) + resource.dropFirst(type.count)
+                        "\(type)\(group.isEmpty ? "" : "." + group)\(resource.dropFirst(type.count))"
                     for name in names.isEmpty ? [""] : names {
                         add(rule, to: [shown, "[]", "[\(name)]"])
                     }

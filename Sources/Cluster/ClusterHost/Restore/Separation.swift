@@ -29,6 +29,8 @@ struct Separation {
                 try await separate(record, marker)
             } catch KeyValueFailure.unavailable, KeyValueFailure.unknownOutcome {
                 try await Task.sleep(for: .seconds(1))
+            } catch {
+                throw error
             }
         }
     }

@@ -208,20 +208,20 @@ extension StoreNode {
             throw RequestError.tooManyRequests
         }
         credentials.waitingCount += 1
-        let bound: LoopBound<(call: GRPCCall, finish: (StoreNode, Value) throws -> Void)> =
-            LoopBound((call, finish))
+        let boundCall = LoopBound(call)
+        let boundFinish = LoopBound(finish)
         credentials.queue.async(group: credentials.work) { [self] in
             // Clients that have given up, and a member that stops, cost no hash.
             let isWanted: Bool =
-                (try? loop.submit { !self.hasEnded && !bound.value.call.isOver }.wait()) ?? false
+                (try? loop.submit { !self.hasEnded && !boundCall.value.isOver }.wait()) ?? false
             let result: Result<Value, any Error>? = isWanted ? Result(catching: work) : nil
             loop.execute { [self] in
                 credentials.waitingCount -= 1
                 guard !hasEnded, let result else { return }
                 do {
-                    try bound.value.finish(self, result.get())
+                    try boundFinish.value(self, result.get())
                 } catch {
-                    bound.value.call.finish(Self.status(of: error))
+                    boundCall.value.finish(Self.status(of: error))
                 }
             }
         }

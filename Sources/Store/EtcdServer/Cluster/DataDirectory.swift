@@ -92,6 +92,8 @@ struct DataDirectory {
             return try MemberRecord(decoding: text)
         } catch .damaged(let problem) {
             throw FolderError.damaged("\(identityPath) \(problem)")
+        } catch {
+            throw error
         }
     }
 
