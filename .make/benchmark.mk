@@ -59,6 +59,10 @@ SERVICES ?= 100 10000
 benchmark-services: test-deps $(if $(KEELSON),,keelson) ## Measures one change of endpoints among many Services; as root (SERVICES=counts)
 	bash $(BENCHMARKS)/Scale/services.sh '$(PROGRAM)' $(SERVICES)
 
+benchmark-tunnels: test-deps $(if $(KEELSON),,keelson) ## Measures pod to pod through VXLAN and WireGuard, beside links made by hand; as root
+	@$(call install,iperf3)
+	bash $(BENCHMARKS)/Containers/tunnels.sh '$(PROGRAM)'
+
 VOLUME_MB ?= 2000
 benchmark-backup: tools seaweedfs ## Measures snapshots beside etcd's, their cost to writers, and volumes beside restic; as root (VOLUME_MB=)
 	$(BUILD) $(RELEASE) --product keelson

@@ -61,7 +61,7 @@ keelson: .build/release/keelson ## Builds keelson alone for release
 	cd .build/$* && $(BUILD) $(RELEASE) --product keelson
 
 clean: ## Removes everything that was built
-	rm -rf .build .build-cluster .build-simulate .build-test
+	rm -rf .build .build-amd64 .build-arm64 .build-cluster .build-simulate .build-test
 
 ifeq ($(IS_BUILT),)
 # The package manager knows best whether anything must be built again.

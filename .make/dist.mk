@@ -1,11 +1,19 @@
 # What a release consists of (docs/reference/PACKAGE.md).
 
 DIST := $(or $(DESTDIR),.build/dist)
+NATIVE := $(shell dpkg --print-architecture 2>/dev/null)
+ARCH := $(NATIVE)
+FOREIGN := $(filter-out $(NATIVE),$(ARCH))
+CROSS_PACKAGES_arm64 := gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user-static
+CROSS_PACKAGES_amd64 := gcc-x86-64-linux-gnu libc6-dev-amd64-cross qemu-user-static
+PACKAGED := $(or $(KEELSON),$(if $(FOREIGN),.build-$(ARCH)/keelson,$(PROGRAM)))
+PACKAGING := /usr/bin/python3 -B Sources/Tools/Packaging
 
-dist: $(if $(KEELSON),,deps keelson) ## Writes the archive, the OCI image and the .deb to .build/dist (KEELSON= DESTDIR=)
-	@$(call install,$(PACKAGES) $(DIST_PACKAGES))
-	@mkdir -p '$(DIST)' && cd '$(DIST)' && rm -f keelson-*-linux-*.tar keelson-*-linux-*.tar.gz keelson_*.deb
-	@/usr/bin/python3 -B Sources/Tools/Packaging/archive.py '$(PROGRAM)' '$(DIST)'
-	@Sources/Tools/Packaging/package '$(PROGRAM)' '$(DIST)'
-	@cd '$(DIST)' && sha256sum keelson-*-linux-*.tar keelson-*-linux-*.tar.gz keelson_*.deb > SHA256SUMS
+dist: $(if $(KEELSON)$(FOREIGN),,deps keelson) ## Writes the archive, the OCI image and the .deb to .build/dist (ARCH= KEELSON= DESTDIR= PROGRAMS=)
+	@$(call install,$(PACKAGES) $(DIST_PACKAGES) $(CROSS_PACKAGES_$(FOREIGN)))
+	@$(if $(KEELSON),,$(if $(FOREIGN),KEELSON_COMMIT=$(COMMIT) $(COMPILER_HEAP) $(PACKAGING)/cross.py '$(ARCH)' '$(PACKAGED)'))
+	@mkdir -p '$(DIST)' && cd '$(DIST)' && rm -f keelson-*-linux-$(ARCH).*tar* keelson_*_$(ARCH).deb
+	@$(PACKAGING)/archive.py '$(PACKAGED)' '$(DIST)'
+	@$(if $(FOREIGN),,Sources/Tools/Packaging/package '$(PACKAGED)' '$(DIST)')
+	@cd '$(DIST)' && find . -maxdepth 1 \( -name 'keelson-*-linux-*.tar*' -o -name 'keelson_*.deb' \) -printf '%f\n' | sort | xargs sha256sum > SHA256SUMS
 	@echo '$(DIST)/SHA256SUMS'

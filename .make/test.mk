@@ -10,7 +10,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-upgrade test-containment drill faults mutants fuzz
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-containment drill faults mutants fuzz
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -115,6 +115,11 @@ test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running 
 	@$(TRAIN) sklearn-3 && $(TRAIN) $(RELEASED_SERVER)
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Network/routing.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Network/rented.sh '$(PROGRAM)' cloud '$(abspath $(PREVIOUS))'
+
+test-arm64: tools $(if $(KEELSON),,keelson) ## Builds the archive for arm64, and runs it under qemu-user; as root
+	$(MAKE) --no-print-directory dist ARCH=arm64 KEELSON=
+	bash Tests/Scenarios/Packaging/arm64.sh '$(PROGRAM)' $(abspath $(DIST))/keelson-*-linux-arm64.tar.gz
 
 soak: tools $(if $(KEELSON),,keelson) ## Churns objects on a node, and fails if anything grows; as root (MINUTES=)
 	bash Tests/Scenarios/Cluster/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))

@@ -23,7 +23,7 @@ KUBERNETES := kubernetes-server=1.34
 PIP := /usr/bin/python3 -m pip install --quiet --disable-pip-version-check $\
 	--root-user-action=ignore
 # For the package and its tests.
-DIST_PACKAGES := binutils ca-certificates catatonit dpkg-dev gcc libsystemd0 patchelf umoci
+DIST_PACKAGES := binutils ca-certificates debian-archive-keyring dpkg-dev gcc libsystemd0 patchelf umoci
 TEST_PACKAGES += $(DIST_PACKAGES) systemd
 # A test moves the server's clock with a preloaded library.
 TEST_PACKAGES += gcc
@@ -37,6 +37,9 @@ TEST_PACKAGES += debian-archive-keyring e2fsprogs protobuf-compiler python3-prot
 
 # The remedies of the machine checks are tried on a real ufw, which is installed disabled.
 TEST_PACKAGES += ufw
+
+# The encrypted pod network, and a floating address.
+TEST_PACKAGES += keepalived tcpdump wireguard-go wireguard-tools
 
 # Volume backups.
 PACKAGES += restic=restic
@@ -88,7 +91,7 @@ tools: test-deps clients ## Fetches etcd, Kubernetes and their clients for the e
 	    $(TOOLS)/pluginregistration.proto '*/staging/src/k8s.io/kubelet/pkg/apis/pluginregistration/v1/api.proto'
 	@[ -s $(TOOLS)/csi.pb.go ] || $(MACHINE)/debian.py trixie docker.io \
 	    $(TOOLS)/csi.pb.go '*/container-storage-interface/spec/lib/go/csi/csi.pb.go'
-	@/usr/bin/python3 -B Sources/Tools/Packaging/sources.py containerd runc containernetworking-plugins restic
+	@/usr/bin/python3 -B Sources/Tools/Packaging/archive.py
 
 seaweedfs: ## Fetches the S3 server for the suites named Full...
 	@$(call conda,seaweedfs,seaweedfs)

@@ -25,7 +25,7 @@ extension NodeRules {
     }
 
     /// Of the labels under `kubernetes.io` and `k8s.io`, a node sets only those of a kubelet.
-    static func isReserved(label: String) -> Bool {
+    package static func isReserved(label: String) -> Bool {
         guard BytePath(label).hasSlash, !ownLabels.contains(label) else { return false }
         let domain: String = "." + BytePath(label).head
         func isWithin(_ domains: [String]) -> Bool {

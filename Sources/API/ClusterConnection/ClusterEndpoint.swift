@@ -4,6 +4,8 @@ package import HTTPClient
 package struct ClusterEndpoint: Sendable {
     /// The address, without a path behind it as a rule.
     package var server: String
+    /// All servers of the cluster, `server` among them; empty if only that is to be used.
+    package var servers: [String] = []
     /// The address of the proxy that leads there; nil for what the environment says.
     package var proxy: String?
     /// Certificates of both sides.

@@ -150,6 +150,10 @@ package struct Kubeconfig: Sendable {
                 description: "auth-provider is not supported: use an exec credential plugin")
         }
         var endpoint = ClusterEndpoint(server: server)
+        let listed: JSON? = cluster["extensions"].arrayValue?.first { $0["name"] == "keelson.dev/failover" }
+        let servers: [String] = (listed["extension"]["hosts"].arrayValue ?? []).compactMap(\.stringValue).map { "https://" + $0 }
+        // Another address may be that of a restored copy, whose requests must not reach the original.
+        if overrides.server == nil, servers.contains(endpoint.server) { endpoint.servers = Set(servers).sorted() }
         endpoint.contextName = context == nil ? "" : name
         endpoint.namespace =
             Self.given(overrides.namespace, context["namespace"].stringValue) ?? "default"

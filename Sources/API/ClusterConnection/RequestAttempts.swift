@@ -1,11 +1,13 @@
 package import HTTPClient
+internal import Synchronization
 
 /// Decides what is sent for one request, and whether it is sent again: the policy that the blocking
 /// client of the command line and the asynchronous client of the library share.
 ///
 /// It follows client-go, with three differences. Credentials never follow a redirect to another
 /// origin. A redirect that would turn a write into a GET, or leave TLS, is an error. A request that
-/// got a 401 is sent once more with refreshed credentials.
+/// got a 401 is sent once more with refreshed credentials. Where the kubeconfig lists several servers,
+/// a request that has not reached one goes to the next.
 package struct RequestAttempts {
     package struct Attempt {
         package var request: HTTPRequest
@@ -15,6 +17,8 @@ package struct RequestAttempts {
     private static let retriesMax: Int = 10
     private static let redirectsMax: Int = 10
     private static let delaySecondsMax: Int = 3_600
+    /// By the configured server, the one that this process has failed over to.
+    private static let substitutes = Mutex<[String: String]>([:])
 
     private let endpoint: ClusterEndpoint
     private let proxies: ProxyEnvironment
@@ -25,6 +29,8 @@ package struct RequestAttempts {
     private var retries: Int = 0
     private var redirects: Int = 0
     private var hasRefreshed: Bool = false
+    private var server: String
+    private var failovers: Int = 0
     private var isAtServer: Bool = true
 
     package init(
@@ -33,6 +39,14 @@ package struct RequestAttempts {
         self.request = request
         self.endpoint = endpoint
         self.proxies = proxies
+        server = endpoint.server
+        guard !endpoint.servers.isEmpty else { return }
+        self.request.connectTimeout = min(request.connectTimeout, .seconds(3))
+        if let other = Self.substitutes.withLock({ $0[endpoint.server] }),
+            endpoint.servers.contains(other)
+        {
+            move(to: other)
+        }
     }
 
     /// - Parameter credential: the current one of `endpoint.credentials`.
@@ -86,12 +100,40 @@ package struct RequestAttempts {
 
     /// The same when no response came. A write may have been performed, so only reads are retried.
     package mutating func delay(after failure: HTTPFailure) -> Duration? {
+        if failOver(after: failure) { return .zero }
         guard request.method == "GET", case .lost(let reason) = failure else { return nil }
         // A failed handshake is reported in the same way, and would fail again.
         let symptoms: [String] = [
             "reset by peer", "Empty reply", "not closed cleanly", "eof while",
         ]
         return symptoms.contains { reason.contains($0) } ? retry(afterSeconds: 1) : nil
+    }
+
+    private mutating func failOver(after failure: HTTPFailure) -> Bool {
+        guard redirects == 0, let index = endpoint.servers.firstIndex(of: server),
+            failovers < endpoint.servers.count,
+            deadline.map({ .now + .milliseconds(100) < $0 }) ?? true
+        else { return false }
+        switch failure {
+        case .refused, .unreachable, .unknownHost: break
+        // With time left, only the connection can have timed out.
+        case .timedOut where request.stallTimeout == nil: break
+        case .timedOut, .lost: guard request.method == "GET" else { return false }
+        // A server that was removed may be another cluster's by now.
+        case .untrusted where server != endpoint.server: break
+        default: return false
+        }
+        failovers += 1
+        // The last attempt is at the first server again, which may be only slow.
+        if failovers == endpoint.servers.count { request.connectTimeout = .seconds(10) }
+        move(to: endpoint.servers[(index + 1) % endpoint.servers.count])
+        Self.substitutes.withLock { $0[endpoint.server] = server }
+        return true
+    }
+
+    private mutating func move(to other: String) {
+        request.address = other + request.address.trimmingPrefix(server)
+        server = other
     }
 
     private mutating func retry(afterSeconds seconds: Int) -> Duration? {
@@ -115,7 +157,7 @@ package struct RequestAttempts {
             throw .invalid("the server redirected the request to \(target.host) without TLS")
         }
         request.address = url
-        isAtServer = isAtServer && target == Origin(endpoint.server)
+        isAtServer = isAtServer && target == Origin(server)
     }
 
     private static func resolve(_ location: String, against base: String) -> String {

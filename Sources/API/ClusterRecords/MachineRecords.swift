@@ -95,6 +95,8 @@ package struct NodeEndpoint: ClusterRecord {
     package var authority: String
     /// Lets a server act for its clients there.
     package var token: String
+    /// The node's name, if it keeps connections waiting at the servers because they cannot reach its port.
+    package var tunnel: String?
 
     package init(address: String, authority: String, token: String) {
         (self.address, self.authority, self.token) = (address, authority, token)
@@ -105,10 +107,15 @@ package struct NodeEndpoint: ClusterRecord {
             let authority = json["authority"].stringValue, let token = json["token"].stringValue
         else { return nil }
         self.init(address: address, authority: authority, token: token)
+        tunnel = json["tunnel"].stringValue
     }
 
     package var json: JSON {
-        ["address": .string(address), "authority": .string(authority), "token": .string(token)]
+        var json: JSON = [
+            "address": .string(address), "authority": .string(authority), "token": .string(token),
+        ]
+        json["tunnel"] = tunnel.map(JSON.string)
+        return json
     }
 }
 

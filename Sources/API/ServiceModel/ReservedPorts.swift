@@ -3,9 +3,9 @@
 package struct ReservedPorts: Equatable, Sendable {
     /// Where a node publishes its listening ports, as in `22/TCP,53/UDP`.
     package static let annotation: String = "keelson.dev/listening-ports"
-    /// The API, the store's clients and peers, the agent, and VXLAN.
+    /// The API, the store's clients and peers, the agent, VXLAN and WireGuard.
     package static let cluster: Set<String> = [
-        "6443/TCP", "2379/TCP", "2380/TCP", "10250/TCP", "8472/UDP",
+        "6443/TCP", "2379/TCP", "2380/TCP", "10250/TCP", "8472/UDP", "51871/UDP",
     ]
 
     /// From here on the kernel gives ports to clients, whose UDP sockets look like listeners.

@@ -7,13 +7,15 @@ package struct NodePackage: Sendable {
         "containerd", ["containerd", "ctr", "containerd-shim-runc-v2"], atLeast: [1, 6])
     /// 0.9.8 cannot parse the maps of Services, and none before 1.0.6 is tested.
     package static let nftables: NodePackage = NodePackage("nftables", ["nft"], atLeast: [1, 0, 6])
+    package static let runc = NodePackage("runc", ["runc"], atLeast: [1, 1])
     package static let all: [NodePackage] = [
-        containerd, nftables, NodePackage("runc", ["runc"], atLeast: [1, 1]),
+        containerd, nftables, runc,
         // For `ip -N`. BusyBox's has a lower number.
         NodePackage("iproute2", ["ip", "bridge", "ss"], atLeast: [5, 3], asking: "-V"),
         NodePackage("restic", ["restic"], atLeast: [0, 14], asking: "version"),
         NodePackage("conntrack", ["conntrack"]),
         NodePackage("iptables", ["iptables", "iptables-restore"]),
+        NodePackage("wireguard-tools", ["wg"]), NodePackage("wireguard-go", ["wireguard-go"]),
     ]
 
     package let name: String
@@ -41,7 +43,22 @@ package struct NodePackage: Sendable {
             + "or later, or install Keelson from its archive, which brings its own"
     }
 
+    /// Whether the machine's programs serve instead of the archive's. containerd and runc go as a pair,
+    /// since one's AppArmor profile must fit the other, and neither may be older than the archive's.
     var isOnMachine: Bool {
+        let pair: [NodePackage] = [.containerd, .runc]
+        guard pair.contains(where: { $0.name == name }) else {
+            return isOnMachine(atLeast: minimum)
+        }
+        return pair.allSatisfy { each in
+            let carried: [Int]? = Distribution.programs(named: each.name).flatMap {
+                each.version(of: "\($0)/\(each.programs[0])")
+            }
+            return each.isOnMachine(atLeast: carried ?? each.minimum)
+        }
+    }
+
+    private func isOnMachine(atLeast minimum: [Int]) -> Bool {
         programs.allSatisfy { Spawn.findOnMachine($0) != nil }
             && (minimum.isEmpty || machineVersion?.lexicographicallyPrecedes(minimum) == false)
     }
@@ -52,11 +69,11 @@ package struct NodePackage: Sendable {
             .map { $0.split(separator: ".").compactMap { Int($0) } }.first { $0.count > 1 }
     }
 
-    /// Nil if the program is missing, does not start or names none.
-    private var machineVersion: [Int]? {
-        guard let path = Spawn.findOnMachine(programs[0]),
-            let (process, output) = try? start(path)
-        else { return nil }
+    private var machineVersion: [Int]? { Spawn.findOnMachine(programs[0]).flatMap(version(of:)) }
+
+    /// Nil if the program does not start or names none.
+    package func version(of path: String) -> [Int]? {
+        guard let (process, output) = try? start(path) else { return nil }
         var printed: Bytes = []
         while let more = try? HostFiles.read(from: output.number, path: path, bytesMax: 4_096),
             !more.isEmpty

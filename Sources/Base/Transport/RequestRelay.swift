@@ -28,6 +28,8 @@ package final class RequestRelay: StreamReceiver {
         package var backend: Backend?
         /// Replaces `authorities` and `identity`.
         package var mutualTLS: MutualTLS?
+        /// The name under which it keeps a `ReverseTunnel` waiting.
+        package var tunnel: String?
 
         /// Names a server.
         package init(host: String, port: Int, authorities: Bytes) {
@@ -50,7 +52,7 @@ package final class RequestRelay: StreamReceiver {
             (self.certificate, self.key) = (certificate, key)
         }
 
-        fileprivate func context() throws(TLSFileError) -> TLSContext {
+        func context() throws(TLSFileError) -> TLSContext {
             let context: TLSContext
             if let authorities, !skipsVerification {
                 context = try TLSContext(trusting: authorities)
@@ -106,7 +108,7 @@ package final class RequestRelay: StreamReceiver {
     /// - Returns: done when everything is said or either side has gone. Fails if the server has
     ///   not answered; then the client has been told nothing either.
     package func run(
-        to target: Target, headers: [(name: String, value: String)]
+        to target: Target, through tunnel: ParkedTunnel? = nil, headers: [(name: String, value: String)]
     ) -> EventLoopFuture<Void> {
         let head = HTTPRequestHead(
             version: .http1_1, method: HTTPMethod(rawValue: stream.head.method),
@@ -115,6 +117,7 @@ package final class RequestRelay: StreamReceiver {
         let relay = NIOLoopBound(self, eventLoop: loop)
         backend = target.backend
         let context: TLSContext?
+        let socket: Int32?
         do {
             if let mutual = target.mutualTLS {
                 context = try mutual.context()
@@ -125,11 +128,23 @@ package final class RequestRelay: StreamReceiver {
             } else {
                 context = try TLSContext(client: target.identity, skipsVerification: true)
             }
+            socket = try tunnel?.socket(on: loop)
         } catch {
+            tunnel?.close()
             over.fail(error)
             return over.futureResult
         }
-        ClientBootstrap(group: loop)
+        let bootstrap = ClientBootstrap(group: loop)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try relay.value.setUp(channel, context, target.mutualTLS?.serverName ?? target.host, head)
+                }
+            }
+        if let socket {
+            bootstrap.withConnectedSocket(socket).cascadeFailure(to: over)
+            return over.futureResult
+        }
+        bootstrap
             .connectTimeout(.seconds(Self.connectSeconds))
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.socketOption(.so_keepalive), value: 1)
@@ -138,11 +153,6 @@ package final class RequestRelay: StreamReceiver {
             .channelOption(
                 .tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: Self.keepAliveSeconds / 3)
             .channelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 3)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try relay.value.setUp(channel, context, target.mutualTLS?.serverName ?? target.host, head)
-                }
-            }
             .connect(host: target.host, port: target.port)
             .assumeIsolated().whenFailure { self.over.fail(RelayFailure(GRPCConnector.text($0))) }
         return over.futureResult

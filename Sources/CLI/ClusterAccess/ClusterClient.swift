@@ -178,7 +178,10 @@ package final class ClusterClient {
         request.headers += headers
         var attempts: RequestAttempts = RequestAttempts(request, to: endpoint)
         let attempt: RequestAttempts.Attempt = try attempts.next(endpoint.credentials?.current())
-        let connection = try UpgradedConnection(attempt.identity, attempt.request)
+        var sent: HTTPRequest = attempt.request
+        // Here it also bounds the wait for the response.
+        sent.connectTimeout = request.connectTimeout
+        let connection = try UpgradedConnection(attempt.identity, sent)
         guard connection.head.status == 101 else {
             throw Self.failure(connection.head.status, connection.refusal)
         }

@@ -46,6 +46,10 @@ enum ServerHelp {
 
         Node:
           --node-name NAME             Name of the Node (default: the host name at the first start)
+          --node-label KEY=VALUE       Label of the Node, set at each start; may be repeated
+          --node-taint KEY[=VALUE]:EFFECT
+                                       Taint of the Node, set when it registers; may be repeated
+          --node-external-ip IPV4      Public address of a machine behind NAT
           --runtime NAME               process or containerd (default process)
           --default-runtime NAME       The same without --runtime, unless the data directory has
                                        run with the process runtime
@@ -53,6 +57,10 @@ enum ServerHelp {
                                        Use a CRI runtime that is already running
           --registry-mirror HOST=URL   Pull HOST's images from URL; may be repeated
           --registry-ca HOST=FILE      CA bundle of a registry; may be repeated
+          --image-credential-provider-config PATH
+                                       The kubelet's CredentialProviderConfig, or a directory of them
+          --image-credential-provider-bin-dir DIR
+                                       Where those providers' programs are
           --default-runtime-handler NAME
                                        Handler of pods without a RuntimeClass (default runc)
           --containerd-config-dir DIR  *.toml files that are merged into containerd's configuration

@@ -18,7 +18,7 @@ package enum HostCommand {
     /// - Throws: if it is missing or fails, with what it wrote to stderr.
     @discardableResult
     package static func run(
-        _ arguments: [String], input: String = ""
+        _ arguments: [String], input: String = "", environment: [String]? = nil
     ) throws(HostNetworkError) -> String {
         guard let path = Spawn.find(arguments[0]) else {
             throw HostNetworkError("\(arguments[0]) is not installed")
@@ -31,7 +31,9 @@ package enum HostCommand {
         else { throw HostNetworkError("cannot run \(arguments[0]): \(HostCalls.words(errno))") }
         let process: pid_t
         do {
-            process = try Spawn(path: path, arguments: arguments, standard: files).start()
+            var spawn = Spawn(path: path, arguments: arguments, standard: files)
+            spawn.environment = environment
+            process = try spawn.start()
         } catch {
             throw HostNetworkError("\(error)")
         }

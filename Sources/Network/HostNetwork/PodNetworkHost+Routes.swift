@@ -82,10 +82,7 @@ extension PodNetworkHost {
         // Two nodes do not leave the tunnel at the same instant, and a strict reverse-path filter would
         // drop the later one's packets. Without this sysctl, only those seconds are lost.
         try? HostFiles.append("2", to: "/proc/sys/net/ipv4/conf/\(device)/rp_filter")
-        // Only older kernels have this route, which makes the endpoint's address a broadcast.
-        _ = try? HostCommand.run([
-            "ip", "route", "delete", "broadcast", "\(node.subnet.first)", "table", "local",
-        ])
+        Self.removeBroadcastRoute(of: node)
         var routes: String =
             "address replace \(node.subnet.first)/32 dev \(device)\n"
             + "link set \(device) up mtu \(mtu - Self.tunnelOverheadBytes)\n"
@@ -104,6 +101,13 @@ extension PodNetworkHost {
         try HostCommand.run(["ip", "-4", "-batch", "-"], input: routes)
     }
 
+    /// Only older kernels have this route, which makes the endpoint's address a broadcast.
+    static func removeBroadcastRoute(of node: NodeNetwork) {
+        _ = try? HostCommand.run([
+            "ip", "route", "delete", "broadcast", "\(node.subnet.first)", "table", "local",
+        ])
+    }
+
     /// Whether an address is behind a router, so that the pods of its node need the tunnel.
     package static func isRouted(_ address: String) -> Bool {
         guard IPv4Address(address) != nil else { return false }
@@ -116,7 +120,7 @@ extension PodNetworkHost {
             .joined(separator: ":")
     }
 
-    private static func mtu(toward address: IPv4Address) -> Int {
+    static func mtu(toward address: IPv4Address) -> Int {
         let route: String = (try? HostCommand.run(["ip", "route", "get", "\(address)"])) ?? ""
         let device: String = HostListings.value(of: "dev", in: route) ?? "none"
         let link: String =

@@ -4,11 +4,11 @@ internal import HostSystem
 package import ServiceModel
 package import ServiceRules
 
-/// Changes the machine for the pod network: a bridge, a VXLAN device, one nftables table, routes
+/// Changes the machine for the pod network: a bridge, a tunnel device, one nftables table, routes
 /// marked with Keelson's protocol number, and two sysctls. Every call blocks and may be repeated.
 package struct PodNetworkHost: Sendable {
     /// DATA/node. It is written to the bridge's alias, since a machine has one pod network.
-    private let nodeDirectory: String
+    let nodeDirectory: String
     private let bridge: String = NodeNetwork.bridge
     private let proto: String = NodeNetwork.routeProtocol
 
@@ -207,6 +207,7 @@ package struct PodNetworkHost: Sendable {
             try HostCommand.run(["ip", "route", "flush", "proto", proto])
         }
         try removeProbeRoutes()
+        try removeWireGuard()
         for link in [bridge, NodeNetwork.tunnel]
         where (try? HostCommand.run(["ip", "link", "show", link])) != nil {
             try HostCommand.run(["ip", "link", "delete", link])

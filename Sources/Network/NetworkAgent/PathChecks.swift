@@ -17,6 +17,10 @@ struct PathChecks {
 
     /// By path, the probes of each round since its last answer; only the latest rounds are kept.
     private var unanswered: [Path: [[Probe]]] = [:]
+    /// By node, the pings of the last round.
+    private var pings: [String: (small: Probe, large: Probe)] = [:]
+    /// By node, for how many rounds only the small one was answered.
+    private var largeLosses: [String: Int] = [:]
 
     /// The nodes whose subnets follow this one's, so that each node is probed by some others.
     static func neighbours(of subnet: IPv4Range, among peers: [IPv4Range: String]) -> [Path] {
@@ -30,6 +34,14 @@ struct PathChecks {
     mutating func send(_ paths: [Path], from node: NodeNetwork, tunnelled: Set<IPv4Range>) {
         collect()
         unanswered = unanswered.filter { paths.contains($0.key) }
+        largeLosses = exchange(&pings, with: [:]).reduce(into: [:]) { losses, ping in
+            if ping.value.small.isAnswered, !ping.value.large.isAnswered {
+                losses[ping.key] = largeLosses[ping.key, default: 0] + 1
+            }
+        }
+        func source(_ subnet: IPv4Range) -> IPv4Address {
+            tunnelled.contains(subnet) ? node.subnet.first : node.gateway
+        }
         for path in paths {
             let probes: [Probe] =
                 switch path {
@@ -38,8 +50,13 @@ struct PathChecks {
                 case .peer(_, let subnet):
                     Probe.all(
                         toNodeOf: subnet,
-                        from: tunnelled.contains(subnet) ? node.subnet.first : node.gateway)
+                        from: source(subnet))
                 }
+            if case .peer(let name, let subnet) = path {
+                pings[name] = (
+                    probes[0], Probe(.largePing, to: subnet.address(at: 1), from: source(subnet))
+                )
+            }
             unanswered[path] = (unanswered[path] ?? []).suffix(Self.roundsReported - 1) + [probes]
         }
     }
@@ -60,11 +77,33 @@ struct PathChecks {
             case .serviceConnection:
                 "TCP connections through the Service address \(node.cluster.dnsAddress) fail. \(firewall)"
             case .peer(let name, let subnet):
-                "the pods of node \(name) (\(subnet)) are unreachable from here. Between the two "
-                    + "machines, allow UDP port \(NodeNetwork.tunnelPort) and packets of "
-                    + "\(node.cluster.pods)" + Self.otherRemedy(for: subnet, routes)
+                "the pods of node \(name) (\(subnet)) are unreachable from here. "
+                    + Self.remedy(for: subnet, on: node, routes)
             }
         }.sorted()
+    }
+
+    var mtuProblems: [String] {
+        pings.filter {
+            largeLosses[$0.key, default: 0] >= Self.roundsReported - 1 && !$0.value.large.isAnswered
+        }.map { name, ping in
+            "the path to node \(name) has too small an MTU: packets of \(ping.large.packetBytes) bytes between their pods are lost, "
+                + "while small ones pass. Give both machines' interfaces the path's MTU, or let IP fragments pass"
+        }.sorted()
+    }
+
+    private static func remedy(
+        for subnet: IPv4Range, on node: NodeNetwork, _ routes: PeerRouter.Inputs
+    ) -> String {
+        guard routes.routing == .wireguard else {
+            return
+                "Between the two machines, allow UDP port \(NodeNetwork.tunnelPort) and packets of \(node.cluster.pods)"
+                + otherRemedy(for: subnet, routes)
+        }
+        return routes.keys[subnet] == nil
+            ? "It has no WireGuard key: upgrade it, and install the package wireguard-tools there"
+            : "Between the two machines, allow UDP port \(NodeNetwork.wireGuardPort). If both are behind NAT, "
+                + "forward that port to one, and start it with --node-external-ip"
     }
 
     private static func otherRemedy(for subnet: IPv4Range, _ routes: PeerRouter.Inputs) -> String {
@@ -72,7 +111,9 @@ struct PathChecks {
             return
                 ". If their link drops pods' addresses, upgrade that node, so that it uses the tunnel"
         }
-        guard let routing = routes.routing, routing != .auto else { return "" }
+        guard let routing = routes.routing, routing != .auto else {
+            return ". If one is behind NAT, run: " + PodRouting.wireguard.command
+        }
         return ". The cluster forces \(routing) routing; to let the nodes choose, run: "
             + PodRouting.auto.command
     }

@@ -6,7 +6,7 @@ internal import Reconciliation
 internal import ServiceModel
 internal import ServiceRules
 
-/// Chooses between a direct route and the tunnel for each other node, and installs the choice. One
+/// Chooses between a direct route and a tunnel for each other node, and installs the choice. One
 /// task installs at a time.
 actor PeerRouter {
     struct Inputs: Equatable, Sendable {
@@ -15,6 +15,9 @@ actor PeerRouter {
         var unaddressed: Set<IPv4Range> = []
         /// Those of nodes of an earlier release, which on a shared link know only direct routes.
         var directOnly: Set<IPv4Range> = []
+        /// These two include this node.
+        var keys: [IPv4Range: WireGuardKey] = [:]
+        var external: [IPv4Range: IPv4Address] = [:]
         /// Nil if the cluster asks for a mode that this release lacks; that counts as `auto`.
         var routing: PodRouting? = .auto
     }
@@ -31,6 +34,7 @@ actor PeerRouter {
     private var lingersUntil: MonotonicInstant?
     /// The nodes of this link that are reached through the tunnel.
     private(set) var tunnelledNeighbours: Set<IPv4Range> = []
+    private var encrypted: [IPv4Range: PodNetworkHost.WireGuardPeer] = [:]
     /// Why the tunnel could not be set up.
     private var tunnelFailure: String?
 
@@ -43,7 +47,8 @@ actor PeerRouter {
         typealias Peers = [IPv4Range: IPv4Address]
         let host: PodNetworkHost = host
         let (neighbours, present): (Peers, Peers) = try await HostCommand.offload {
-            (try host.neighbours(among: inputs.peers), try host.gateways())
+            if inputs.routing != .wireguard { try host.removeWireGuard() }
+            return (try host.neighbours(among: inputs.peers), try host.gateways())
         }
         var warnings: [String] = []
         if !node.address.isLoopback, inputs.peers.values.contains(node.address) {
@@ -60,6 +65,10 @@ actor PeerRouter {
         }
         self.node = node
         direct.follow(probed, present: present)
+        if inputs.routing == .wireguard {
+            return warnings
+                + (try await encrypt(inputs, neighbours: neighbours, present: present, from: node))
+        }
         let working: Set<IPv4Range> = direct.working
         let distant: Peers = inputs.peers.filter { neighbours[$0.key] == nil }
         var near: Peers = capable.filter { inputs.routing != .direct && !working.contains($0.key) }
@@ -87,6 +96,40 @@ actor PeerRouter {
         return warnings + [tunnelFailure].compactMap { $0 }
     }
 
+    /// A node without a key gets no route.
+    private func encrypt(
+        _ inputs: Inputs, neighbours: [IPv4Range: IPv4Address], present: [IPv4Range: IPv4Address],
+        from node: NodeNetwork
+    ) async throws -> [String] {
+        let before: [IPv4Range: PodNetworkHost.WireGuardPeer] = exchange(&encrypted, with: [:])
+        for (subnet, address) in inputs.peers {
+            // Two nodes with the same external address are behind the same NAT.
+            let isInside: Bool =
+                neighbours[subnet] != nil || inputs.external[subnet] == inputs.external[node.subnet]
+            encrypted[subnet] = inputs.keys[subnet].map {
+                PodNetworkHost.WireGuardPeer(
+                    key: $0, address: isInside ? address : inputs.external[subnet] ?? address,
+                    isDistant: neighbours[subnet] == nil)
+            }
+        }
+        (tunnelledNeighbours, lingersUntil) = ([], nil)
+        do {
+            try await HostCommand.offload { [host, encrypted] in
+                try host.encrypt(
+                    to: encrypted, moved: Set(before.keys.filter { before[$0] != encrypted[$0] }),
+                    keeping: inputs.keys.filter { inputs.unaddressed.contains($0.key) }, from: node)
+            }
+            tunnelFailure = nil
+        } catch {
+            tunnelFailure =
+                "WireGuard cannot be set up, so no other node's pods are reached: \(error)"
+        }
+        return try await HostCommand.offload { [host] in
+            host.closeTunnel()
+            return try host.route([:], keeping: Set(inputs.keys.keys), present: present)
+        } + [tunnelFailure].compactMap { $0 }
+    }
+
     private func note(tunnelled: Set<IPv4Range>, among neighbours: [IPv4Range: IPv4Address]) {
         let now: MonotonicInstant = clockwork.monotonic()
         if !tunnelled.isEmpty || !tunnelledNeighbours.isEmpty {
@@ -105,6 +148,7 @@ actor PeerRouter {
 
     /// Adds its own problems to those of the paths. A missing tunnel is none while direct routes do.
     func problems(_ routing: PodRouting?, besides others: [String]) -> [String] {
+        if let tunnelFailure, routing == .wireguard { return [tunnelFailure] }
         var all: [String] = others
         if routing == nil {
             all.append(

@@ -4,7 +4,6 @@ internal import HostSystem
 internal import Kinds
 internal import Logging
 internal import NIOCore
-internal import Objects
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
@@ -42,6 +41,8 @@ actor PodNetworkAgent {
     private var isolation: PodIsolation?
     /// Rules written before that would lift the isolation that the last server left.
     private var knowsPolicies: Bool = false
+    /// Routes written before that would lift the encryption.
+    private var knowsRouting: Bool = false
     private let router: PeerRouter
     private var routes = PeerRouter.Inputs()
     private var reserved: [IPv4Address: ReservedPorts] = [:]
@@ -103,54 +104,24 @@ actor PodNetworkAgent {
     }
 
     func follow(nodes: [Resource]) {
-        var own: IPv4Range?
-        var others: [IPv4Range: IPv4Address] = [:]
-        var unknown: Set<IPv4Range> = []
-        var ports: [IPv4Address: ReservedPorts] = [:]
-        readyPeers = [:]
-        for node in nodes {
-            guard let range = IPv4Range(cidr: node.json["spec"]["podCIDR"].stringValue ?? "") else {
-                continue
-            }
-            let pods: IPv4Range = settings.network.pods
-            guard pods.contains(range.first), pods.contains(range.last) else {
-                report("the podCIDR \(range) of node \(node.name) is outside the pod range \(pods)")
-                continue
-            }
-            let entry: JSON? = node.json["status"]["addresses"].arrayValue?.first {
-                $0["type"] == "InternalIP"
-            }
-            if let address = IPv4Address(entry["address"].stringValue ?? "") {
-                ports[address] = ReservedPorts(
-                    annotation: node.annotation(ReservedPorts.annotation))
-            }
-            if node.name == settings.nodeName {
-                own = range
-            } else if let address = IPv4Address(entry["address"].stringValue ?? ""),
-                !address.isLoopback
-            {
-                others[range] = address
-                if Conditions(of: node.json).isTrue("Ready") { readyPeers[range] = node.name }
-            } else if entry == nil {
-                others[range] = peers[range]
-                unknown.insert(range)
-            }
-        }
-        let next = PeerRouter.Inputs(
-            peers: others, unaddressed: unknown,
-            directOnly: Set(others.filter { ports[$0.value]?.tunnelsOnLink == false }.keys)
-                .union(routes.directOnly.intersection(unknown)), routing: routes.routing)
+        let table = NodeTable(nodes, settings, after: routes)
+        readyPeers = table.readyPeers
+        for warning in table.warnings { report(warning) }
         // While its Node is deleted and registered again, the node keeps serving its pods.
         let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
-        guard own ?? subnet != subnet || next != routes || ports != reserved || hasMoved else {
+        guard
+            table.subnet ?? subnet != subnet || table.routes != routes || table.reserved != reserved
+                || hasMoved
+        else {
             return
         }
-        (subnet, routes, reserved) = (own ?? subnet, next, ports)
+        (subnet, routes, reserved) = (table.subnet ?? subnet, table.routes, table.reserved)
         wake.yield()
     }
 
     func follow(routing: PodRouting?) {
-        if exchange(&routes.routing, with: routing) != routing { wake.yield() }
+        (routes.routing, knowsRouting) = (routing, true)
+        wake.yield()
     }
 
     private func reroute() {
@@ -228,11 +199,15 @@ actor PodNetworkAgent {
             tunnelled: tunnelled)
         for pause: Int64 in [20, 200, 1_000] {
             await clockwork.pause(milliseconds: pause)
-            if paths.collect() { return await router.problems(routes.routing, besides: []) }
+            guard paths.collect() else { continue }
+            // The interfaces may have got the right MTU.
+            if !paths.mtuProblems.isEmpty { reroute() }
+            return await router.problems(routes.routing, besides: paths.mtuProblems)
         }
         (fingerprint, isCheckDue) = (nil, true)
         wake.yield()
-        return await router.problems(routes.routing, besides: paths.problems(on: node, routes))
+        return await router.problems(
+            routes.routing, besides: paths.problems(on: node, routes) + paths.mtuProblems)
     }
 
     /// Other software changes rules and routes too: a firewall reload flushes all tables.
@@ -256,7 +231,7 @@ actor PodNetworkAgent {
     }
 
     private func sync() async throws {
-        guard let subnet, knowsServices, knowsPolicies else { return }
+        guard let subnet, knowsServices, knowsPolicies, knowsRouting else { return }
         let host: PodNetworkHost = host
         if exchange(&isCheckDue, with: false) || routed != routes {
             if try await rules.findsRulesRemoved() {
@@ -275,6 +250,7 @@ actor PodNetworkAgent {
         var next: NodeNetwork =
             prepared ?? NodeNetwork(cluster: settings.network, subnet: subnet, address: address)
         (next.subnet, next.address) = (subnet, address)
+        next.isEncrypted = routes.routing == .wireguard
         let isNew: Bool = next != prepared || fingerprint == nil
         if isNew {
             // The tunnel starts from the node's address, and routes went with the old one.

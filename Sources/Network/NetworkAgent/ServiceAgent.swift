@@ -238,7 +238,7 @@ package actor ServiceAgent {
     private var ownNode: Resource? { nodes[ObjectKey("", settings.nodeName)] }
 
     private func learnOfRouting(_ news: Informer.News) async {
-        guard !systemNamespace.take(news).isEmpty else { return }
+        _ = systemNamespace.take(news)
         await podNetwork?.follow(routing: PodRouting(namespace: systemNamespace.all.first?.json))
     }
 

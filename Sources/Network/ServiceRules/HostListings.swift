@@ -34,6 +34,7 @@ package enum HostListings {
     package static func address(in listing: String, preferring device: String?) -> IPv4Address? {
         let all: [[String]] = lines(listing).filter {
             $0.count > 3 && ![NodeNetwork.bridge, NodeNetwork.tunnel].contains($0[1])
+                && !$0[1].hasPrefix(NodeNetwork.wireGuardPrefix)
         }
         let own: [[String]] = all.filter { words in
             !words[3].hasPrefix("\(virtualMachineAddress)/")

@@ -6,6 +6,10 @@ package struct NodeNetwork: Equatable, Sendable {
     /// The VXLAN device, which is up only while it is needed.
     package static let tunnel: String = "kvx0"
     package static let tunnelPort: UInt16 = 8_472
+    /// How the name of the WireGuard device begins.
+    package static let wireGuardPrefix: String = "kwg"
+    /// Not 51820, which the machine's own VPN may have.
+    package static let wireGuardPort: UInt16 = 51_871
     /// Where the DNS server listens, on the bridge's address.
     package static let dnsPort: UInt16 = 10_053
     /// Marks Keelson's routes (`ip route show proto 107`).
@@ -18,6 +22,8 @@ package struct NodeNetwork: Equatable, Sendable {
     /// Whether netfilter sees bridged packets (br_netfilter). Without it a reply from a pod on the
     /// same bridge would bypass the reverse translation, so all Service traffic is masqueraded.
     package var filtersBridge: Bool = true
+    /// Whether the pods of other nodes are reached through WireGuard alone.
+    package var isEncrypted: Bool = false
 
     package init(cluster: ClusterNetwork, subnet: IPv4Range, address: IPv4Address) {
         self.cluster = cluster

@@ -227,6 +227,25 @@ package struct ServiceRules: Sendable {
                 "ip saddr \(node.subnet) ip daddr != \(pods) ip daddr != 224.0.0.0/3 "
                     + "masquerade fully-random",
             ])
+        if node.isEncrypted { addEncryptionRules() }
+    }
+
+    private mutating func addEncryptionRules() {
+        let devices: [String] = [NodeNetwork.wireGuardPrefix + "*", NodeNetwork.bridge, "lo"].map {
+            "\"\($0)\""
+        }
+        func except(_ key: String) -> String {
+            devices.map { "\(key) != \($0)" }.joined(separator: " ")
+        }
+        ruleset.chains["filter-prerouting"]?.rules.append(
+            "ip saddr \(node.cluster.pods) \(except("iifname")) drop")
+        // Whatever route leads there.
+        ruleset.chains["filter-postrouting"] = Ruleset.Chain(
+            hook: "type filter hook postrouting priority 0",
+            rules: ["ip daddr \(node.cluster.pods) \(except("oifname")) drop"])
+        // A peer takes packets of this node's subnet only.
+        ruleset.chains["nat-postrouting"]?.rules.append(
+            "oifname \(devices[0]) ip saddr != \(node.subnet) masquerade")
     }
 
     private static func map(_ type: String, _ verdicts: [String: String]) -> Ruleset.Collection {

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import HostNetwork
 internal import HostSystem
 internal import Kinds
 internal import Logging
@@ -29,12 +30,14 @@ struct NodeHeart {
     /// Beats until the task is cancelled.
     func run(taking usage: UsageReporter.Outbox) async {
         var lease: NodeLease = NodeLease(node: settings.name, client: client, clockwork: clockwork)
+        var isFirst: Bool = true
         while !Task.isCancelled {
             do throws(APIFailure) {
                 let runtime = await runtimeStatus()
-                try await lease.renew(usage: usage.take()) { (known) async throws(APIFailure) in
-                    try await register(runtime, known: known)
+                try await lease.renew(usage: usage.take()) { [isFirst] (known) async throws(APIFailure) in
+                    try await register(runtime, known: known, isFirst: isFirst)
                 }
+                isFirst = false
                 await clockwork.pause(
                     milliseconds: runtime.problem == nil
                         ? NodeLease.periodMilliseconds : Self.retryMilliseconds / 2)
@@ -80,31 +83,26 @@ struct NodeHeart {
     }
 
     /// Makes the Node where there is none, and sets its status where it is not what it should be.
-    private func register(_ runtime: RuntimeStatus, known: JSON?) async throws(APIFailure) -> JSON {
+    private func register(_ runtime: RuntimeStatus, known: JSON?, isFirst: Bool = false) async throws(APIFailure) -> JSON {
         var node: JSON
         do throws(APIFailure) {
             if let known { node = known } else { node = try await client.get(address) }
         } catch where error.reason == .notFound {
-            node = try await client.create(
-                [
-                    "apiVersion": "v1", "kind": "Node",
-                    "metadata": [
-                        "name": .string(settings.name),
-                        "labels": [
-                            "kubernetes.io/hostname": .string(settings.name),
-                            "kubernetes.io/os": "linux",
-                            "kubernetes.io/arch": .string(settings.architecture),
-                        ],
-                    ],
-                ], at: ObjectClient.Address(.node))
+            node = try await client.create(newNode, at: ObjectClient.Address(.node))
         }
-        // Before the node is ready, and so before a Service can take one.
-        if let ports = listeningPorts()?.annotation,
-            ports != node["metadata"]["annotations"][ReservedPorts.annotation].stringValue ?? ""
-        {
-            node = try await client.patch(
-                address, ["metadata": ["annotations": [ReservedPorts.annotation: .string(ports)]]])
+        var patch: JSON = .emptyObject
+        // The ports come before the node is ready, and so before a Service can take one.
+        for case let (name, value?) in [(ReservedPorts.annotation, listeningPorts()?.annotation), (WireGuardKey.annotation, await wireGuardKey())]
+        where Resource(node).annotation(name) != value {
+            patch["metadata"]["annotations"][name] = .string(value)
         }
+        if isFirst {
+            for (name, value) in settings.registration.labels.sorted(by: <) where Resource(node).labels[name] != .string(value) {
+                patch["metadata"]["labels"][name] = .string(value)
+            }
+            warnOfMissingTaints(of: node)
+        }
+        if patch != .emptyObject { node = try await client.patch(address, patch) }
         var status = status(of: node, runtime, await pressure?.signals ?? [])
         // An extended resource that an administrator has put into the capacity is allocatable in full.
         let devices: Set<String> = await deviceResources()
@@ -117,6 +115,36 @@ struct NodeHeart {
         var statusAddress = address
         statusAddress.subresource = "status"
         return try await client.update(node, at: statusAddress)
+    }
+
+    private var newNode: JSON {
+        var node: JSON = ["apiVersion": "v1", "kind": "Node", "metadata": ["name": .string(settings.name)]]
+        let own: [String: String] = [
+            "kubernetes.io/hostname": settings.name, "kubernetes.io/os": "linux", "kubernetes.io/arch": settings.architecture,
+        ]
+        for (name, value) in own.merging(settings.registration.labels, uniquingKeysWith: { $1 }).sorted(by: <) {
+            node["metadata"]["labels"][name] = .string(value)
+        }
+        if !settings.registration.taints.isEmpty { node["spec"]["taints"] = .array(settings.registration.taints) }
+        return node
+    }
+
+    private func warnOfMissingTaints(of node: JSON) {
+        let present: [JSON] = node["spec"]["taints"].arrayValue ?? []
+        for taint in settings.registration.taints
+        where !present.contains(where: { other in ["key", "value", "effect"].allSatisfy { other[$0] == taint[$0] } }) {
+            log.warning(
+                "--node-taint holds only for a new Node; use: kubectl taint node \(settings.name)",
+                metadata: ["key": "\(taint["key"].stringValue ?? "")"])
+        }
+    }
+
+    /// Published beforehand, so that all nodes can turn encryption on at the same instant.
+    private func wireGuardKey() async -> String? {
+        guard settings.servesLoadBalancers else { return nil }
+        let host = PodNetworkHost(nodeDirectory: settings.dataFolder)
+        // The pod network reports a missing key once it needs one.
+        return try? await HostCommand.offload { try host.wireGuardKey()?.text }
     }
 
     private func listeningPorts() -> ReservedPorts? {
@@ -143,10 +171,10 @@ struct NodeHeart {
         }
         status["runtimeHandlers"] =
             runtime.handlers.isEmpty ? nil : .array(runtime.handlers.map { ["name": .string($0)] })
-        status["addresses"] = [
-            ["type": "InternalIP", "address": .string(settings.address)],
-            ["type": "Hostname", "address": .string(settings.name)],
+        let addresses: [(JSON, String?)] = [
+            ("InternalIP", settings.address), ("ExternalIP", settings.registration.externalAddress), ("Hostname", settings.name),
         ]
+        status["addresses"] = .array(addresses.compactMap { type, text in text.map { ["type": type, "address": .string($0)] } })
         status["daemonEndpoints"] = ["kubeletEndpoint": ["Port": .integer(Int64(settings.kubeletPort()))]]
         let info: [(String, String)] = [
             ("architecture", settings.architecture), ("bootID", settings.bootID),

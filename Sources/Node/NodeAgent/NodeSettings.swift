@@ -34,6 +34,8 @@ package struct NodeSettings: Sendable {
     package var memoryBytes: Int64
     /// Pods that may run at a time.
     package var podsMax = 250
+    package var registration = NodeRegistration()
+    package var credentialProviders = CredentialProviders([])
     package var eviction: Eviction = Eviction()
     /// When this process started, in seconds since 1970.
     package var startSeconds: Int64 = .max

@@ -237,8 +237,9 @@ actor PodWorker {
         }
         let began: Duration = node.now
         var reason: String = ""
+        let provided = await node.settings.credentialProviders.logins(for: reference)
         do throws(APIFailure) {
-            let logins: [RegistryCredential] = try await factory.credentials(for: reference)
+            let logins: [RegistryCredential] = try await factory.credentials(for: reference) + provided.logins
             for login in logins.isEmpty ? [nil] : logins.map(Optional.some) {
                 do throws(RuntimeFailure) {
                     try await store.pull(reference.description, credential: login)
@@ -248,7 +249,7 @@ actor PodWorker {
                     if case .unavailable = error { return .interrupted }
                     if error == .cancelled { return .interrupted }
                     measure("pull_image", hasFailed: true, since: began)
-                    reason = error.description
+                    reason = (provided.failures + [error.description]).joined(separator: "; ")
                 }
             }
         } catch {

@@ -48,6 +48,7 @@ struct Selection: Hashable, Sendable {
             "metadata.annotations." + ReservedPorts.annotation, "spec.podCIDR", "status.addresses",
             "status.conditions.type", "status.conditions.status",
             "metadata.labels.topology.kubernetes.io/zone",
+            "metadata.annotations." + WireGuardKey.annotation,
         ]
     }
 }

@@ -68,7 +68,13 @@ package struct RegistryCredential: Sendable, Equatable {
         // A Secret that does not parse has no logins.
         let current: JSON? = entries[".dockerconfigjson"].flatMap { try? JSON(parsing: $0) }
         let legacy: JSON? = entries[".dockercfg"].flatMap { try? JSON(parsing: $0) }
-        return ((current["auths"] ?? legacy).objectValue?.members ?? [])
+        return all(byPattern: current["auths"] ?? legacy, for: image)
+    }
+
+    package static func all(byPattern logins: JSON?, for image: ImageReference)
+        -> [RegistryCredential]
+    {
+        (logins.objectValue?.members ?? [])
             .filter { matches($0.name, image) }
             .sorted { $0.name.count > $1.name.count }
             .map { RegistryCredential($0.value) }
@@ -86,8 +92,8 @@ package struct RegistryCredential: Sendable, Equatable {
         }
     }
 
-    /// A key is a host, whose labels may be `*`, and perhaps a path prefix.
-    private static func matches(_ key: String, _ image: ImageReference) -> Bool {
+    /// A key is a host, whose labels may contain `*`, and perhaps a path prefix.
+    static func matches(_ key: String, _ image: ImageReference) -> Bool {
         var parts: [Substring] = key.trimmingPrefix("https://").trimmingPrefix("http://")
             .split(separator: "/")
         guard !parts.isEmpty else { return false }
@@ -96,7 +102,18 @@ package struct RegistryCredential: Sendable, Equatable {
         let wanted: [Substring] = host.split(separator: ".")
         let labels: [Substring] = image.registry.split(separator: ".")
         return wanted.count == labels.count
-            && zip(wanted, labels).allSatisfy { $0 == "*" || $0 == $1 }
+            && zip(wanted, labels).allSatisfy { matches(glob: $0, $1) }
             && image.repository.split(separator: "/").starts(with: parts)
+    }
+
+    private static func matches(glob: Substring, _ label: Substring) -> Bool {
+        let pieces: [Substring] = glob.split(separator: "*", omittingEmptySubsequences: false)
+        guard pieces.count > 1, label.hasPrefix(pieces[0]) else { return glob == label }
+        var rest: Substring = label.dropFirst(pieces[0].count)
+        for piece in pieces.dropFirst().dropLast() where !piece.isEmpty {
+            guard let found = rest.firstRange(of: piece) else { return false }
+            rest = rest[found.upperBound...]
+        }
+        return rest.hasSuffix(pieces[pieces.count - 1])
     }
 }

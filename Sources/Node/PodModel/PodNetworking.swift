@@ -165,9 +165,19 @@ package struct PodIsolation: Sendable, Equatable {
     package var sharesPID: Bool = false
     /// Whether any of its containers is privileged.
     package var isPrivileged: Bool = false
+    /// As `ContainerSecurity.seLinux`; nil if neither the pod nor a container has any.
+    package var seLinux: [String]?
     package var sysctls: [String: String] = [:]
 
     package init() {}
+
+    /// User, role, type and level of `seLinuxOptions`; empty if none is given.
+    package static func seLinuxLabel(_ options: JSON?) -> [String] {
+        let parts: [String] = ["user", "role", "type", "level"].map {
+            options[$0].stringValue ?? ""
+        }
+        return parts.allSatisfy(\.isEmpty) ? [] : parts
+    }
 
     package init(of pod: JSON) throws(ConfigurationFailure) {
         let spec: JSON? = pod["spec"]
@@ -179,6 +189,10 @@ package struct PodIsolation: Sendable, Equatable {
         isPrivileged = PodContainers.includingEphemeral(of: pod).contains {
             $0["securityContext"]["privileged"].boolValue == true
         }
+        let labels: [[String]] = ([spec ?? .null] + PodContainers.includingEphemeral(of: pod)).map {
+            Self.seLinuxLabel($0["securityContext"]["seLinuxOptions"])
+        }
+        seLinux = labels.allSatisfy(\.isEmpty) ? nil : labels[0]
         for sysctl in spec["securityContext"]["sysctls"].arrayValue ?? [] {
             let name: String = (sysctl["name"].stringValue ?? "").replacing("/", with: ".")
             let isShared: Bool = name.hasPrefix("net.") ? hasHostNetwork : hasHostIPC

@@ -1,18 +1,24 @@
 """`archive.py BINARY DIRECTORY` writes the relocatable archive and the OCI image.
 
-Both are made of this machine's Debian packages (docs/reference/PACKAGE.md).
+Both are made of Debian unstable's packages for the binary's architecture (docs/reference/PACKAGE.md).
+Without arguments it only downloads those for this machine.
 """
 
+import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from typing import Any
 
 import notices
+import sources
 from relocation import make_relocatable
+from sysroot import Sysroot, native, run
 
 HERE: Path = Path(__file__).resolve().parent
 # Sources/Base/HostSystem/Distribution.swift makes this link.
@@ -27,7 +33,14 @@ NODE_PROGRAMS: dict[str, list[str]] = {
     "conntrack": ["conntrack"],
     "iptables": ["xtables-nft-multi"],
     "restic": ["restic"],
+    "wireguard-tools": ["wg"],
+    "wireguard-go": ["wireguard-go"],
 }
+PACKAGES: list[str] = [
+    *NODE_PROGRAMS,
+    *("ca-certificates", "catatonit", "libarchive13t64", "libcrypt1", "libcurl4t64", "liblmdb0"),
+    *("libre2-11", "libstdc++6", "libsystemd0", "libyaml-0-2", "tzdata", "tzdata-legacy"),
+]
 LOADED_LATER: list[str] = [
     *("libarchive.so.13", "libcrypt.so.1", "libsystemd.so.0"),
     # The machine's NSS modules must get these parts of the same C library.
@@ -40,26 +53,14 @@ XTABLES_LIBDIR={LIBRARY_LINK}/xtables exec "${{0%/*}}/xtables-nft-multi" "${{0##
 USER: int = 65532
 
 
-def run(*command: str | Path) -> str:
-    return subprocess.check_output(command, text=True, env=os.environ | {"LC_ALL": "C"})
-
-
-def installed(name: str, package: str) -> Path:
-    """A program of a node. Docker's package of containerd and runc serves too."""
-    is_plugin: bool = package == "containernetworking-plugins"
-    places: str = "/usr/lib/cni:/opt/cni/bin" if is_plugin else "/usr/sbin:/usr/bin:/sbin:/bin"
-    found: str | None = shutil.which(name, path=places)
-    if found is None:
-        raise SystemExit(f"error: {name} is missing: install the package {package}")
-    return Path(found)
-
-
 class Tree:
-    """An installation below one prefix, and the files that were taken from this machine for it."""
+    """An installation below one prefix, and the files that were taken for it."""
 
-    def __init__(self, prefix: Path) -> None:
+    def __init__(self, prefix: Path, root: Sysroot) -> None:
+        self.root: Sysroot = root
         self.libraries: Path = prefix / "lib/keelson"
         self.notices: Path = prefix / "share/doc/keelson/third-party"
+        self.loader: list[str] = [*root.emulator(), f"{self.libraries}/ld.so", "--library-path", str(self.libraries)]
         self.taken: set[Path] = set()
         self.noted: set[str] = set()
 
@@ -72,45 +73,59 @@ class Tree:
         return target
 
     def take_libraries(self, *programs: Path) -> None:
-        listing: str = run("ldd", *programs)
-        if "not found" in listing:
-            raise SystemExit(f"error: a library is missing:\n{listing}")
-        for name, path in re.findall(r"^\t(\S+) => (\S+)", listing, re.MULTILINE):
-            self.take(Path(path), name)
-        self.take(Path(re.findall(r"^\t(/\S+)", listing, re.MULTILINE)[0]), "ld.so").chmod(0o755)
+        for name in sorted(set(re.findall(r"\(NEEDED\).*\[(.+)\]", run("readelf", "-d", *programs)))):
+            source: Path = self.root.libraries / name
+            if not source.exists():
+                raise SystemExit(f"error: {programs[0]} needs {name}, which the archive's packages lack")
+            if name.startswith("ld-linux"):
+                self.take(source, "ld.so").chmod(0o755)
+            elif not (self.libraries / name).exists():
+                self.take_libraries(self.take(source, name))
 
     def write_notices(self, *packages: str) -> None:
-        """For these packages, and those of the files taken so far. Others are the toolchain's."""
-        # dpkg knows a file with or without /usr, and complains of the other form.
-        paths: set[str] = {str(each).removeprefix(top) for each in self.taken for top in ("", "/usr")}
-        search: list[str] = ["dpkg-query", "-S", *paths]
-        found: str = subprocess.run(search, capture_output=True, text=True, check=False).stdout
-        owners: set[str] = {*packages, *re.findall(r"^(\S+): /", found, re.MULTILINE)}
-        notices.add_debian(self.notices, owners - self.noted)
+        """For these packages, and those of the files taken so far."""
+        owners: set[str] = {*packages, *self.root.owners(self.taken)}
+        notices.add_debian(self.notices, self.root, owners - self.noted)
         self.noted |= owners
 
 
 def add_runtime(tree: Tree, binary: Path) -> None:
     """What every command may need."""
     tree.take_libraries(binary)
-    system: Path = next(path.parent for path in tree.taken if path.name.startswith("libc.so"))
+    system: Path = tree.root.libraries
     for name in LOADED_LATER:
         tree.take(system / name, name)
     tree.take_libraries(*(system / name for name in LOADED_LATER))
-    # Not /etc/ssl, which has this machine's own CAs too.
-    authorities: list[Path] = sorted(Path("/usr/share/ca-certificates/mozilla").glob("*.crt"))
+    authorities: list[Path] = sorted(tree.root.path.glob("usr/share/ca-certificates/mozilla/*.crt"))
     (tree.libraries / "ca-certificates.crt").write_bytes(b"".join(map(Path.read_bytes, authorities)))
     unused: tuple[str, ...] = ("posix", "right", "localtime", "*.*")
     shutil.copytree(
-        "/usr/share/zoneinfo", tree.libraries / "zoneinfo", ignore=shutil.ignore_patterns(*unused)
+        tree.root.path / "usr/share/zoneinfo", tree.libraries / "zoneinfo", ignore=shutil.ignore_patterns(*unused)
     )
     tree.write_notices("ca-certificates", "tzdata")
 
 
-def add_node_programs(tree: Tree) -> None:
+def replacements() -> dict[str, Path]:
+    """The packager's own programs, from the directory that PROGRAMS names, by PACKAGE/PROGRAM."""
+    if not (directory := os.environ.get("PROGRAMS")):
+        return {}
+    found: dict[str, Path] = {str(each.relative_to(directory)): each for each in Path(directory).rglob("*") if each.is_file()}
+    packages: set[str] = {name.partition("/")[0] for name in found}
+    expected: set[str] = {f"{package}/{name}" for package in packages for name in NODE_PROGRAMS.get(package, [])}
+    if not found or expected != found.keys():
+        raise SystemExit(
+            f"error: {directory} must have all programs of a package, as in runc/runc; missing or unknown:"
+            f" {', '.join(sorted(expected ^ found.keys())) or 'all'}"
+        )
+    return found
+
+
+def add_node_programs(tree: Tree, own: dict[str, Path]) -> None:
+    notices.add_versions(tree.notices, [f"{name} is the packager's own" for name in sorted(own)])
     for package, names in NODE_PROGRAMS.items():
         for name in names:
-            source: Path = installed(name, package)
+            pattern: str = "usr/lib*/cni/" if package == "containernetworking-plugins" else "usr/*bin/"
+            source: Path = own.get(f"{package}/{name}") or next(tree.root.path.glob(pattern + name))
             program: Path = tree.take(source, f"programs/{package}/{name}")
             if "(NEEDED)" not in run("readelf", "-d", source):
                 continue
@@ -118,10 +133,10 @@ def add_node_programs(tree: Tree) -> None:
             # In the other order, patchelf 0.18 breaks containerd.
             run("patchelf", "--force-rpath", "--set-rpath", LIBRARY_LINK, program)
             run("patchelf", "--set-interpreter", f"{LIBRARY_LINK}/ld.so", program)
-            trial: list[str | Path] = [tree.libraries / "ld.so", program, "--help"]
-            if subprocess.run(trial, stdin=subprocess.DEVNULL, capture_output=True).returncode < 0:
-                raise SystemExit(f"error: {source} crashes after patchelf has relocated it")
-    extensions: list[Path] = sorted(Path("/usr/lib").glob("*/xtables/lib[ix]*t_*.so"))
+            trial: list[str | Path] = [*tree.loader, program, "--help"]
+            if subprocess.run(trial, stdin=subprocess.DEVNULL, capture_output=True).returncode in (*range(-64, 0), 127):
+                raise SystemExit(f"error: {source} does not start after patchelf has relocated it")
+    extensions: list[Path] = sorted(tree.root.libraries.glob("xtables/lib[ix]*t_*.so"))
     for extension in extensions:
         tree.take(extension, f"xtables/{extension.name}")
     tree.take_libraries(*extensions)
@@ -138,15 +153,15 @@ def pack(directory: Path, member: str, file: Path, *options: str) -> None:
     print(file)
 
 
-def write_image(prefix: Path, work: Path, version: str, architecture: str, file: Path) -> None:
+def write_image(prefix: Path, work: Path, version: str, system: Sysroot, file: Path) -> None:
     """From a prefix that has no node programs yet."""
     root: Path = work / "image-root"
     local: Path = root / "usr/local"
     for part in ("bin", "lib/keelson"):
         shutil.copytree(prefix / part, local / part, copy_function=os.link)
     third_party: str = "share/doc/keelson/third-party"
-    notices.add_debian(shutil.copytree(prefix / third_party, local / third_party), ["catatonit"])
-    shutil.copy("/usr/bin/catatonit", local / "bin")
+    notices.add_debian(shutil.copytree(prefix / third_party, local / third_party), system, ["catatonit"])
+    shutil.copy(system.path / "usr/bin/catatonit", local / "bin")
     # An image cannot count on the owner of a directory: platforms choose other users.
     for directory in ("tmp", "var/lib/keelson"):
         (root / directory).mkdir(parents=True)
@@ -162,39 +177,63 @@ def write_image(prefix: Path, work: Path, version: str, architecture: str, file:
     run("umoci", "raw", "add-layer", "--image", image, layer)
     entrypoint: list[str] = ["/usr/local/bin/catatonit", "--", "/usr/local/bin/keelson"]
     run(
-        *("umoci", "config", "--image", image, "--architecture", architecture, "--os", "linux"),
+        *("umoci", "config", "--image", image, "--architecture", system.architecture, "--os", "linux"),
         *(f"--config.entrypoint={word}" for word in entrypoint),
         *("--config.env=PATH=/usr/local/bin", "--config.env=HOME=/var/lib/keelson"),
         *(f"--config.user={USER}:{USER}", "--config.workingdir=/var/lib/keelson"),
         f"--config.label=org.opencontainers.image.version={version}",
     )
     run("umoci", "gc", "--layout", work / "image")
+    add_docker_manifest(work / "image", f"localhost/keelson:{version}")
     pack(work / "image", ".", file)
+
+
+def add_docker_manifest(layout: Path, name: str) -> None:
+    """Docker's classic image store reads this instead of the OCI index."""
+
+    def blob(descriptor: Any) -> str:
+        return f"blobs/{descriptor['digest'].replace(':', '/')}"
+
+    index: Any = json.loads((layout / "index.json").read_text())
+    manifest: Any = json.loads((layout / blob(index["manifests"][0])).read_text())
+    entry: dict[str, Any] = {"Config": blob(manifest["config"]), "RepoTags": [name], "Layers": list(map(blob, manifest["layers"]))}
+    (layout / "manifest.json").write_text(json.dumps([entry]))
 
 
 def main(binary: Path, output: Path) -> None:
     os.umask(0o022)
-    version: str = run(binary, "--version").split()[1]
-    architecture: str = run("dpkg", "--print-architecture").strip()
-    name: str = f"keelson-{version}-linux-{architecture}"
+    own: dict[str, Path] = replacements()
+    root = Sysroot("archive", "arm64" if "AArch64" in run("readelf", "-h", binary) else "amd64", PACKAGES)
     output.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as directory:
         work: Path = Path(directory)
-        prefix: Path = work / name
-        # install.sh replaces this prefix in the units.
-        run(HERE / "install", binary, "/usr/local", work)
-        (work / "usr/local").rename(prefix)
-        tree: Tree = Tree(prefix)
+        prefix: Path = work / "usr/local"
+        tree = Tree(prefix, root)
         notices.add_linked(binary, tree.notices)
         add_runtime(tree, binary)
-        run(HERE / "strip", prefix / "bin/keelson")
-        make_relocatable(prefix / "bin/keelson")
-        write_image(prefix, work, version, architecture, output / f"{name}.oci.tar")
-        add_node_programs(tree)
+        # The man pages and completions come from the binary, which may not run here by itself.
+        launcher: Path = work / "keelson"
+        launcher.write_text(f'#!/bin/sh\nexec {shlex.join([*tree.loader, str(binary)])} "$@"\n')
+        launcher.chmod(0o755)
+        version: str = run(launcher, "--version").split()[1]
+        name: str = f"keelson-{version}-linux-{root.architecture}"
+        # install.sh replaces this prefix in the units.
+        run(HERE / "install", launcher, "/usr/local", work)
+        shutil.copyfile(binary, prefix / "bin/keelson")
+        run(HERE / "strip", prefix / "bin/keelson", root.triple)
+        make_relocatable(prefix / "bin/keelson", root.triple)
+        run(*root.emulator(), prefix / "bin/keelson", "--version")
+        write_image(prefix, work, version, root, output / f"{name}.oci.tar")
+        add_node_programs(tree, own)
         shutil.copy(HERE / "install.sh", prefix)
+        prefix.rename(work / name)
         level: str = os.environ.get("COMPRESSION", "6")
         pack(work, name, output / f"{name}.tar.gz", f"--use-compress-program=gzip -n -{level}")
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]).resolve(), Path(sys.argv[2]))
+    if sys.argv[1:]:
+        main(Path(sys.argv[1]).resolve(), Path(sys.argv[2]))
+    else:
+        unpacked = Sysroot("archive", native(), PACKAGES)
+        sources.copyrights(unpacked, sources.go_libraries(unpacked, NODE_PROGRAMS))

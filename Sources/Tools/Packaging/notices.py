@@ -11,9 +11,7 @@ from collections.abc import Collection, Iterable
 from pathlib import Path
 
 import sources
-
-ROOT: Path = Path(__file__).resolve().parents[3]
-FIELDS: str = "${Package}\t${Version}\t${source:Package} ${source:Version}\t${Built-Using}\n"
+from sysroot import ROOT, Sysroot, run
 
 
 def add_versions(directory: Path, lines: Iterable[str]) -> None:
@@ -21,16 +19,13 @@ def add_versions(directory: Path, lines: Iterable[str]) -> None:
         file.writelines(f"{line}\n" for line in lines)
 
 
-def add_debian(directory: Path, packages: Collection[str]) -> None:
-    """Debian's copyright files refer to the common licences."""
-    shutil.copytree("/usr/share/common-licenses", directory / "common-licenses", dirs_exist_ok=True)
-    query: list[str] = ["dpkg-query", "-W", "-f", FIELDS, *sorted(packages)]
-    for line in subprocess.check_output(query, text=True).splitlines():
-        name, version, source, inside = line.split("\t")
-        shutil.copy(f"/usr/share/doc/{name}/copyright", directory / f"{name}.copyright")
-        add_versions(directory, [f"{name} {version} (Debian's source package {source})"])
-        add_versions(directory, [f"    built with {each}" for each in inside.split(", ") if each])
-    for file in sources.copyrights(sources.go_libraries(packages)):
+def add_debian(directory: Path, root: Sysroot, packages: Collection[str]) -> None:
+    for name in sorted(packages):
+        fields: dict[str, str] = root.packages[name]
+        shutil.copy(root.path / f"usr/share/doc/{name}/copyright", directory / f"{name}.copyright")
+        add_versions(directory, [f"{name} {fields['Version']} (Debian's source package {fields.get('Source', name)})"])
+        add_versions(directory, [f"    built with {each}" for each in sources.built_with(fields)])
+    for file in sources.copyrights(root, sources.go_libraries(root, packages)):
         shutil.copy(file, directory)
 
 
@@ -52,7 +47,7 @@ def add_linked(binary: Path, directory: Path) -> None:
                 shutil.copyfile(file, directory / f"{name}.{file.name}")
         add_versions(directory, [f"{name} {dependency['state']['checkoutState']['version']}"])
     comments: str = subprocess.check_output(["readelf", "-p", ".comment", binary], text=True)
-    compiler: str = next((line for line in comments.splitlines() if "swiftlang" in line), "]")
+    compiler: str = next((line for line in comments.splitlines() if "clang version" in line), "]")
     add_versions(
         directory,
         [
@@ -61,7 +56,11 @@ def add_linked(binary: Path, directory: Path) -> None:
             f"    of the toolchain with {compiler.split(']', 1)[1].strip()}",
         ],
     )
-    add_debian(directory, ["libre2-dev"])
+    # Debian's copyright files refer to them.
+    shutil.copytree("/usr/share/common-licenses", directory / "common-licenses", dirs_exist_ok=True)
+    if "[libre2" not in run("readelf", "-d", binary):
+        shutil.copy("/usr/share/doc/libre2-dev/copyright", directory / "libre2-dev.copyright")
+        add_versions(directory, [run("dpkg-query", "-W", "-f", "${Package} ${Version}", "libre2-dev")])
 
 
 if __name__ == "__main__":

@@ -1,6 +1,5 @@
 """Lets a program find its loader and libraries by its own path, with the entry point of start.c."""
 
-import os
 import struct
 import subprocess
 import tempfile
@@ -31,20 +30,20 @@ class Segment(NamedTuple):
     alignment: int
 
 
-def start_code(program_entry: int) -> bytes:
+def start_code(program_entry: int, triple: str) -> bytes:
     """Position-independent code and constants, which begin with the entry point."""
     with tempfile.TemporaryDirectory() as directory:
         script, linked, code = (Path(directory, name) for name in ("script", "linked", "code"))
         script.write_text(LINKER_SCRIPT)
         subprocess.check_call(
             [
-                *(os.environ.get("CC", "gcc"), "-O2", "-Wall", "-Werror", "-ffreestanding", "-fPIE"),
+                *(f"{triple}-gcc", "-O2", "-Wall", "-Werror", "-ffreestanding", "-fPIE"),
                 *("-fno-stack-protector", "-fvisibility=hidden", "-nostdlib", "-static"),
                 *("-Wl,--build-id=none", f"-DPROGRAM_ENTRY={program_entry}", "-T", script),
                 *(Path(__file__).with_name("start.c"), "-o", linked),
             ]
         )
-        subprocess.check_call(["objcopy", "-O", "binary", "-j", ".text", linked, code])
+        subprocess.check_call([f"{triple}-objcopy", "-O", "binary", "-j", ".text", linked, code])
         return code.read_bytes()
 
 
@@ -52,7 +51,7 @@ def aligned(number: int) -> int:
     return number + -number % ALIGNMENT
 
 
-def make_relocatable(program: Path) -> None:
+def make_relocatable(program: Path, triple: str) -> None:
     """Replaces its PT_INTERP by a segment with that code. Nothing may strip it afterwards."""
     data: bytearray = bytearray(program.read_bytes())
     entry, table = struct.unpack_from("<QQ", data, ENTRY_AT)
@@ -64,7 +63,7 @@ def make_relocatable(program: Path) -> None:
     has_runpath: bool = b"(RUNPATH)" in subprocess.check_output(["readelf", "-d", program])
     if len(others) == count or segments[0].kind != PT_PHDR or not has_runpath:
         raise SystemExit("error: the binary must be as `make keelson` links it, with a RUNPATH")
-    code: bytes = start_code(entry)
+    code: bytes = start_code(entry, triple)
     last: int = max(index for index, each in enumerate(others) if each.kind == PT_LOAD)
     offset: int = aligned(len(data))
     address: int = aligned(others[last].address + others[last].memory_size)

@@ -4,47 +4,20 @@ As a program, `debian.py CODENAME PACKAGE DIRECTORY` unpacks one package of any 
 `debian.py CODENAME SOURCE_PACKAGE FILE PATTERN` takes one file out of a source package.
 """
 
-import os
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "Sources/Tools/Packaging"))
+import sysroot
+from sysroot import source
+
 CODENAMES: dict[str, str] = {"11": "bullseye", "12": "bookworm", "13": "trixie"}
-KEYRING: Path = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
-
-
-def mirror() -> str:
-    """The first of apt's sources that is Debian's main archive."""
-    query: list[str] = ["apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian"]
-    found: list[str] = subprocess.check_output(query, text=True).split()
-    if not found and os.geteuid() == 0:
-        subprocess.check_call(["apt-get", "-qq", "update"])
-        found = subprocess.check_output(query, text=True).split()
-    if not found:
-        raise SystemExit("apt knows no Debian mirror: run apt-get update")
-    return found[0]
-
-
-def source(codename: str) -> str:
-    return f"deb [signed-by={KEYRING}] {mirror()} {codename} main"
 
 
 def private_apt(work: Path, line: str) -> list[str]:
-    """An apt-get with one source, which leaves the machine's sources and lists as they are."""
-    (work / "sources.list").write_text(line + "\n")
-    (work / "lists/partial").mkdir(parents=True)
-    apt: list[str] = ["apt-get", "-qq"]
-    for option in (
-        f"Dir::Etc::SourceList={work}/sources.list",
-        "Dir::Etc::SourceParts=/nonexistent",
-        f"Dir::State::Lists={work}/lists",
-        "Dir::State::status=/dev/null",
-        f"Dir::Cache={work}",
-        "Acquire::Languages=none",
-        "APT::Sandbox::User=root",
-    ):
-        apt += ["-o", option]
+    apt: list[str] = sysroot.private_apt(work, line, sysroot.native())
     subprocess.check_call([*apt, "update", "--error-on=any"])
     return apt
 

@@ -22,6 +22,7 @@ PACKAGES: list[str] = [
     *("containerd", "runc", "containernetworking-plugins"),
     # and what the docs and the tests use.
     *("python3", "curl", "busybox-static", "kubernetes-client", "ufw", "nfs-kernel-server"),
+    "selinux-policy-default",
 ]
 # The Debian package does not run on it. It has a stock server's packages, and none for containers.
 BARE_RELEASE: str = "11"

@@ -33,13 +33,13 @@ class Lab:
         assert self.client is not None
         return self.client
 
-    def boot(self, number: int, package: str = "current") -> Machine:
+    def boot(self, number: int, package: str = "current", kernel_arguments: str = "") -> Machine:
         """Starts a new machine, on which `make package` or `make dist` seems to have run."""
         if number in self.machines:
             self.machines[number].cut_power()
         machine: Machine = Machine(self.image, number, self.directory)
         self.machines[number] = machine
-        machine.start()
+        machine.start(kernel_arguments)
         machine.run(
             f"curl -fsS --retry 100 --retry-delay 1 --retry-all-errors"
             f" -o /etc/ssl/certs/registry.pem http://{network.GATEWAY}/registry.crt"

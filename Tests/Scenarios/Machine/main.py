@@ -46,9 +46,13 @@ STEPS: dict[str, Callable[[Lab], None]] = {
     "removal": steps_install.removal,
     "upgrade": steps_install.upgrade,
     "archive": steps_archive.archive,
+    "wireguard": steps_archive.wireguard,
+    "selinux": steps_archive.selinux,
 }
+BARE_STEPS: list[str] = ["archive", "wireguard"]
+OF_ARCHIVE: set[str] = {*BARE_STEPS, "selinux"}
 # The others get the machine that the step before them left, or else a new one with a server.
-BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "archive"}
+BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", *OF_ARCHIVE}
 
 
 def parse() -> argparse.Namespace:
@@ -61,7 +65,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     options: argparse.Namespace = parser.parse_args()
     if list(options.releases) == [image.BARE_RELEASE]:
-        options.steps = ["archive"]
+        options.steps = [step for step in options.steps if step in BARE_STEPS] or BARE_STEPS
     if "upgrade" in options.steps and options.previous is None:
         parser.error("the step upgrade needs --previous")
     if os.geteuid() != 0:
@@ -78,10 +82,10 @@ def make_packages(options: argparse.Namespace, work: Path) -> None:
             check=True,
         )
 
-    if "archive" in options.steps or image.BARE_RELEASE in options.releases:
+    if OF_ARCHIVE & set(options.steps):
         places: list[str] = [f"KEELSON={options.keelson.resolve()}", f"DESTDIR={work}/files/dist"]
         subprocess.run(["make", "-C", ROOT, "dist", *places], stdout=subprocess.DEVNULL, check=True)
-    if set(options.steps) != {"archive"}:
+    if set(options.steps) - OF_ARCHIVE:
         package(ROOT / "Sources/Tools/Packaging", options.keelson, "current")
     if "upgrade" in options.steps:
         # With that commit's own units and scripts. Without git its version is the lower one.
@@ -146,7 +150,7 @@ def main() -> int:
         peer: network.Peer = network.Peer(work / "files", archive)
         for release, disk in images.items():
             lab: Lab = Lab(release, disk, options.keelson.resolve(), peer, work, options.seed)
-            steps: list[str] = ["archive"] if release == image.BARE_RELEASE else options.steps
+            steps: list[str] = [step for step in options.steps if release != image.BARE_RELEASE or step in BARE_STEPS]
             try:
                 results += [run_step(lab, step) for step in steps]
             finally:

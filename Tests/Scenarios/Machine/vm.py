@@ -37,7 +37,7 @@ class Machine:
         create: list[str] = ["qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw"]
         subprocess.check_call([*create, "-b", image.disk, self.disk])
 
-    def start(self) -> None:
+    def start(self, kernel_arguments: str = "") -> None:
         self.port, theirs = socket.socketpair()
         self.port.settimeout(PATIENCE_SECONDS)
         self.responses = self.port.makefile("rb")
@@ -50,7 +50,7 @@ class Machine:
                     # One processor needs no emulation of atomic instructions and barriers.
                     *("-accel", "tcg,thread=single,tb-size=1024", "-smp", "1"),
                     *("-kernel", self.image.kernel, "-initrd", self.image.initramfs),
-                    *("-append", f"{KERNEL_ARGUMENTS} {identity}"),
+                    *("-append", f"{KERNEL_ARGUMENTS} {identity} {kernel_arguments}"),
                     *("-serial", f"file:{self.console}"),
                     # The host's page cache is the guest's disk: it outlives qemu.
                     *("-drive", f"file={self.disk},if=virtio,cache=unsafe"),

@@ -14,10 +14,11 @@ step "make dist"
 COMPRESSION=1 must make -s -C "$ROOT" dist KEELSON="$KEELSON" DESTDIR="$R/tmp"
 must env -C "$R/tmp" sha256sum --check SHA256SUMS
 must tar -C "$R/some place" --strip-components 1 -xf "$R"/tmp/keelson-*.tar.gz
-for line in '^containerd [0-9]' '^libc6 [0-9]' '^swift-nio [0-9]'; do
+for line in '^containerd [2-9]' '^libc6 [0-9]' '^swift-nio [0-9]'; do
     must grep "$line" "$R/some place/share/doc/keelson/third-party/VERSIONS"
 done
 must grep '^License: ' "$R/some place/share/doc/keelson/third-party/golang-google-grpc.copyright"
+must says '"Architecture"' skopeo inspect "docker-archive:$(echo "$R"/tmp/keelson-*.oci.tar)"
 
 step "it runs where it was unpacked, even without /proc"
 must says '^keelson [0-9]' chroot "$R" "/some place/bin/keelson" --version

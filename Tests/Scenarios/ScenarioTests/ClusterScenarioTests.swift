@@ -23,6 +23,10 @@ struct ClusterScenarioTests {
         try Scenario.run("Network/routing")
     }
 
+    @Test func `an agent behind NAT has logs, exec and an encrypted pod network`() throws {
+        try Scenario.run("Network/rented", "nat")
+    }
+
     @Test func `a node repairs its network after a firewall's reload`() throws {
         try Scenario.run("Network/breakage", "1", "flush_ruleset")
     }
@@ -42,9 +46,15 @@ struct FullClusterScenarioTests {
     @Test(arguments: [
         "API/external-store", "Node/pressure", "Backup/backup-policy", "Backup/volume-failures",
         "Backup/backup-damage",
-        "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo",
+        "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo", "Cluster/lost-servers",
+        "Node/pulls",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test(arguments: ["cloud", "router"])
+    func `pods reach each other on rented machines`(network: String) throws {
+        try Scenario.run("Network/rented", network)
+    }
 
     @Test(
         .enabled(

@@ -8,6 +8,7 @@ internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
+internal import Transport
 
 /// Admits servers and agents. Everything is checked before anything changes, and a machine that
 /// did not get the response may repeat its request.
@@ -62,12 +63,13 @@ extension ClusterService {
             ]
         }
         noteCheckIn(of: node, given, cluster)
-        try await record(given, of: node, digest: request.body.hashValue, cluster)
+        let needsTunnel: Bool = try await record(given, of: node, request, cluster)
         let isOutdated: Bool = try await areOutdated(given["credentials"], cluster)
         var result: JSON = try await agentFacts(
             node,
             registration: given["renew"] == true && !PlantedBug.letsAgentCertificateExpire.isActive
                 || isOutdated ? registration : nil, cluster)
+        if needsTunnel { result["tunnel"] = true }
         if given["certifyAddress"] == true, let address = given["address"].stringValue {
             result["serving"] = try await servingCertificate(
                 for: node, at: address, request, cluster)
@@ -76,25 +78,37 @@ extension ClusterService {
     }
 
     /// Most check-ins repeat the last one, and are compared with the store only once a minute.
+    /// - Returns: whether the agent is behind NAT or a firewall.
     private func record(
-        _ given: JSON, of node: String, digest: Int, _ cluster: ClusterState
-    ) async throws(APIFailure) {
+        _ given: JSON, of node: String, _ request: HTTPRequest, _ cluster: ClusterState
+    ) async throws(APIFailure) -> Bool {
+        let digest: Int = request.body.hashValue
         let now: Int64 = surroundings.monotonic()
         if let last = cluster.changing.withLock({ $0.checkIns[node]?.recorded }),
             last.digest == digest, now - last.nanoseconds < 60_000_000_000
         {
-            return
+            return last.needsTunnel
         }
         try await noteReturn(of: node)
+        var needsTunnel: Bool = false
         // The token becomes a header of the requests that servers relay.
-        if let endpoint = NodeEndpoint(json: given),
+        if var endpoint = NodeEndpoint(json: given),
             endpoint.token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
         {
+            if given["canTunnel"] == true {
+                needsTunnel =
+                    endpoint.target.host == request.sourceAddress
+                    ? await !endpoint.target.isReachable : true
+            }
+            endpoint.tunnel = needsTunnel ? node : nil
             try await endpoint.publish(for: node, store)
         }
         // A full store must not fail the check-in. The next one writes it.
-        guard (try? await noteCredentials(of: node, given["credentials"])) != nil else { return }
-        cluster.changing.withLock { $0.checkIns[node]?.recorded = (digest, now) }
+        guard (try? await noteCredentials(of: node, given["credentials"])) != nil else {
+            return needsTunnel
+        }
+        cluster.changing.withLock { $0.checkIns[node]?.recorded = (digest, now, needsTunnel) }
+        return needsTunnel
     }
 
     private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure)

@@ -84,9 +84,10 @@ extension ClusterService {
     /// `GET /keelson/v1/status`.
     func report(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
         let status: MemberStatus? = try await cluster.hooks.administration?.status()
-        let found: [JSON] = await problems(cluster, status).map {
-            ["reason": .string($0.reason.rawValue), "message": .string($0.message)]
-        }
+        let found: [JSON] = await (problems(cluster, status) + blockedPortProblems(cluster, status))
+            .map {
+                ["reason": .string($0.reason.rawValue), "message": .string($0.message)]
+            }
         var result: JSON = ["problems": .array(found)]
         result["rehearsal"] = cluster.hooks.rehearsal.map {
             ["allowsEgress": .bool($0.allowsEgress)]

@@ -6,7 +6,36 @@ internal import Synchronization
 internal import Transport
 
 extension ClusterService {
-    /// Finds out which other servers respond, for the Service `kubernetes`, until the task is cancelled.
+    /// Of the servers that this one reaches at only one of their two ports.
+    func blockedPortProblems(_ cluster: ClusterState, _ status: MemberStatus?) async
+        -> [ClusterProblem]
+    {
+        // A store that is away is a problem of its own.
+        let records = (try? await store.records(.servers).all(isLocal: true)) ?? []
+        return await withTaskGroup(of: String?.self) { group in
+            for (_, server) in records where server.url != cluster.url {
+                guard let name = server.name, let url = status?.voterURLs[name] else { continue }
+                let (api, peer) = (
+                    RequestRelay.Target(url: server.url), RequestRelay.Target(url: url)
+                )
+                guard IPv4Address(api.host)?.isLoopback == false, IPv4Address(peer.host) != nil
+                else { continue }
+                group.addTask {
+                    async let hasAPI: Bool = api.isReachable
+                    let hasPeer: Bool = await peer.isReachable
+                    guard await hasAPI != hasPeer else { return nil }
+                    let (open, closed): (Int, Int) =
+                        hasPeer ? (peer.port, api.port) : (api.port, peer.port)
+                    return
+                        "it reaches server \(server.node ?? name) at TCP port \(open), but not at \(closed): allow that port between the two machines"
+                }
+            }
+            return await group.reduce(into: [String]()) { if let text = $1 { $0.append(text) } }
+        }.sorted().map { ClusterProblem(reason: .componentFailing, message: $0) }
+    }
+
+    /// Finds out which other servers respond, for the Service `kubernetes`, and lists all in the kubeconfig,
+    /// until the task is cancelled.
     func probeOtherServers() async {
         guard let cluster = facts.cluster else { return }
         var identity: HTTPIdentity = HTTPIdentity(authorities: nil)
@@ -14,7 +43,10 @@ extension ClusterService {
         identity.trustsAnyone = true
         var pool: HTTPConnectionPool?
         while await Ticks.next(every: .seconds(3)) {
-            let records = (try? await store.records(.servers).all(isLocal: true)) ?? []
+            guard let records = try? await store.records(.servers).all(isLocal: true) else {
+                continue
+            }
+            await cluster.certificates.list(servers: records.map(\.record.url))
             let port: String = ":\(cluster.way.target.port)"
             let addresses: [IPv4Address] = records.compactMap { _, record in
                 let url: String = record.url

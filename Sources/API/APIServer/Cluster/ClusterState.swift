@@ -35,13 +35,15 @@ final class ClusterState: Sendable {
         var staleAddresses: [String]
         var componentProblems: [String]
         /// The hash of the last body that the store was found to agree with, and when.
-        var recorded: (digest: Int, nanoseconds: Int64)?
+        var recorded: (digest: Int, nanoseconds: Int64, needsTunnel: Bool)?
     }
 
     let certificates: ServerCertificates
     let hooks: ClusterHooks
     let settings: APIServerSettings
     let changing: Mutex<Changing> = Mutex(Changing())
+    /// By agent.
+    let tunnels = Mutex<[String: [PodConnections.Parked]]>([:])
 
     init(certificates: ServerCertificates, hooks: ClusterHooks, settings: APIServerSettings) {
         self.certificates = certificates

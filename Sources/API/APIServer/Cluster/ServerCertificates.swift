@@ -28,6 +28,7 @@ actor ServerCertificates {
     /// Of `stored`.
     private var revision: Revision = .zero
     private var serverURL: String?
+    private var listedServers: [String]?
     /// The serving certificate of the last renewal; empty while it has to be issued again.
     private var serving: String = ""
     private var kubeletCertificate: String = ""
@@ -151,6 +152,16 @@ actor ServerCertificates {
             guard PrivateFiles.exists(identity.kubeconfigFile) else { throw error }
             serving = ""
             failure = "\(error)"
+        }
+    }
+
+    /// - Parameter servers: the URLs of all.
+    func list(servers: [String]) {
+        guard let serverURL else { return }
+        let all: [String] = servers.count < 2 ? [] : Set(servers + [serverURL]).sorted()
+        // The next call tries again.
+        if all != listedServers, (try? AdminKubeconfig.list(servers: all, in: identity)) != nil {
+            listedServers = all
         }
     }
 

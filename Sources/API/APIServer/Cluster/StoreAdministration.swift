@@ -50,6 +50,8 @@ package struct MemberStatus: Sendable {
     package var errors: [String] = []
     /// On the leader, the committed entries that each other voter lacks, by member name.
     package var followerLags: [String: UInt64] = [:]
+    /// A peer URL of each voter, by member name.
+    package var voterURLs: [String: String] = [:]
 
     package init() {}
 

@@ -195,6 +195,10 @@ final class APIService: Sendable {
             if let answer = try await history.answer(to: request, from: user) {
                 return .answer(answer)
             }
+            if request.segments == PodConnections.tunnelRoute {
+                try await connections.park(exchange, of: user)
+                return .stream
+            }
             if let answer = try await cluster.clusterAnswer(to: request, from: user) {
                 return .answer(answer)
             }

@@ -12,6 +12,7 @@ struct AdminKubeconfig {
     let authority: String
     let admin: CertificateAuthority.Identity
 
+    private static let serversExtension: String = "keelson.dev/failover"
     private static let cluster: JSON = "keelson"
     private static let user: JSON = "kubernetes-admin"
     private static let initial: JSON = [
@@ -42,6 +43,40 @@ struct AdminKubeconfig {
             try UserFile.write(Bytes(Manifest.text(of: document).utf8), to: files.kubeconfigFile)
             if lastURL != serverURL {
                 try PrivateFiles.write([(files.kubeconfigURLFile, serverURL)])
+            }
+        }
+    }
+
+    /// Names all servers in an extension of the cluster's entry, so that `keelson` can fail over.
+    /// - Parameter servers: URLs; none for a single server.
+    static func list(servers: [String], in files: ServerIdentity) throws {
+        guard
+            try !servers.isEmpty
+                || PrivateFiles.read(files.kubeconfigFile)?.contains(serversExtension) == true
+        else { return }
+        try UserFile.withLock(on: [files.kubeconfigFile]) {
+            guard let text = try PrivateFiles.read(files.kubeconfigFile),
+                let old = try Manifest.documents(in: Bytes(text.utf8)).first?.value
+            else { return }
+            var document: JSON = old
+            update("cluster", named: cluster, in: &document) { cluster in
+                var all: [JSON] = (cluster["extensions"].arrayValue ?? []).filter {
+                    $0["name"] != .string(serversExtension)
+                }
+                if !servers.isEmpty {
+                    all.append([
+                        "name": .string(serversExtension),
+                        "extension": [
+                            "hosts": .array(
+                                servers.map { .string(String($0.trimmingPrefix("https://"))) })
+                        ],
+                    ])
+                }
+                cluster["extensions"] = all.isEmpty ? nil : .array(all)
+            }
+            if document != old {
+                try UserFile.write(
+                    Bytes(Manifest.text(of: document).utf8), to: files.kubeconfigFile)
             }
         }
     }

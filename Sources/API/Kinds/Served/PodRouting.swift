@@ -1,12 +1,14 @@
 package import ResourceModel
 
-/// How pod traffic travels between nodes that share a link. The cluster's choice is an annotation of
+/// How pod traffic travels between nodes. The cluster's choice is an annotation of
 /// the namespace `kube-system`, which every node may read.
 package enum PodRouting: String, CaseIterable, Sendable {
     /// Direct routes where probes show that they work, and the tunnel elsewhere.
     case auto
     case direct
     case vxlan
+    /// Encrypted, between all nodes.
+    case wireguard
 
     package static let annotation: String = "keelson.dev/pod-routing"
     package static let namespace: String = "kube-system"

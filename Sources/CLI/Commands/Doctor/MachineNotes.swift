@@ -8,7 +8,10 @@ internal import ServiceRules
 /// What is unusual about this machine, and how a node adapts to it.
 enum MachineNotes {
     static func all() -> [String] {
-        [hostName, address, proxy, certificates, programs].compactMap { $0 }
+        [
+            hostName, address, proxy, certificates, programs, escapes(of: .containerd),
+            escapes(of: .runc),
+        ].compactMap { $0 }
     }
 
     private static var hostName: String? {
@@ -42,6 +45,28 @@ enum MachineNotes {
         else { return nil }
         return "this machine has no CA certificates, which pulls and downloads over HTTPS need: "
             + "install the package ca-certificates, or set SSL_CERT_FILE"
+    }
+
+    private static func escapes(of package: NodePackage) -> String? {
+        guard let path = Spawn.find(package.name), let version = package.version(of: path) else {
+            return nil
+        }
+        // Each fails for a program that is not in a package of its kind.
+        let owner: Substring? =
+            (try? HostCommand.run([
+                "dpkg-query", "-S", URL(filePath: path).resolvingSymlinksInPath().path,
+            ]))?.prefix { $0 != ":" }
+        let changelog: String? = try? HostCommand.run(
+            owner.map { ["gzip", "-dc", "/usr/share/doc/\($0)/changelog.Debian.gz"] } ?? [
+                "rpm", "-qf", "--changelog", path,
+            ])
+        let open: [String] = KnownEscape.unfixed(
+            in: package.name, version: version, changelog: changelog ?? "")
+        guard !open.isEmpty else { return nil }
+        return
+            "warning: \(package.name) \(version.map(String.init).joined(separator: ".")) has known container escapes "
+            + "(\(open.joined(separator: ", "))), and \(changelog == nil ? "no package changelog shows a" : "its package's changelog names no") fix. "
+            + "Upgrade it, or install the newest archive of Keelson, which brings its own"
     }
 
     private static var programs: String? {

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import ClusterHost
 internal import MachineChecks
 internal import ResourceModel
 
@@ -25,6 +26,9 @@ struct ServerReports {
             isForbidden = (error as? APIFailure)?.reason == .forbidden
         }
         count = servers.count
+        if servers.count(where: { $0["member"] != nil }) == 2 {
+            warnings.insert(ServerCount.warningForTwo)
+        }
         var skews: [(name: String, skew: ClockSkew)] = []
         for (index, server) in servers.enumerated() {
             let url: String = server["url"].stringValue ?? ""

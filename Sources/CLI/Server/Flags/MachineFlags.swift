@@ -11,6 +11,8 @@ extension MachineSettings {
     /// Takes them out of the arguments.
     package init(taking arguments: inout [String]) throws {
         let given: [String] = arguments
+        let registration = try NodeRegistration(taking: &arguments)
+        let providers: [CredentialProvider] = try CredentialProviderFlags.take(from: &arguments)
         let (runtime, remaining): (RuntimeSettings, [String]) = try RuntimeFlags.take(
             from: arguments)
         let (network, others): (NetworkSettings, [String]) = try NetworkFlags.take(from: remaining)
@@ -29,6 +31,10 @@ extension MachineSettings {
         podsMax = try Self.podsMax(values["max-pods"])
         modelBytesMax = try Self.size(values["model-cache"], of: "model-cache")
         (self.runtime, self.network) = (runtime, network)
+        (self.registration, credentialProviders) = (registration, providers)
+        guard providers.isEmpty || runtime.usesContainerd else {
+            throw FlagError("--image-credential-provider-config needs --runtime containerd")
+        }
         flags = given
         processBytesMax = try Self.size(values["process-memory-limit"], of: "process-memory-limit")
         if let text = values["system-reserved"] { reserved = try Self.reserved(text) }

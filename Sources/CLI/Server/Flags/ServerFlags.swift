@@ -91,6 +91,9 @@ extension ServerSettings {
             }
             api.advertiseAddress = text
         }
+        if let address = machine.registration.externalAddress.flatMap({ IPv4Address($0) }) {
+            api.extraAddresses.append(address.octets)
+        }
         try api.emulate(values["emulated-version"])
         api.tokenFile = values["token-auth-file"] ?? ""
         if store.dataDirectory.isEmpty { store.dataDirectory = "\(store.name).keelson" }

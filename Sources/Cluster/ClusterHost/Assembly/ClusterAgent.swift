@@ -47,6 +47,8 @@ package enum ClusterAgent {
             group.addTask {
                 var report: AgentReport = AgentReport(way: { plane.way })
                 report.awaitWay = { _ = await plane.awaitWay() }
+                report.canTunnel = environment.hasDataPlane
+                async let _: Void = environment.hasDataPlane ? session.keepTunnels() : ()
                 report.problems = { plane.problems }
                 report.staleAddresses = { address.problems }
                 try await session.checkInUntilDismissed(report) { way in

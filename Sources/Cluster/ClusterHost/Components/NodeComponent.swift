@@ -16,6 +16,7 @@ internal import NetworkAgent
 internal import NodeAgent
 internal import NodeCache
 internal import Planning
+internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
@@ -190,6 +191,11 @@ struct NodeComponent: ComponentWork {
         ]
         settings.podsMax = machine.podsMax
         settings.pauseImage = PauseImage.name
+        settings.registration = machine.registration
+        if !context.isAgent {
+            settings.registration.labels[NodeRegistration.controlPlaneLabel] = "true"
+        }
+        settings.credentialProviders = CredentialProviders(machine.credentialProviders)
         settings.eviction = machine.eviction
         settings.reserved = machine.reserved
         return settings

@@ -6,6 +6,7 @@ struct AgentReport: Sendable {
     var way: @Sendable () -> JSON?
     /// Waits for a node agent that is starting.
     var awaitWay: @Sendable () async -> Void = {}
+    var canTunnel: Bool = false
     var problems: @Sendable () -> [String] = { [] }
     var staleAddresses: @Sendable () -> [String] = { [] }
 }

@@ -31,11 +31,15 @@ actor AgentSession {
     let log: Logger
     var state: JSON
     /// Where logs and exec are served.
-    private var way: JSON = .emptyObject
+    private(set) var way: JSON = .emptyObject
     /// The cluster CA's certificate for that address; empty until a server has issued one.
     private var servingCertificate: String = ""
     /// By `client` and `server`, in seconds since 1970.
     private(set) var certificateExpiries: JSON = .emptyObject
+    /// Whether the servers cannot reach that address.
+    private(set) var needsTunnel: Bool = false
+    /// By server URL, since when and why no tunnel can be opened.
+    var tunnelFailures: [String: (since: ContinuousClock.Instant, reason: String)] = [:]
     var dismissal: Dismissal?
     var claim: NodeClaim
     /// While the servers take another machine for this node.
@@ -234,7 +238,8 @@ actor AgentSession {
                 if !gate.isOpen { try await checkInOrRejoin(.emptyObject) }
                 var body: JSON = way
                 body["staleAddresses"] = .array(node.staleAddresses().map(JSON.string))
-                body["componentProblems"] = .array(problems.map(JSON.string))
+                body["componentProblems"] = .array((problems + tunnelProblems).map(JSON.string))
+                if node.canTunnel { body["canTunnel"] = true }
                 if gate.isOpen { try await checkInOrRejoin(body) }
                 let isServing: Bool = way != .emptyObject && challenge == nil
                 if !isReady, isServing { ready(way) }
@@ -331,7 +336,8 @@ actor AgentSession {
         body["credentials"]["authorities"] = .string(JoinToken.hash(Self.authorities(in: state)))
         guard var response = try await post(claiming: body) else { return }
         if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
-        response["serving"] = nil
+        if way["token"] != nil { needsTunnel = response["tunnel"] == true }
+        (response["serving"], response["tunnel"]) = (nil, nil)
         var next: JSON = state
         for member in response.objectValue?.members ?? [] { next[member.name] = member.value }
         if let join = options.join { next["token"] = .string(join.tokenID) }
@@ -352,12 +358,12 @@ actor AgentSession {
     }
 
     /// The CAs that the cluster has now. `authority` stays the one of the join.
-    private static func authorities(in state: JSON) -> String {
+    static func authorities(in state: JSON) -> String {
         (state["authorities"] ?? state["authority"]).stringValue ?? ""
     }
 
     /// The URL of `--join` comes first: it may be a load balancer's.
-    private static func servers(in state: JSON) -> [String] {
+    static func servers(in state: JSON) -> [String] {
         let first: String = state["joinURL"].stringValue ?? ""
         let others: [String] = (state["servers"].arrayValue ?? []).compactMap(\.stringValue)
         return [first] + others.filter { $0 != first }.sorted()

@@ -48,6 +48,7 @@ actor EmbeddedAdministration: StoreAdministration {
         status.sizeBytes = answer.body.dbSizeBytes
         status.errors = answer.body.errors
         status.followerLags = (try? await node.followerLags()) ?? [:]
+        status.voterURLs = (try? await node.voterURLs()) ?? [:]
         return status
     }
 

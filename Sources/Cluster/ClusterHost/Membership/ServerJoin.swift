@@ -40,6 +40,7 @@ struct ServerJoin: Sendable {
             try await Task.sleep(for: .milliseconds(200))
         }
         log.info("promoted to a voting member")
+        if pending["peers"].arrayValue?.count == 1 { log.warning("\(ServerCount.warningForTwo)") }
         file.pending = nil
         try file.write(in: settings.api.dataDirectory)
     }

@@ -19,6 +19,8 @@ package struct MachineSettings: Sendable {
     package var modelBytesMax: Int64?
     package var runtime: RuntimeSettings = RuntimeSettings()
     package var network: NetworkSettings = NetworkSettings()
+    package var registration = NodeRegistration()
+    package var credentialProviders: [CredentialProvider] = []
     package var eviction: Eviction = Eviction()
     package var reserved: SystemReserved = SystemReserved()
     /// The most that pods get to stop when the machine shuts down.

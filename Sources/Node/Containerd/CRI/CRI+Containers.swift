@@ -51,6 +51,7 @@ extension CRI {
         let containerPath: Field<String> = 1
         let hostPath: Field<String> = 2
         let readonly: Field<Bool> = 3
+        let selinuxRelabel: Field<Bool> = 4
         let propagation: Field<MountPropagation> = 5
         let uidMappings: Field<[Message<IDMapping>]> = 6
         let gidMappings: Field<[Message<IDMapping>]> = 7

@@ -122,6 +122,7 @@ enum CRI {
 
     struct LinuxSandboxSecurityContext: ProtobufSchema {
         let namespaceOptions: Field<Message<NamespaceOption>> = 1
+        let selinuxOptions: Field<Message<SELinuxOption>> = 2
         let privileged: Field<Bool> = 6
         let seccomp: Field<Message<SecurityProfile>> = 9
     }

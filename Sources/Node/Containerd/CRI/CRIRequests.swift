@@ -34,6 +34,7 @@ struct CRIRequests: Sendable {
     let seccompDirectory: String
     let hasOwnPause: Bool
     let hasCgroupV2: Bool
+    var hasSELinux: Bool = SELinux.isEnabled
 
     /// - Parameter cgroup: the pod's.
     func config(of spec: SandboxSpec, cgroup: String) -> ProtobufMessage<CRI.PodSandboxConfig> {
@@ -69,6 +70,9 @@ struct CRIRequests: Sendable {
             $0.securityContext = ProtobufMessage {
                 $0.namespaceOptions = Self.namespaces(spec.isolation)
                 $0.privileged = spec.isolation.isPrivileged
+                if let label = label(spec.isolation.seLinux ?? [], in: spec.isolation) {
+                    $0.selinuxOptions = label
+                }
                 $0.seccomp = Self.profile(
                     hasOwnPause && !isReachable ? .unconfined : .runtimeDefault)
             }
@@ -90,7 +94,14 @@ struct CRIRequests: Sendable {
         config.args = spec.arguments
         config.workingDir = spec.workingDirectory
         config.envs = spec.environment.map(Self.variable)
-        config.mounts = spec.mounts.map { Self.mount($0, ids: Self.mappings(sandbox.isolation)) }
+        config.mounts = spec.mounts.map {
+            var mount: ProtobufMessage<CRI.Mount> = Self.mount(
+                $0, ids: Self.mappings(sandbox.isolation))
+            if hasSELinux, $0.mayRelabel, !isUnconfined(sandbox.isolation) {
+                mount.selinuxRelabel = true
+            }
+            return mount
+        }
         config.devices = spec.devices.files.map { file in
             ProtobufMessage {
                 $0.containerPath = file.target
@@ -208,14 +219,7 @@ struct CRIRequests: Sendable {
             context.namespaceOptions.pid = .target
             context.namespaceOptions.targetID = target
         }
-        if !security.seLinux.isEmpty {
-            context.selinuxOptions = ProtobufMessage {
-                $0.user = security.seLinux[0]
-                $0.role = security.seLinux[1]
-                $0.type = security.seLinux[2]
-                $0.level = security.seLinux[3]
-            }
-        }
+        if let label = label(security.seLinux, in: isolation) { context.selinuxOptions = label }
         if let user = spec.user { context.runAsUser.value = user }
         if let group = spec.group { context.runAsGroup.value = group }
         context.runAsUsername = spec.userName
@@ -231,6 +235,24 @@ struct CRIRequests: Sendable {
         // Without one containerd applies its default profile where the machine has AppArmor.
         if let profile = security.appArmor { context.apparmor = Self.profile(profile) }
         return context
+    }
+
+    /// The node's own containerd confines only the pods that ask for it, so that others can read host paths and models.
+    private func isUnconfined(_ isolation: PodIsolation) -> Bool {
+        hasSELinux && hasOwnPause && isolation.seLinux == nil
+    }
+
+    private func label(_ given: [String], in isolation: PodIsolation) -> ProtobufMessage<
+        CRI.SELinuxOption
+    >? {
+        let parts: [String] = isUnconfined(isolation) ? ["", "", "spc_t", ""] : given
+        guard !parts.isEmpty else { return nil }
+        return ProtobufMessage {
+            $0.user = parts[0]
+            $0.role = parts[1]
+            $0.type = parts[2]
+            $0.level = parts[3]
+        }
     }
 
     private static func namespaces(_ isolation: PodIsolation) -> ProtobufMessage<

@@ -33,6 +33,14 @@ package struct ContainerdPaths: Sendable {
     var cni: String { node + "/cni" }
     /// One file for each pull or import whose files are not synced yet.
     var pendingImages: String { node + "/pending-images" }
+
+    /// The containerd that runs with this configuration.
+    var process: Int32? {
+        HostFiles.names(in: "/proc").compactMap { Int32($0) }.first {
+            HostFiles.text("/proc/\($0)/cmdline")?.hasSuffix(
+                "/containerd\0--config\0\(configuration)\0") ?? false
+        }
+    }
 }
 
 /// How registries are reached.
@@ -94,6 +102,7 @@ package enum ContainerdConfiguration {
         /// than its own.
         package var restrictsOOMScores: Bool = false
         package var usesSystemd: Bool = false
+        package var hasSELinux: Bool = false
         /// The programs that stand in for runc, by the name of their handler.
         package var runtimes: [String: String] = [:]
 
@@ -184,6 +193,7 @@ package enum ContainerdConfiguration {
             "[plugins.\"\(runtime)\"]", "restrict_oom_score_adj = \(machine.restrictsOOMScores)",
             "enable_unprivileged_ports = true", "enable_unprivileged_icmp = true",
         ]
+        if machine.hasSELinux { lines.append("enable_selinux = true") }
         if version >= (1, 7) { lines.append("enable_cdi = true") }
         if isRecent { lines += ["[plugins.\"\(images)\"]", "use_local_image_pull = true"] }
         if isSplit {

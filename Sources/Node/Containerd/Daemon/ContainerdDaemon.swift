@@ -86,20 +86,23 @@ package actor ContainerdDaemon {
     private func configure() throws(RuntimeFailure) -> HostProgram {
         if let obstacle = ContainerdHost.obstacle() { throw .unsupported(obstacle) }
         guard let program = HostProgram("containerd"), let plugins = ContainerdHost.pluginDirectory,
-            let version = ContainerdConfiguration.version(
-                in: try program.run(["--version"]).output),
+            case let release = try program.run(["--version"]).output,
+            let version = ContainerdConfiguration.version(in: release),
             version >= (1, 6)
         else { throw .unsupported("containerd 1.6 or later is required") }
         var machine: ContainerdConfiguration.Machine = ContainerdConfiguration.Machine(
             version: version, pluginDirectory: plugins)
         machine.restrictsOOMScores = !ProcessRuntime.hasCapability(24)
         machine.usesSystemd = Systemd.isManageable
+        machine.hasSELinux = SELinux.isEnabled
         machine.runtimes = ContainerdHost.runtimes
         let dropIns: [(path: String, text: String)] = try readDropIns()
         let text: String =
             try ContainerdConfiguration.text(
                 paths, machine, defaultRuntime: settings.defaultRuntime, dropIns: dropIns)
             + "# Proxies and CA certificates: \(Self.surroundingsDigest)\n"
+            // An upgrade of containerd restarts it.
+            + "# For \(release.prefix { !$0.isNewline })\n"
         let hasChanged: Bool = HostFiles.text(paths.configuration) != text
         if hasChanged, !dropIns.isEmpty { try check(text, with: program) }
         // Containers go on while it restarts.
@@ -184,13 +187,9 @@ package actor ContainerdDaemon {
 
     /// The containerd of this node, found by its arguments, so that no record of it can be lost.
     package func running() -> Int32? {
-        func isOurs(_ process: Int32) -> Bool {
-            HostFiles.text("/proc/\(process)/cmdline")?
-                .hasSuffix("/containerd\0--config\0\(paths.configuration)\0") ?? false
-        }
         // A child that has just been started has no arguments yet.
         if let child, waitpid(child, nil, WNOHANG) == 0 { return child }
-        return HostFiles.names(in: "/proc").compactMap { Int32($0) }.first(where: isOurs)
+        return paths.process
     }
 
     /// Ends containerd, and the shims and containers that it leaves.

@@ -33,6 +33,8 @@ package actor ImageLibrary: ImageStore {
     private var hasRecovered: Bool = false
     private var isPreparing: Bool = false
     private var restingUntil: [String: ContinuousClock.Instant] = [:]
+    /// By image. Each stall doubles it, so that a very slow link gets through in the end.
+    private var stallSeconds: [String: Int] = [:]
     private let suspects: AsyncStream<String>
     private let suspicion: AsyncStream<String>.Continuation
 
@@ -56,7 +58,7 @@ package actor ImageLibrary: ImageStore {
         let before: ImageRecord? = try await client.image(name)
         let note: PendingWrite? = try await begin()
         do throws(RuntimeFailure) {
-            try await client.pull(name, credential: credential)
+            try await pullUntilStalled(name, credential)
         } catch {
             // containerd may still be writing after a cancellation, so that the note stays.
             if case .engine = error { try await finish(note) }
@@ -65,6 +67,31 @@ package actor ImageLibrary: ImageStore {
         // `imagePullPolicy: Always` mostly finds the image that is there.
         let isSame: Bool = try await client.image(name)?.id == before?.id
         try await finish(note, syncs: !isSame)
+    }
+
+    private func pullUntilStalled(_ name: String, _ credential: RegistryCredential?)
+        async throws(RuntimeFailure)
+    {
+        guard let paths else { return try await client.pull(name, credential: credential) }
+        let seconds: Int = stallSeconds[name] ?? 60
+        let stalled: RuntimeFailure = .engine(
+            "the pull has stalled: the registry sent nothing for \(seconds) s")
+        do {
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { try await self.client.pull(name, credential: credential) }
+                group.addTask {
+                    try await PullProgress(paths: paths).awaitStall(seconds: seconds)
+                    throw stalled
+                }
+                try await group.next()
+                group.cancelAll()
+            }
+            stallSeconds[name] = nil
+        } catch {
+            let failure: RuntimeFailure = error as? RuntimeFailure ?? .cancelled
+            if failure == stalled { stallSeconds[name] = min(seconds * 2, 960) }
+            throw failure
+        }
     }
 
     /// Imports an archive, and repairs those of its images that were present and damaged.

@@ -15,7 +15,8 @@ package struct PodTraffic: Sendable {
             self.device = device
         }
 
-        var isTunnelled: Bool { device == NodeNetwork.tunnel }
+        var isEncrypted: Bool { device.hasPrefix(NodeNetwork.wireGuardPrefix) }
+        var isTunnelled: Bool { device == NodeNetwork.tunnel || isEncrypted }
     }
 
     /// Of the pods of all nodes.
@@ -93,7 +94,12 @@ package struct PodTraffic: Sendable {
         }
         return
             (clusterPorts.map { packets(peers, "tcp", $0) }
-            + [packets(peers.filter(\.isTunnelled), "udp", NodeNetwork.tunnelPort)])
+            + [
+                packets(
+                    peers.filter(\.isTunnelled), "udp",
+                    peers.contains(where: \.isEncrypted)
+                        ? NodeNetwork.wireGuardPort : NodeNetwork.tunnelPort)
+            ])
             .filter { !$0.isEmpty }
     }
 }

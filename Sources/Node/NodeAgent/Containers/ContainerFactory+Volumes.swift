@@ -65,6 +65,12 @@ extension ContainerFactory {
             if projected.contains(source) {
                 spec.mounts[index].isReadOnly = true
             }
+            let isWritableForeign: Bool =
+                foreign[mount["name"].stringValue ?? ""].map { !$0.isImage && !$0.isReadOnly }
+                ?? false
+            spec.mounts[index].mayRelabel =
+                isWritableForeign
+                || [folder, settings.dataFolder].contains { source.hasPrefix($0 + "/volumes/") }
         }
         await mountDrivenVolumes(to: &spec)
         var own: [Mount] = try await networkFiles(sandbox.spec, isProcess: image == nil)
@@ -89,7 +95,11 @@ extension ContainerFactory {
         }
         spec.devices = grant
         try addVolumeDevices(of: container, to: &spec)
+        for index in own.indices { own[index].mayRelabel = true }
         own += grant.mounts
+        if !spec.security.seLinux.isEmpty, let obstacle = SELinux.obstacle {
+            warnOnce("SELinuxNotApplied", "seLinuxOptions has no effect: \(obstacle)")
+        }
         let taken: Set<String> = Set(spec.mounts.map(\.target))
         spec.mounts += own.filter { !taken.contains($0.target) }
         return spec

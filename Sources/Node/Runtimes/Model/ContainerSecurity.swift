@@ -43,9 +43,7 @@ package struct ContainerSecurity: Sendable, Equatable {
         hasUnmaskedProc = own["procMount"].stringValue == "Unmasked"
         seccomp = try SecurityProfile(own["seccompProfile"] ?? shared["seccompProfile"])
         appArmor = try SecurityProfile(own["appArmorProfile"] ?? shared["appArmorProfile"])
-        let options: JSON? = own["seLinuxOptions"] ?? shared["seLinuxOptions"]
-        seLinux = ["user", "role", "type", "level"].map { options[$0].stringValue ?? "" }
-        if seLinux.allSatisfy(\.isEmpty) { seLinux = [] }
+        seLinux = PodIsolation.seLinuxLabel(own["seLinuxOptions"] ?? shared["seLinuxOptions"])
     }
 
     /// Engines skip a name that they do not know, which would leave a misspelt drop undone.

@@ -88,6 +88,8 @@ package struct Mount: Sendable, Equatable {
     package var propagation = "None"
     /// Whether `source` is the ID of an image.
     package var isImage: Bool = false
+    /// Whether its files may get the container's SELinux label.
+    package var mayRelabel: Bool = false
 
     /// A folder or file seen elsewhere.
     package init(source: String, target: String, isReadOnly: Bool = false) {

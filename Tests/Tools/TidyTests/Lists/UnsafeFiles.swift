@@ -65,6 +65,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Transport/TLS/TLSPolicy.swift",
     "Sources/Base/Transport/TLS/TLSSession.swift",
     "Sources/Base/Transport/TLSFiles.swift",
+    "Sources/Base/Transport/Tunnel/ParkedTunnel.swift",
     "Sources/Base/Transport/UnixSocket.swift",
     "Sources/Base/Transport/WebSocket/WebSocketConnection.swift",
     "Sources/CLI/Commands/Exec/LocalListener.swift",

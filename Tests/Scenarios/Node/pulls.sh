@@ -1,0 +1,37 @@
+# Pulls with a credential provider, and one that stalls.
+. "$(dirname "$0")/../Harness/harness.sh"
+. "$SCENARIOS/Harness/images.sh"
+neighbour
+for name in private stalling; do layer; echo $name > "$LAYER/name"; push $name:1 sleep 1000; done
+echo sesame > "$T/password"
+run_python guarded_registry "$T/password" 2> /dev/null &
+cat > "$T/provider" <<'END'
+#!/bin/sh
+[ -e "$1/allowed" ] || { echo "no role in $REGION" >&2; exit 1; }
+cat >> "$1/requests"
+echo '{"kind": "CredentialProviderResponse", "apiVersion": "credentialprovider.kubelet.k8s.io/v1", "cacheKeyType": "Registry",
+       "cacheDuration": "6h0m0s", "auth": {"localhost:5001": {"username": "AWS", "password": "sesame"}}}'
+END
+cat > "$T/providers.yaml" <<END
+{apiVersion: kubelet.config.k8s.io/v1, kind: CredentialProviderConfig, providers: [{name: provider, matchImages: ["local*:5001"],
+ apiVersion: credentialprovider.kubelet.k8s.io/v1, defaultCacheDuration: 0s, args: [$T], env: [{name: REGION, value: north}]}]}
+END
+flags=(--runtime containerd --image-credential-provider-config "$T/providers.yaml" --image-credential-provider-bin-dir "$T")
+run() { eventually k run "$1" --image "localhost:5001/library/$1:1" --overrides '{"spec": {"terminationGracePeriodSeconds": 0}}'; }
+
+step "a provider that cannot run, and one that fails"
+must fails_with 'provider is not an executable file' k server "${flags[@]}" --data-dir "$T/unused"
+chmod +x "$T/provider"; must k up "${flags[@]}"
+run private
+eventually says 'credential provider provider: no role in north' k get events
+touch "$T/allowed"
+must k wait --for=condition=Ready pod/private --timeout="${PATIENCE}s"
+
+step "a pull that stalls is named and tried again, with the login that was kept"
+run stalling
+eventually says 'stalling.*the pull has stalled' k status
+must k wait --for=condition=Ready pod/stalling --timeout="${PATIENCE}s"
+must says '^1$' grep -c . "$T/requests"
+must grep '"image":"localhost:5001/library/private"' "$T/requests"
+must not grep -r sesame "$DATA/server.log" "$DATA/member"
+passed
