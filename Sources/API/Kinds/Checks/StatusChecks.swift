@@ -52,6 +52,7 @@ extension Findings {
             if let allocation = status["allocation"] {
                 self.allocation(allocation, requests: object["spec"]["devices"]["requests"].list)
             }
+            deviceStatuses(status)
             for name in ["reservedFor", "devices"]
             where status[name] != nil && status["allocation"] == nil {
                 forbidden("status." + name, "may not be specified when `allocated` is not set")
@@ -150,6 +151,22 @@ extension Findings {
             invalid(
                 "status.allocation.devices.results[\(index)].request", result["request"],
                 "must be the name of a request in the claim")
+        }
+    }
+
+    private mutating func deviceStatuses(_ status: JSON?) {
+        func identity(_ device: JSON) -> JSON {
+            .string(
+                ["driver", "pool", "device", "shareID"].compactMap { device[$0]?.stringValue }
+                    .joined(separator: "/"))
+        }
+        let allocated: [JSON] = status["allocation"]["devices"]["results"].list.map(identity)
+        let devices: [(String, JSON)] = status["devices"].list.enumerated().map {
+            ("status.devices[\($0)]", identity($1))
+        }
+        distinct(devices)
+        for (path, device) in devices where !allocated.contains(device) {
+            invalid(path, device, "must be an allocated device in the claim")
         }
     }
 

@@ -54,10 +54,10 @@ PASSING = [
          "an update that repeats a resourceFieldRef leaves it its owner"),
     Rule("Widget update", r"metadata\.managedFields\.\(\w+ \w+ example\.org/v\d status\)\.f:status.*", "", '"(owned|block)"',
          "an update in another version leaves the status its owners"),
-    Rule("Widget .*apply", "code", r'422 .*Invalid value: "null": \S+ in body must be of type (object|array).*', "200", "an apply may empty a block or list that others own"),
+    Rule("Widget .*apply", "code", r'422 .*Invalid value: "null": \S* in body must be of type (object|array).*', "200", "an apply may empty a block or list that others own"),
     Rule(r".* apply", r"(?!metadata\.).*", "", r"\{\}|\[\]", EMPTY_BLOCK),
     Rule(r".* apply", r"metadata\.managedFields\.\(.*\)\.f:(?!metadata).*", "", '"block"', EMPTY_BLOCK),
-    Rule(r"\w+ apply", "code", rf"409 Apply failed with 1 conflict: .*\.{REFERENCE}", "200", SAME_REFERENCE),
+    Rule(r"\w+ apply", "code", rf"409 Apply failed with 1 conflict: .*\.{REFERENCE}", rf"200|422 .*\.{REFERENCE}\b.*", SAME_REFERENCE),
     Rule(r"\w+ apply", rf"conflict\..*\.{REFERENCE}", '".+"', "", SAME_REFERENCE),
     Rule(r"\w+ apply", rf"{OWNER}.*f:{REFERENCE}", "", '"block"', SAME_REFERENCE),
 ]
