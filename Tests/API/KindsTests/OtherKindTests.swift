@@ -4,6 +4,35 @@ import ResourceModel
 import Testing
 
 @Suite struct OtherKindTests {
+    @Test func `a claim that is being deleted takes no new reservation`() throws {
+        let kind = try #require(BuiltInKinds.all.first { $0.kind == "ResourceClaim" })
+        let old: JSON = ["metadata": ["deletionTimestamp": "2026-01-01T00:00:00Z"], "status": ["allocation": [:]]]
+        var claim = old
+        claim["status"]["reservedFor"] = [["resource": "pods", "name": "a", "uid": "1"]]
+        #expect(StatusChecks.errors(of: claim, old: old, kind).map(\.path) == ["status.reservedFor"])
+        #expect(StatusChecks.errors(of: claim, old: claim, kind).isEmpty)
+    }
+
+    @Test func `a pod's podIP overrides podIPs that begin with another`() {
+        for (address, count) in [("192.0.2.7", 2), ("192.0.2.8", 1)] as [(JSON, Int)] {
+            var pod: JSON = ["status": ["podIP": address, "podIPs": [["ip": "192.0.2.7"], ["ip": "2001:db8::7"]]]]
+            kind("Pod").strategy.setDefaults(&pod)
+            #expect(pod["status"]["podIPs"][0]["ip"] == address)
+            #expect(pod["status"]["podIPs"].arrayValue?.count == count)
+        }
+    }
+
+    @Test func `a claim's status names allocated devices alone`() throws {
+        let kind = try #require(BuiltInKinds.all.first { $0.kind == "ResourceClaim" })
+        let old: JSON = ["spec": ["devices": ["requests": [["name": "r"]]]]]
+        for (device, paths) in [("one", []), ("two", ["status.devices[0]"])] as [(JSON, [String])] {
+            var claim = old
+            claim["status"]["allocation"]["devices"]["results"] = [["request": "r", "driver": "d", "pool": "p", "device": "one"]]
+            claim["status"]["devices"] = [["driver": "d", "pool": "p", "device": device]]
+            #expect(StatusChecks.errors(of: claim, old: old, kind).map(\.path) == paths)
+        }
+    }
+
     @Test func `a secret's texts become bytes`() {
         let secret = kind("Secret")
         var object: JSON = ["stringData": ["user": "admin"], "data": ["user": "eA==", "b": "eQ=="]]

@@ -26,4 +26,6 @@ final class LaterDefaults: Sendable {
         if prunes, let known = try? rules.decode(object, .ignore) { object = known.object }
         if stored == nil { rules.setDefaults(&object) }
     }
+
+    func setWithoutPruning(in object: inout JSON) { (stored ?? rules).setDefaults(&object) }
 }

@@ -116,6 +116,8 @@ struct ObjectDeleter: Sendable {
                 if resource.conversion != nil {
                     // Unless a request has had it converted, it is still in its stored version.
                     marked["apiVersion"] = StoredObject(object.bytes)?.value(at: "apiVersion")
+                } else {
+                    resource.laterDefaults?.setWithoutPruning(in: &marked)
                 }
                 let next = VersionedObject(resource.stored(marked), revision: object.revision)
                 if options.isDryRun { return .marked(next) }

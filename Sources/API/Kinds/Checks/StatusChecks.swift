@@ -53,6 +53,16 @@ extension Findings {
                 self.allocation(allocation, requests: object["spec"]["devices"]["requests"].list)
             }
             deviceStatuses(status)
+            if old["allocation"] != nil, status["allocation"] != nil {
+                immutable("status.allocation", status["allocation"], was: old["allocation"])
+            }
+            if Resource(object).isTerminating,
+                !status["reservedFor"].list.allSatisfy(old["reservedFor"].list.contains)
+            {
+                forbidden(
+                    "status.reservedFor",
+                    "new entries may not be added while `deletionTimestamp` is set")
+            }
             for name in ["reservedFor", "devices"]
             where status[name] != nil && status["allocation"] == nil {
                 forbidden("status." + name, "may not be specified when `allocated` is not set")

@@ -30,11 +30,12 @@ extension KindDefinition {
             setDefaults: { object in
                 object["spec"]?.setPodSpecDefaults()
                 object["spec"]?.setPodDefaults()
-                // Each stands for the other.
-                if let first = object["status"]["podIPs"][0]["ip"] {
+                // Each stands for the other. If they differ, the older field counts, as in Kubernetes.
+                let first: JSON? = object["status"]["podIPs"][0]["ip"]
+                if let address = object["status"]["podIP"], address != "" {
+                    if address != first { object["status"]["podIPs"] = [["ip": address]] }
+                } else if let first {
                     object.setDefault(first, at: "status.podIP")
-                } else if let address = object["status"]["podIP"] {
-                    object["status"]["podIPs"] = [["ip": address]]
                 }
             },
             prepareForCreate: { object in

@@ -8,6 +8,7 @@ Rule = collections.namedtuple("Rule", "step field real ours benefit")
 OWNER = r"metadata\.managedFields\.\(.*?\)\."
 # Kubernetes stores these with `apiGroup: null`, which differs from every manifest.
 REFERENCE = "(resource|parameters|dataSource|dataSourceRef)"
+REFERENCE_CONFLICT = rf"Apply failed with 1 conflict: .*\.{REFERENCE}"
 
 CLIENT_ERROR = "a malformed request is a client error, which clients do not retry"
 NOT_FOUND = "an object that is gone is not found, which controllers know to ignore"
@@ -57,7 +58,7 @@ PASSING = [
     Rule("Widget .*apply", "code", r'422 .*Invalid value: "null": \S* in body must be of type (object|array).*', "200", "an apply may empty a block or list that others own"),
     Rule(r".* apply", r"(?!metadata\.).*", "", r"\{\}|\[\]", EMPTY_BLOCK),
     Rule(r".* apply", r"metadata\.managedFields\.\(.*\)\.f:(?!metadata).*", "", '"block"', EMPTY_BLOCK),
-    Rule(r"\w+ apply", "code", rf"409 Apply failed with 1 conflict: .*\.{REFERENCE}", rf"200|422 .*\.{REFERENCE}\b.*", SAME_REFERENCE),
+    Rule(r"\w+ apply", "code", "409 " + REFERENCE_CONFLICT, "200", SAME_REFERENCE),
     Rule(r"\w+ apply", rf"conflict\..*\.{REFERENCE}", '".+"', "", SAME_REFERENCE),
     Rule(r"\w+ apply", rf"{OWNER}.*f:{REFERENCE}", "", '"block"', SAME_REFERENCE),
 ]

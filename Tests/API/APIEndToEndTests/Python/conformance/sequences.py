@@ -34,7 +34,9 @@ class Session:
     def __init__(self, server, subject, collection, name, is_peer):
         self.server, self.subject, self.collection, self.name = server, subject, collection, name
         self.is_peer = is_peer
-        self.since = self.version()
+        self.since, self.watched = self.version(), None
+        # Whether the first write after a new definition only stored the object again, as in its new storage version.
+        self.has_migrated = False
         # The first object as it was before its first change.
         self.first, self.has_changed = None, False
 
@@ -116,15 +118,15 @@ class Session:
     def redefine(self, revision, storage):
         define(self.server, revision, storage)
         # Both servers end the watches of a definition that changes.
-        self.since = self.version()
+        self.since, self.watched = self.version(), self.send("GET", f"{self.collection}/{self.name}")[1]
         return 200, {}
 
-    def events(self, counts):
+    def events(self, counts, peer):
         """What a watch shows of the object. A second object marks the end."""
         last = self.name + "-end"
         code, body = self.send("POST", self.collection, dict(self.subject.seed, metadata={"name": last}))
         assert code == 201, body
-        seen, previous = [], None
+        seen, previous = [], self.watched
         for event in self.server.watch(f"{self.collection}?watch=1&resourceVersion={self.since}"):
             name = event["object"]["metadata"].get("name")
             if name == last or event["type"] == "ERROR":
@@ -133,10 +135,11 @@ class Session:
             new = event["object"]
             old = previous if event["type"] == "MODIFIED" else None
             is_repeated = old and is_unchanged(old, new) and old.get("status") == new.get("status") and (
-                self.is_peer or old["metadata"].get("managedFields") != new["metadata"].get("managedFields"))
+                self.is_peer or old is self.watched and peer.has_migrated or old["metadata"].get("managedFields") != new["metadata"].get("managedFields"))
             if name == self.name:
                 previous = new
                 if is_repeated:
+                    self.has_migrated |= old is self.watched
                     counts["accepted: a write that changes nothing wakes no watcher"] += 1
                     continue
                 if self.is_peer and event["type"] == "DELETED" and is_marked_in_passing(seen):
@@ -294,9 +297,13 @@ class Sequences:
         try:
             for index, step in enumerate([*sequence, {"do": "watch"}]):
                 own = {**step, **planted} if planted and index == len(sequence) - 1 else step
-                real, ours = ([session.events(counts)] if step["do"] == "watch" else session.observed(step if session.is_peer else own)
+                real, ours = ([session.events(counts, sessions[0])] if step["do"] == "watch" else session.observed(step if session.is_peer else own)
                               for session in sessions)
                 counts["requests"] += 1
+                if ours[0][0] == 422 and re.fullmatch(accepted.REFERENCE_CONFLICT, real[0][1].get("message", "")):
+                    # The conflict hides Kubernetes' validation, which must refuse the object too.
+                    counts[f"accepted: {accepted.SAME_REFERENCE}"] += 1
+                    real = sessions[0].observed({**step, "force": True})
                 found = differences(real[0], ours[0])
                 if (real[0][0] < 300) == (ours[0][0] < 300):
                     found += [each for each in differences(real[-1], ours[-1]) if each not in found]
