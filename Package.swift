@@ -296,7 +296,7 @@ let api: [Module] = [
     module(.api, "EncryptionTests", .tests, "Encryption Primitives"),
     module(
         .api, "Joining", .library,
-        "APIClient ClusterRecords HTTPClient PlantedBugs Primitives ResourceModel VolumeProtocol"),
+        "APIClient ClusterRecords HTTPClient PlantedBugs Primitives ResourceModel Retries VolumeProtocol"),
     module(.api, "Lifecycle", .pure, "ClusterRecords ResourceModel", release: "-Osize"),
     module(.api, "ClusterRecords", .pure, "ResourceModel", release: "-Osize"),
     module(.api, "LifecycleTests", .tests, "ClusterRecords Lifecycle"),
@@ -770,7 +770,7 @@ let tools: [Module] = [
     module(
         .tools, "ClusterSimulator", .executable,
         """
-        ArgumentParser BackupPolicies CVirtualHost ChildProcesses ClusterConnection ClusterHost
+        APIClient ArgumentParser BackupPolicies CVirtualHost ChildProcesses ClusterConnection ClusterHost
         Commands Console HTTPClient HostSystem Logging NIOCore NodeAgent PlantedBugs Primitives
         ResourceModel Retries Runtimes Server Supervision Transport
         """,

@@ -26,6 +26,14 @@ benchmark-api: tools $(if $(KEELSON),,keelson) ## Measures the API server beside
 	$(API_BENCHMARK)/reads.py '$(PROGRAM)' --objects $(PODS)
 	$(API_BENCHMARK)/envtest_start.py '$(PROGRAM)'
 
+benchmark-instructions: $(if $(KEELSON),,keelson) ## Counts the instructions of a create, a patch, a put and a get (BESIDE=program FLAGS=)
+	@$(call install,nghttp2-client valgrind)
+	$(API_BENCHMARK)/instructions.py $(BESIDE) '$(PROGRAM)' $(FLAGS)
+
+benchmark-memory: tools $(if $(KEELSON),,keelson) ## Measures memory through a restart, beside kube-controller-manager (FLAGS=)
+	@$(call install,nghttp2-client)
+	$(API_BENCHMARK)/memory.py '$(PROGRAM)' $(FLAGS)
+
 benchmark-placement: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Measures placing pods among 1,000 nodes beside the last release (PREVIOUS=)
 	$(API_BENCHMARK)/placement.py '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 

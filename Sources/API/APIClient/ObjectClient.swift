@@ -82,20 +82,31 @@ public struct ObjectClient: Sendable {
     public func list(
         _ kind: GroupVersionKind, fieldSelector: String = ""
     ) async throws(APIFailure) -> (objects: [JSON], resourceVersion: Int64) {
-        let selector: String = fieldSelector.isEmpty ? "" : "&fieldSelector=\(Self.escaped(fieldSelector))"
-        return try await list(target: try Address(kind).path(resources) + "?limit=500" + selector, of: kind)
+        try await list(target: target(kind, "limit=500", fieldSelector: fieldSelector), of: kind)
+    }
+
+    /// - Parameter fields: the paths that a Keelson server is to send; none for whole objects.
+    package func target(
+        _ kind: GroupVersionKind, _ query: String, fieldSelector: String, fields: [String] = []
+    ) throws(APIFailure) -> String {
+        try Address(kind).path(resources) + "?" + query
+            + (fieldSelector.isEmpty ? "" : "&fieldSelector=\(Self.escaped(fieldSelector))")
+            + (fields.isEmpty ? "" : "&fields=" + fields.map(Self.escaped).joined(separator: ","))
     }
 
     /// Follows the pages of a list whose target has a query.
     /// - Parameter kind: nil takes it from the list.
+    /// - Parameter fetched: the first page, if the caller has it.
+    /// - Parameter kept: gives what is kept of an object, as its page arrives.
     package func list(
-        target first: String, of kind: GroupVersionKind? = nil
+        target first: String, of kind: GroupVersionKind? = nil, beginningWith fetched: JSON? = nil,
+        keeping kept: (JSON) -> JSON = { $0 }
     ) async throws(APIFailure) -> (objects: [JSON], resourceVersion: Int64) {
         var objects: [JSON] = []
         var token = ""
         while true {
             let target = first + (token.isEmpty ? "" : "&continue=\(Self.escaped(token))")
-            let page = try await call(APIRequest("GET", target))
+            let page: JSON = if token.isEmpty, let fetched { fetched } else { try await call(APIRequest("GET", target)) }
             // The items of a list do not say what they are.
             objects += (page["items"].arrayValue ?? []).map { item in
                 var item = item
@@ -105,7 +116,7 @@ public struct ObjectClient: Sendable {
                 item["kind"] =
                     (kind?.kind ?? page["kind"].stringValue.map { String($0.dropLast("List".count)) })
                     .map(JSON.string) ?? item["kind"]
-                return item
+                return kept(item)
             }
             token = page["metadata"]["continue"].stringValue ?? ""
             guard token.isEmpty else { continue }
@@ -119,13 +130,10 @@ public struct ObjectClient: Sendable {
     /// What happens to the objects of a kind after a version, with bookmarks.
     /// - Throws: `.expired` if the version is too old: list again.
     package func watch(
-        _ kind: GroupVersionKind, after resourceVersion: Int64, fieldSelector: String = ""
+        _ kind: GroupVersionKind, after resourceVersion: Int64, fieldSelector: String = "", fields: [String] = []
     ) async throws(APIFailure) -> ObjectWatch {
-        var query = [
-            "watch=true", "allowWatchBookmarks=true", "resourceVersion=\(resourceVersion)",
-        ]
-        if !fieldSelector.isEmpty { query.append("fieldSelector=\(Self.escaped(fieldSelector))") }
-        let target = try Address(kind).path(resources) + "?" + query.joined(separator: "&")
+        let query: String = "watch=true&allowWatchBookmarks=true&resourceVersion=\(resourceVersion)"
+        let target: String = try target(kind, query, fieldSelector: fieldSelector, fields: fields)
         return ObjectWatch(try await openWatch(target))
     }
 

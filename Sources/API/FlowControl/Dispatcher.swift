@@ -70,6 +70,15 @@ package struct Dispatcher: Sendable {
         /// It counts as a flood until then, since its queue has overflowed.
         var floodsUntil: Int64 = .min
         var restsUntil: Int64 = .min
+
+        /// Nil unless it waits.
+        var rank: (Int64, UInt64)? { queue.first.map { (service, $0.ticket.number) } }
+    }
+
+    private struct Turn: Sendable {
+        let flow: Flow
+        /// The flow's service, and its first ticket.
+        let rank: (Int64, UInt64)
     }
 
     /// What a seat is charged in advance; the rest follows when the request ends.
@@ -80,7 +89,9 @@ package struct Dispatcher: Sendable {
     package private(set) var loads: [String: Load] = [:]
     private let limits: Limits
     private var flows: [Flow: FlowState] = [:]
-    private var backlogged: Set<Flow> = []
+    /// By level, the flows that wait, in the order of their turns. After a restart there is one for each node.
+    private var backlogged: [String: [Turn]] = [:]
+    private var floodsUntil: Int64 = .min
     private var running: [Ticket: Request] = [:]
     private var issued: UInt64 = 0
     /// The flow of the last request, and the last time that any other flow had one.
@@ -97,7 +108,7 @@ package struct Dispatcher: Sendable {
 
     /// Whether a flow may be resting, so that `tick` is due within a few milliseconds.
     package func hasFlood(now: Int64) -> Bool {
-        backlogged.contains { now < flows[$0]?.floodsUntil ?? .min }
+        hasQueued && now < floodsUntil
     }
 
     /// Requests that run or wait stay in their flows; those of a level that is gone run at once.
@@ -108,8 +119,9 @@ package struct Dispatcher: Sendable {
 
     /// - Parameter isContinuation: the request has begun its response, so it goes to the head of
     ///   its queue and is never rejected for lack of room.
+    /// - Parameter isUrgent: it runs at once, unless its flow has another request.
     package mutating func arrive(
-        _ flow: Flow, seats: Int, isContinuation: Bool = false, now: Int64
+        _ flow: Flow, seats: Int, isContinuation: Bool = false, isUrgent: Bool = false, now: Int64
     ) -> Admission {
         guard let level = configuration.levels[flow.level], !level.isExempt else { return .exempt }
         if let latest, latest.flow != flow { otherActivity = latest.time }
@@ -122,8 +134,10 @@ package struct Dispatcher: Sendable {
         // A flow that waits for seats of the level is not passed, or a wide request would starve.
         let isNext: Bool =
             waiting == 0
-            && !backlogged.contains { $0.level == flow.level && head(of: $0, now) != nil }
-        if isNext, hasSeats(for: request), level.queueMax == 0 || isWithinShare(request, now) {
+            && next(among: backlogged[flow.level] ?? [], now) == nil
+        let isDue: Bool =
+            isNext && hasSeats(for: request) && (level.queueMax == 0 || isWithinShare(request, now))
+        if isDue || isUrgent && flows[flow] == nil {
             start(request, now)
             return .running(request.ticket)
         }
@@ -134,14 +148,15 @@ package struct Dispatcher: Sendable {
                 waiting >= level.flowQueueMax
                 || (waiting > 0 && loads[flow.level, default: Load()].queued >= level.queueMax)
             if waiting >= level.flowQueueMax, limits.restFactor > 0 {
-                flows[flow]?.floodsUntil = now + limits.activeNanoseconds
+                floodsUntil = now + limits.activeNanoseconds
+                flows[flow]?.floodsUntil = floodsUntil
             }
             if isFull { return .rejected(.queueFull) }
         }
         let fresh: FlowState = FlowState(service: loads[flow.level]?.virtualTime ?? 0)
-        flows[flow, default: fresh].queue.insert(request, at: isContinuation ? 0 : waiting)
+        if flows[flow] == nil { flows[flow] = fresh }
+        update(flow) { $0.queue.insert(request, at: isContinuation ? 0 : waiting) }
         loads[flow.level, default: Load()].queued += 1
-        backlogged.insert(flow)
         return .queued(request.ticket)
     }
 
@@ -176,7 +191,7 @@ package struct Dispatcher: Sendable {
 
     private mutating func drop(where isLate: (Request) -> Bool) -> [Action] {
         var late: [Request] = []
-        for flow in backlogged {
+        for flow in flows.compactMap({ $0.value.queue.contains(where: isLate) ? $0.key : nil }) {
             update(flow) { state in
                 late += state.queue.filter(isLate)
                 state.queue.removeAll(where: isLate)
@@ -190,16 +205,10 @@ package struct Dispatcher: Sendable {
     private mutating func dispatch(_ now: Int64) -> [Action] {
         var actions: [Action] = []
         while !backlogged.isEmpty {
-            var firsts: [String: (rank: (Int64, UInt64), request: Request)] = [:]
-            for flow in backlogged {
-                guard let request = head(of: flow, now) else { continue }
-                let rank: (Int64, UInt64) = (flows[flow]?.service ?? 0, request.ticket.number)
-                if firsts[flow.level].map({ rank < $0.rank }) ?? true {
-                    firsts[flow.level] = (rank, request)
-                }
-            }
-            let next: Request? = firsts.values.map(\.request).filter(hasSeats)
-                .min { $0.ticket.number < $1.ticket.number }
+            let next: Request? = backlogged.values.compactMap { self.next(among: $0, now) }.filter(
+                hasSeats
+            )
+            .min { $0.ticket.number < $1.ticket.number }
             guard let next else { break }
             start(next, now)
             update(next.flow) { $0.queue.removeFirst() }
@@ -209,9 +218,24 @@ package struct Dispatcher: Sendable {
         return actions
     }
 
-    /// A flow's next request, unless the flow has its share of the processor.
-    private func head(of flow: Flow, _ now: Int64) -> Request? {
-        flows[flow]?.queue.first.flatMap { isWithinShare($0, now) ? $0 : nil }
+    /// The next request of the first flow that has not had its share of the processor.
+    private func next(among turns: [Turn], _ now: Int64) -> Request? {
+        for turn in turns {
+            if let request = flows[turn.flow]?.queue.first, isWithinShare(request, now) {
+                return request
+            }
+        }
+        return nil
+    }
+
+    private func place(of rank: (Int64, UInt64), in level: String) -> Int {
+        let turns: [Turn] = backlogged[level] ?? []
+        var (low, high): (Int, Int) = (0, turns.count)
+        while low < high {
+            let middle: Int = (low + high) / 2
+            if turns[middle].rank < rank { low = middle + 1 } else { high = middle }
+        }
+        return low
     }
 
     private func isWithinShare(_ request: Request, _ now: Int64) -> Bool {
@@ -259,8 +283,14 @@ package struct Dispatcher: Sendable {
     /// Only flows that have requests are remembered.
     private mutating func update(_ flow: Flow, _ change: (inout FlowState) -> Void) {
         var state: FlowState = flows.removeValue(forKey: flow) ?? FlowState(service: 0)
+        if let index = state.rank.map({ place(of: $0, in: flow.level) }) {
+            backlogged[flow.level]?.remove(at: index)
+            if backlogged[flow.level]?.isEmpty == true { backlogged[flow.level] = nil }
+        }
         change(&state)
-        if state.queue.isEmpty { backlogged.remove(flow) }
+        if let rank = state.rank, case let index = place(of: rank, in: flow.level) {
+            backlogged[flow.level, default: []].insert(Turn(flow: flow, rank: rank), at: index)
+        }
         if state.running > 0 || !state.queue.isEmpty { flows[flow] = state }
     }
 }

@@ -3,6 +3,7 @@ internal import HTTPClient
 internal import PlantedBugs
 internal import Primitives
 package import ResourceModel
+internal import Retries
 internal import Synchronization
 internal import VolumeProtocol
 
@@ -18,6 +19,22 @@ package final class FailoverTransport: APITransport {
         var watches: [Int: HTTPAnswer] = [:]
         var watchCount: Int = 0
         var hasMetUnknownCA: Bool = false
+        var outage: Outage?
+    }
+
+    /// While no server can be reached, a request tries now and then, and the others fail at once.
+    private struct Outage {
+        static let backoff = Backoff(firstMilliseconds: 250, longestMilliseconds: 2_000)
+
+        var failure: APIFailure
+        var attempts: Int = 0
+        var nextAttempt: ContinuousClock.Instant = .now
+
+        mutating func admit() throws(APIFailure) {
+            guard nextAttempt <= .now else { throw failure }
+            nextAttempt = .now + Self.backoff.delay(retry: attempts, jitter: .random(in: 0...1))
+            attempts += 1
+        }
     }
 
     private let onFailover: @Sendable (_ server: String, _ reason: String) -> Void
@@ -66,7 +83,7 @@ package final class FailoverTransport: APITransport {
     package func reconnect(to server: String? = nil) {
         let watches: [HTTPAnswer] = state.withLock { state in
             state.current = server ?? state.current
-            state.pool = HTTPConnectionPool(state.identity)
+            (state.pool, state.outage) = (HTTPConnectionPool(state.identity), nil)
             defer { state.watches = [:] }
             return Array(state.watches.values)
         }
@@ -93,6 +110,7 @@ package final class FailoverTransport: APITransport {
 
     package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         let isWatch: Bool = request.target.firstRange(of: "watch=true") != nil
+        try state.withLock { (state) throws(APIFailure) in try state.outage?.admit() }
         var attemptsLeft: Int = state.withLock { $0.servers.count }
         while true {
             attemptsLeft -= 1
@@ -106,7 +124,10 @@ package final class FailoverTransport: APITransport {
                 ],
                 connectTimeout: .seconds(3), timeout: isWatch ? nil : .seconds(60))
             sent.proxy = ""
-            sent.stallTimeout = isWatch ? watchSilenceMax : .seconds(12)
+            // A list may wait 15 s for its turn.
+            let isList: Bool = request.target.utf8.drop { $0 != UInt8(ascii: "?") }.starts(
+                with: "?limit=".utf8)
+            sent.stallTimeout = isWatch ? watchSilenceMax : .seconds(isList ? 18 : 12)
             // The server responds only once its bucket has, which may be over a slow link.
             if request.target.hasPrefix(VolumeKeys.route + "/node/"),
                 !request.target.hasSuffix("/order")
@@ -121,6 +142,7 @@ package final class FailoverTransport: APITransport {
             var mayRepeat: Bool = request.method == "GET"
             do throws(HTTPFailure) {
                 let answer: HTTPAnswer = try await isWatch ? pool.stream(sent) : pool.send(sent)
+                state.withLock { $0.outage = nil }
                 if [503, 504].contains(answer.status) {
                     leave(server, "HTTP \(answer.status)")
                     if mayRepeat, attemptsLeft > 0 { continue }
@@ -135,7 +157,14 @@ package final class FailoverTransport: APITransport {
                 if case .untrusted = error { state.withLock { $0.hasMetUnknownCA = true } }
                 leave(server, error.description)
                 guard mayRepeat, attemptsLeft > 0 else {
-                    throw .serviceUnavailable("\(server): \(error)")
+                    let failure: APIFailure = .serviceUnavailable("\(server): \(error)")
+                    if attemptsLeft == 0 {
+                        state.withLock {
+                            $0.outage = $0.outage ?? Outage(failure: failure)
+                            $0.outage?.failure = failure
+                        }
+                    }
+                    throw failure
                 }
             }
         }

@@ -127,6 +127,7 @@ extension ObjectShape {
     /// A value with all that is below it.
     private func whole(_ element: PathElement, _ value: JSON, _ schema: Schema) -> FieldSet.Branch {
         var branch = FieldSet.Branch(element: element, isMember: true)
+        if case .string = value { return branch }
         switch node(value, schema) {
         case .leaf: break
         case .members(let object, let values):

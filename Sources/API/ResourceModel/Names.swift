@@ -18,6 +18,7 @@ public enum NameRule: Sendable {
 
     /// What is wrong with a text.
     public func problems(_ text: String) -> [String] {
+        if isPlainlyValid(text) { return [] }
         let bytes = Array(text.utf8)
         switch self {
         case .dns1123Label: return Self.label(bytes)
@@ -55,6 +56,22 @@ public enum NameRule: Sendable {
 }
 
 extension NameRule {
+    /// Passes the usual names without an allocation: short ones, of words in lower case.
+    private func isPlainlyValid(_ text: String) -> Bool {
+        guard [.dns1123Label, .dns1123Subdomain, .qualifiedName, .labelValue].contains(self), text.utf8.count <= 63
+        else { return false }
+        var (isInWord, takesSlash): (Bool, Bool) = (false, self == .qualifiedName)
+        for byte in text.utf8 {
+            let followsWord: Bool = exchange(&isInWord, with: isLowerAlphanumeric(byte))
+            if isInWord { continue }
+            let isSeparator: Bool =
+                byte == hyphen || (byte == UInt8(ascii: ".") && self != .dns1123Label)
+                || (byte == UInt8(ascii: "/") && exchange(&takesSlash, with: false))
+            guard followsWord, isSeparator else { return false }
+        }
+        return isInWord
+    }
+
     private static func label(_ bytes: [UInt8]) -> [String] {
         var problems = tooLong(bytes, 63)
         if !isDNSLabel(bytes[...]) {

@@ -1,6 +1,7 @@
 #ifndef KEELSON_CCURL_SHIM_H
 #define KEELSON_CCURL_SHIM_H
 #include <curl/curl.h>
+#include <pthread.h>
 /* curl_easy_setopt and curl_easy_getinfo take a variable list of arguments, which Swift cannot
    call: one function for each type of argument that is used. */
 
@@ -67,6 +68,25 @@ static inline int keelson_curl_get_socket(CURL *curl) {
     curl_socket_t socket = CURL_SOCKET_BAD;
     curl_easy_getinfo(curl, CURLINFO_ACTIVESOCKET, &socket);
     return (int)socket;
+}
+
+static inline void keelson_curl_lock(CURL *curl, curl_lock_data data, curl_lock_access access, void *mutex) {
+    pthread_mutex_lock(mutex);
+}
+
+static inline void keelson_curl_unlock(CURL *curl, curl_lock_data data, void *mutex) {
+    pthread_mutex_unlock(mutex);
+}
+
+/* A cache of TLS sessions for handles on any thread. It initialises the mutex, which must outlive it. */
+static inline void *keelson_curl_share_sessions(pthread_mutex_t *mutex) {
+    CURLSH *share = curl_share_init();
+    pthread_mutex_init(mutex, NULL);
+    curl_share_setopt(share, CURLSHOPT_USERDATA, mutex);
+    curl_share_setopt(share, CURLSHOPT_LOCKFUNC, keelson_curl_lock);
+    curl_share_setopt(share, CURLSHOPT_UNLOCKFUNC, keelson_curl_unlock);
+    curl_share_setopt(share, CURLSHOPT_SHARE, CURL_LOCK_DATA_SSL_SESSION);
+    return share;
 }
 
 /* Which transfer has ended and how, if one has. */

@@ -41,6 +41,27 @@ static inline int keelson_tls_prepare(SSL_CTX *context) {
             || SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION));
 }
 
+/* A ticket of TLS 1.2 would cost its connection's forward secrecy. */
+static inline int keelson_tls_refuse_old_tickets(SSL *connection, int *alert, void *unused) {
+    if (SSL_version(connection) < TLS1_3_VERSION) SSL_set_options(connection, SSL_OP_NO_TICKET);
+    return SSL_TLSEXT_ERR_NOACK;
+}
+
+/* Accepts the session tickets of TLS 1.3 for a week, the most that it allows. `keys` has 80 bytes. */
+static inline int keelson_tls_accept_tickets(SSL_CTX *context, const unsigned char *keys) {
+    SSL_CTX_clear_options(context, SSL_OP_NO_TICKET);
+    SSL_CTX_set_timeout(context, 7 * 86400);
+    SSL_CTX_set_tlsext_servername_callback(context, keelson_tls_refuse_old_tickets);
+    return SSL_CTX_set_session_id_context(context, keys, 16) && SSL_CTX_set_tlsext_ticket_keys(context, (void *)keys, 80);
+}
+
+/* Gives a client with a valid certificate a ticket, where those are accepted. */
+static inline void keelson_tls_issue_ticket(SSL *connection) {
+    if (!(SSL_get_options(connection) & SSL_OP_NO_TICKET) && SSL_get0_peer_certificate(connection) != NULL
+        && SSL_get_verify_result(connection) == X509_V_OK && SSL_new_session_ticket(connection))
+        SSL_do_handshake(connection);
+}
+
 /* Narrows the TLS versions; 0 for no upper bound. A higher minimum of the system stays. */
 static inline int keelson_tls_set_versions(SSL_CTX *context, int lowest, int highest) {
     return (SSL_CTX_get_min_proto_version(context) >= lowest

@@ -5,13 +5,18 @@ internal import Synchronization
 package enum Dialer {
     package typealias Connect = @Sendable (HTTPIdentity) -> any VirtualConnection
 
-    private static let connect: Mutex<Connect?> = Mutex(nil)
+    /// A bare closure in a Mutex gains two thunks with each read, until a call overflows the stack.
+    private struct Stored { let connect: Connect }
 
-    package static func virtualize(_ new: @escaping Connect) { connect.withLock { $0 = new } }
+    private static let connect: Mutex<Stored?> = Mutex(nil)
+
+    package static func virtualize(_ new: @escaping Connect) {
+        connect.withLock { $0 = Stored(connect: new) }
+    }
 
     static var virtual: Connect? {
         #if SIMULATION
-        connect.withLock { $0 }
+        connect.withLock { $0?.connect }
         #else
         nil
         #endif

@@ -28,6 +28,9 @@ package final class HTTPConnection: @unchecked Sendable {
     /// Where connections lead that are to be to another name.
     private var route: UnsafeMutablePointer<curl_slist>?
     private var gate: SocketGate?
+    var sessions: TLSSessionCache? {
+        didSet { unsafe keelson_curl_set_pointer(easy, CURLOPT_SHARE, sessions?.share) }
+    }
     private let isBusy = Atomic(false)
 
     /// Nothing is sent yet.

@@ -11,6 +11,7 @@ package final class HTTPConnectionPool: Sendable {
     private let identity: HTTPIdentity
     private let idle = Mutex<[HTTPConnection]>([])
     private let multiplexer: HTTPMultiplexer = HTTPMultiplexer()
+    private let sessions = TLSSessionCache()
 
     /// Nothing is sent yet.
     package init(_ identity: HTTPIdentity = HTTPIdentity()) {
@@ -20,11 +21,24 @@ package final class HTTPConnectionPool: Sendable {
     /// Sends a request and waits for the head of its answer.
     /// - Throws: `.stopped` if the task is cancelled.
     package func send(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        let connection = idle.withLock { $0.popLast() } ?? HTTPConnection(identity)
+        try await send(request, on: idle.withLock { $0.popLast() } ?? newConnection(), idleMax: Self.idleMax)
+    }
+
+    private func newConnection() -> HTTPConnection {
+        let connection = HTTPConnection(identity)
+        connection.sessions = sessions
+        return connection
+    }
+
+    private func send(
+        _ request: HTTPRequest, on connection: HTTPConnection, idleMax: Int
+    ) async throws(HTTPFailure) -> HTTPAnswer {
         let transfer = Transfer { connection.wake() }
         DispatchQueue(label: "keelson.http").async {
-            transfer.run(request, on: connection)
-            self.idle.withLock { if $0.count < Self.idleMax { $0.append(connection) } }
+            let failure: HTTPFailure? = transfer.run(request, on: connection)
+            // First, or the caller's next request would open another.
+            self.idle.withLock { if $0.count < idleMax { $0.append(connection) } }
+            transfer.end(failure)
         }
         return try await Self.begin(transfer)
     }
@@ -32,8 +46,8 @@ package final class HTTPConnectionPool: Sendable {
     /// The same for a long response that is read as fast as it comes, such as a watch. All of them
     /// share one thread, and over HTTP/2 one connection to a server.
     package func stream(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        guard Dialer.virtual == nil else { return try await send(request) }
-        return try await Self.begin(multiplexer.add(request, on: HTTPConnection(identity)))
+        guard Dialer.virtual == nil else { return try await send(request, on: newConnection(), idleMax: 0) }
+        return try await Self.begin(multiplexer.add(request, on: newConnection()))
     }
 
     private static func begin(_ transfer: Transfer) async throws(HTTPFailure) -> HTTPAnswer {
@@ -129,7 +143,7 @@ final class Transfer: Sendable {
     }
 
     /// Performs the exchange on this thread.
-    func run(_ request: HTTPRequest, on connection: HTTPConnection) {
+    func run(_ request: HTTPRequest, on connection: HTTPConnection) -> HTTPFailure? {
         var failure: HTTPFailure?
         do {
             try connection.perform(request, isStopped: { self.state.withLock { $0.isStopped } }) {
@@ -140,7 +154,7 @@ final class Transfer: Sendable {
         } catch {
             failure = error
         }
-        end(failure)
+        return failure
     }
 
     var isStopped: Bool { state.withLock { $0.isStopped } }

@@ -12,10 +12,10 @@ public struct ExactText: Sendable, Hashable, Comparable {
     }
 
     public static func < (left: Self, right: Self) -> Bool {
-        if left.string.utf8Span.isKnownASCII, right.string.utf8Span.isKnownASCII {
-            return left.string < right.string
+        if let first = left.string.words.sortKey, let second = right.string.words.sortKey {
+            return first < second
         }
-        return left.string.utf8.lexicographicallyPrecedes(right.string.utf8)
+        return compareBytes(left.string, right.string) < 0
     }
 
     public func hash(into hasher: inout Hasher) { hashBytes(of: string, into: &hasher) }
@@ -25,15 +25,12 @@ extension String {
     public var exact: ExactText { ExactText(self) }
 
     /// Equality of UTF-8 bytes. See `ExactText`.
-    @inlinable
+    @inlinable @inline(__always)
     public func hasSameBytes(as other: String) -> Bool {
-        // Most names differ in length, which takes no call to see. `==` never fails on equal bytes.
-        utf8.count == other.utf8.count && self == other && hasSameSpelling(as: other)
-    }
-
-    @usableFromInline
-    func hasSameSpelling(as other: String) -> Bool {
-        utf8Span.isKnownASCII || utf8.elementsEqual(other.utf8)
+        let (own, others): (StringWords, StringWords) = (words, other.words)
+        if own.low == others.low, own.high == others.high { return true }
+        if own.isInline, others.isInline { return false }
+        return utf8.count == other.utf8.count && compareBytes(self, other) == 0
     }
 }
 
@@ -47,15 +44,16 @@ extension [String] {
 extension JSON {
     /// Strings and member names are compared by their UTF-8 bytes.
     public static func == (left: JSON, right: JSON) -> Bool {
-        switch (left, right) {
-        case (.null, .null): true
-        case (.bool(let left), .bool(let right)): left == right
-        case (.integer(let left), .integer(let right)): left == right
-        case (.number(let left), .number(let right)): left == right
-        case (.string(let left), .string(let right)): left.hasSameBytes(as: right)
-        case (.array(let left), .array(let right)): left == right
-        case (.object(let left), .object(let right)): left == right
-        default: false
+        // A switch over both would copy them.
+        switch left {
+        case .null: if case .null = right { true } else { false }
+        case .bool(let left): left == right.boolValue
+        case .integer(let left): left == right.integerValue
+        case .number(let left): if case .number(let right) = right { left == right } else { false }
+        case .string(let left):
+            if case .string(let right) = right { left.hasSameBytes(as: right) } else { false }
+        case .array(let left): if case .array(let right) = right { left == right } else { false }
+        case .object(let left): if case .object(let right) = right { left == right } else { false }
         }
     }
 }

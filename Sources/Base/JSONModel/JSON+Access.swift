@@ -34,7 +34,7 @@ extension JSON {
     }
 
     /// Whether this is null.
-    public var isNull: Bool { self == .null }
+    public var isNull: Bool { if case .null = self { true } else { false } }
 
     /// An empty object.
     public static var emptyObject: JSON { .object(JSONObject()) }

@@ -3,12 +3,13 @@
 extension JSON {
     /// Whether both are equal scalars, or share their storage.
     public func isIdentical(to other: JSON) -> Bool {
-        switch (self, other) {
-        case (.array(let left), .array(let right)): left.span.isIdentical(to: right.span)
-        case (.object(let left), .object(let right)):
-            left.members.span.isIdentical(to: right.members.span)
-        default: self == other
+        if case .array(let left) = self, case .array(let right) = other {
+            return left.span.isIdentical(to: right.span)
         }
+        if case .object(let left) = self, case .object(let right) = other {
+            return left.members.span.isIdentical(to: right.members.span)
+        }
+        return self == other
     }
 
     /// Lets `change` edit the value of each member; does nothing if this is no object.

@@ -27,7 +27,7 @@ public struct JSONObject: Sendable {
 
     /// Up to this many members a look-up goes through them; beyond it there is an index, so that
     /// hostile objects cost no quadratic time.
-    static let scanMax = 16
+    static let scanMax = 32
 
     /// The members in order.
     public private(set) var members: [Member] = []

@@ -30,34 +30,15 @@ func plainEnd(of span: Span<UInt8>, from start: Int) -> (end: Int, isASCII: Bool
     return (position, high & highBits == 0)
 }
 
-/// Appends a string in quotes, escaped as Go's encoding/json does.
-func appendQuoted(_ text: String, to bytes: inout [UInt8]) {
-    var text = text
-    bytes.append(0x22)
-    text.withUTF8 { buffer in
-        let span = unsafe Span(_unsafeElements: buffer)
-        var copied = 0
-        while true {
-            let stop = firstEscaped(in: span, from: copied)
-            unsafe bytes.append(contentsOf: buffer[copied..<stop])
-            guard stop < span.count else { break }
-            copied = appendEscaped(span, at: stop, to: &bytes)
-        }
-    }
-    bytes.append(0x22)
-}
-
 /// The offset of the first byte from `start` on that may have to be escaped, or the end.
 @inline(__always)
-private func firstEscaped(in span: Span<UInt8>, from start: Int) -> Int {
+func firstEscaped(in span: Span<UInt8>, from start: Int) -> Int {
     var position = start
     while position + 8 <= span.count {
         let word = unsafe span.bytes.unsafeLoadUnaligned(
             fromByteOffset: position, as: UInt64.self
         ).littleEndian
-        let stops =
-            belowSpace(word) | equal(word, 0x22) | equal(word, 0x5C) | equal(word, 0x3C)
-            | equal(word, 0x3E) | equal(word, 0x26) | equal(word, 0xE2)
+        let stops = escapes(in: word)
         if stops != 0 { return position + stops.trailingZeroBitCount >> 3 }
         position += 8
     }
@@ -70,8 +51,59 @@ private func firstEscaped(in span: Span<UInt8>, from start: Int) -> Int {
     return position
 }
 
+/// The high bit of the lowest byte that may have to be escaped; higher ones may be wrong.
+@inline(__always)
+func escapes(in word: UInt64) -> UInt64 {
+    // `"` and `&` differ in one bit, as do `<` and `>`.
+    belowSpace(word) | equal(word | lowBits &* 4, 0x26) | equal(word | lowBits &* 2, 0x3E)
+        | equal(word, 0x5C) | equal(word, 0xE2)
+}
+
+/// The offset behind the string whose content begins at `start`, or the end.
+@inline(__always)
+func stringEnd(in bytes: UnsafeRawBufferPointer, from start: Int) -> Int {
+    var position: Int = start
+    let count: Int = bytes.count
+    while position < count {
+        if position &+ 8 <= count {
+            let word: UInt64 = unsafe bytes.loadUnaligned(fromByteOffset: position, as: UInt64.self).littleEndian
+            let stops: UInt64 = equal(word, 0x22) | equal(word, 0x5C)
+            position &+= stops.trailingZeroBitCount &>> 3
+            if stops == 0 { continue }
+        }
+        let byte: UInt8 = unsafe bytes[position]
+        if byte == 0x22 { return position &+ 1 }
+        position &+= byte == 0x5C ? 2 : 1
+    }
+    return count
+}
+
+/// The offset behind the value at `start` of a valid text; of any other text, at most its end.
+func valueEnd(in text: [UInt8], from start: Int) -> Int {
+    unsafe text.withUnsafeBytes { bytes in
+        var (position, depth): (Int, Int) = (start, 0)
+        let count: Int = bytes.count
+        while position < count {
+            let byte: UInt8 = unsafe bytes[position]
+            position &+= 1
+            if byte == 0x22 {
+                position = unsafe stringEnd(in: bytes, from: position)
+                if depth == 0 { break }
+            } else if byte | 0x20 == 0x7B {
+                depth &+= 1
+            } else if byte | 0x20 == 0x7D {
+                depth &-= 1
+                if depth <= 0 { return position &+ depth }
+            } else if depth == 0, byte == 0x2C {
+                return position &- 1
+            }
+        }
+        return position
+    }
+}
+
 /// Appends what stands for the character at `offset`; answers where the next one starts.
-private func appendEscaped(_ span: Span<UInt8>, at offset: Int, to bytes: inout [UInt8]) -> Int {
+func appendEscaped(_ span: Span<UInt8>, at offset: Int, to bytes: inout [UInt8]) -> Int {
     let byte = span[offset]
     switch byte {
     case 0x22, 0x5C: bytes += [0x5C, byte]

@@ -37,7 +37,7 @@ extension JSONParser {
 
     /// The bytes of a range as text.
     private func text(_ range: Range<Int>, isASCII: Bool) throws(JSONError) -> String {
-        if isASCII { return String(decoding: bytes[range], as: UTF8.self) }
+        if isASCII { return String(ascii: range, of: bytes) }
         do {
             return String(copying: try UTF8Span(validating: bytes.span.extracting(range)))
         } catch {

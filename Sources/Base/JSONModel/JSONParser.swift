@@ -17,7 +17,7 @@ struct JSONParser {
     var duplicates: [String] = []
     /// Whether a whole number beyond `Int64` becomes its digits as a string, not a `Double`.
     var keepsDigits = false
-    /// Lists and objects of these names are checked and left out, at any depth.
+    /// Lists and objects of these names are left out unchecked, at any depth.
     var omitted: [String] = []
 
     init(_ bytes: Bytes) {
@@ -75,7 +75,7 @@ struct JSONParser {
             skipSpace()
             guard take(UInt8(ascii: ":")) else { throw unexpected("after object key") }
             if !omitted.isEmpty, isAtContainer, omitted.containsExactly(name) {
-                try passValue(depth: depth)
+                position = valueEnd(in: bytes, from: position)
                 skipSpace()
                 continue
             }
@@ -86,6 +86,8 @@ struct JSONParser {
                 members[earlier].value = value
                 addDuplicate(name)
             } else {
+                // Most objects that have a second member have a third.
+                if members.isEmpty, position < bytes.count, bytes[position] == UInt8(ascii: ",") { members.reserveCapacity(4) }
                 members.append(JSONObject.Member(name, value))
             }
             skipSpace()
@@ -195,6 +197,7 @@ extension JSONParser {
         if position < bytes.count { throw unexpected("after top-level value") }
     }
 
+    @inline(__always)
     private mutating func passValue(depth: Int) throws(JSONError) {
         skipSpace()
         guard position < bytes.count else { throw failure(.unexpectedEnd) }
@@ -220,6 +223,7 @@ extension JSONParser {
         guard take(end) else { throw unexpected("after a member") }
     }
 
+    @inline(__always)
     private mutating func passName() throws(JSONError) {
         skipSpace()
         guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else {
@@ -230,6 +234,7 @@ extension JSONParser {
         guard take(UInt8(ascii: ":")) else { throw unexpected("after object key") }
     }
 
+    @inline(__always)
     private mutating func passString() throws(JSONError) {
         var start: Int = position + 1
         while true {
@@ -267,7 +272,7 @@ extension JSON {
         self = try parser.document()
     }
 
-    /// Parses a text without the lists and objects of some names, at any depth.
+    /// Parses a valid text without the lists and objects of some names, at any depth.
     package init(parsing bytes: Bytes, omitting names: [String]) throws(JSONError) {
         var parser: JSONParser = JSONParser(bytes)
         parser.omitted = names

@@ -29,7 +29,7 @@ struct JSONScanner {
         }
         guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else { return nil }
         let start = position + 1
-        skipString()
+        skipValue()
         let name = start..<max(start, position - 1)
         skipSpace()
         if position < bytes.count { position += 1 }
@@ -53,54 +53,7 @@ struct JSONScanner {
     }
 
     /// Passes the value that is next.
-    mutating func skipValue() {
-        var depth = 0
-        repeat {
-            guard position < bytes.count else { return }
-            switch bytes[position] {
-            case UInt8(ascii: "\""):
-                skipString()
-                continue
-            case UInt8(ascii: "{"), UInt8(ascii: "["): depth += 1
-            case UInt8(ascii: "}"), UInt8(ascii: "]"):
-                if depth == 0 { return }
-                depth -= 1
-            case UInt8(ascii: ","):
-                if depth == 0 { return }
-            default: break
-            }
-            position += 1
-            // A number or a word ends before what follows it.
-        } while depth > 0 || isInScalar
-    }
-
-    private var isInScalar: Bool {
-        guard position < bytes.count else { return false }
-        switch bytes[position - 1] {
-        case UInt8(ascii: "}"), UInt8(ascii: "]"), UInt8(ascii: "\""): return false
-        default: break
-        }
-        switch bytes[position] {
-        case UInt8(ascii: ","), UInt8(ascii: "}"), UInt8(ascii: "]"): return false
-        default: return true
-        }
-    }
-
-    /// Passes the string whose opening quote is next.
-    private mutating func skipString() {
-        position += 1
-        while position < bytes.count {
-            position = plainEnd(of: bytes.span, from: position).end
-            guard position < bytes.count else { return }
-            switch bytes[position] {
-            case UInt8(ascii: "\""):
-                position += 1
-                return
-            case UInt8(ascii: "\\"): position = min(position + 2, bytes.count)
-            default: position += 1
-            }
-        }
-    }
+    mutating func skipValue() { position = valueEnd(in: bytes, from: position) }
 
     /// The value that is next.
     func value() -> JSON? {
@@ -127,6 +80,56 @@ struct JSONScanner {
         }
         position = min(position + 1, bytes.count)
         return .object(object)
+    }
+
+    /// Passes the value that is next, and copies the parts of it that the paths lead to.
+    /// - Parameter paths: each name ends with a dot. They pass through lists.
+    /// - Returns: whether anything was written.
+    mutating func copy(_ paths: [ArraySlice<UInt8>], to output: inout Bytes) -> Bool {
+        skipSpace()
+        let (start, mark): (Int, Int) = (position, output.count)
+        if paths.contains(where: \.isEmpty) {
+            skipValue()
+            output += bytes[start..<position]
+        } else if position < bytes.count, bytes[position] == UInt8(ascii: "[") {
+            while position < bytes.count, bytes[position] != UInt8(ascii: "]") {
+                output.append(bytes[position])
+                position += 1
+                skipSpace()
+                guard position < bytes.count, bytes[position] != UInt8(ascii: "]") else { break }
+                if !copy(paths, to: &output) { output += "{}".utf8 }
+                skipSpace()
+            }
+            output.append(UInt8(ascii: "]"))
+            position = min(position + 1, bytes.count)
+        } else if enterObject() {
+            while let name = nextName() { copyMember(name, paths, to: &output) }
+            position = min(position + 1, bytes.count)
+            guard output.count > mark else { return false }
+            output[mark] = UInt8(ascii: "{")
+            output.append(UInt8(ascii: "}"))
+        } else {
+            skipValue()
+        }
+        return output.count > mark
+    }
+
+    /// Writes a comma before it.
+    private mutating func copyMember(_ range: Range<Int>, _ paths: [ArraySlice<UInt8>], to output: inout Bytes) {
+        var name: ArraySlice<UInt8> = bytes[range]
+        if name.contains(UInt8(ascii: "\\")) {
+            name = ArraySlice((JSONScanner(bytes, at: range.lowerBound - 1).value().stringValue ?? "").utf8)
+        }
+        var rests: [ArraySlice<UInt8>] = []
+        for path in paths
+        where path.count > name.count && path[path.startIndex + name.count] == UInt8(ascii: ".") && path.starts(with: name) {
+            rests.append(path.dropFirst(name.count + 1))
+        }
+        guard !rests.isEmpty else { return skipValue() }
+        let mark: Int = output.count
+        output.append(UInt8(ascii: ","))
+        output += bytes[(range.lowerBound - 1)..<position]
+        if !copy(rests, to: &output) { output.removeLast(output.count - mark) }
     }
 
     private mutating func skipSpace() {

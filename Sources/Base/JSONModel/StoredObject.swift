@@ -97,6 +97,22 @@ public struct StoredObject: Sendable {
         return scanner.outline(levels: 2) ?? .emptyObject
     }
 
+    /// The parts that the paths lead to, copied without parsing. Each name in a path ends with a dot.
+    package func parts(at paths: [ArraySlice<UInt8>]) -> Bytes {
+        var (scanner, output): (JSONScanner, Bytes) = (JSONScanner(bytes), [])
+        return scanner.copy(paths, to: &output) ? output : Bytes("{}".utf8)
+    }
+
+    /// Of an object as it is served. The wrapping sum of these is the checksum of a list.
+    package func checksum(coversVersion: Bool) -> UInt64 {
+        var scanner = JSONScanner(bytes, at: metadataStart - 1)
+        let gap: Int = !coversVersion && scanner.find("resourceVersion") ? scanner.position : bytes.count
+        var sum = CRC32C()
+        sum.update(bytes, in: 0..<gap)
+        sum.update(bytes, in: valueEnd(in: bytes, from: gap)..<bytes.count)
+        return mix64(UInt64(sum.value) + 1)
+    }
+
     /// Whether there is a list at names joined by dots, as in `spec.containers`; nothing is parsed.
     public func hasList(at path: String) -> Bool {
         guard let scanner = scanner(at: path), scanner.position < bytes.count else { return false }

@@ -5,7 +5,10 @@ internal import Synchronization
 /// Where the parts of a cluster get their event loops. Only builds with the flag `SIMULATION` can
 /// have others than NIO's threads.
 package enum EventLoops {
-    private static let factory: Mutex<(@Sendable () -> any VirtualEventLoop)?> = Mutex(nil)
+    /// A bare closure in a Mutex gains two thunks with each read.
+    private struct Factory { let make: @Sendable () -> any VirtualEventLoop }
+
+    private static let factory: Mutex<Factory?> = Mutex(nil)
 
     /// One loop on a thread of its own, which the caller shuts down.
     package static func dedicated() -> any EventLoopGroup {
@@ -17,12 +20,12 @@ package enum EventLoops {
     }
 
     package static func virtualize(_ make: @escaping @Sendable () -> any VirtualEventLoop) {
-        factory.withLock { $0 = make }
+        factory.withLock { $0 = Factory(make: make) }
     }
 
     private static var virtual: (any VirtualEventLoop)? {
         #if SIMULATION
-        factory.withLock { $0 }?()
+        factory.withLock { $0?.make }?()
         #else
         nil
         #endif

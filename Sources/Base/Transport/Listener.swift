@@ -19,6 +19,9 @@ package final class Listener: @unchecked Sendable {
     package var plainRouter: (any StreamRouter)?
     /// Hears of failed TLS handshakes. To be set before `bind`.
     package var refused: TLSHandler.Refusal?
+    /// Hears of each client that has got through TLS. To be set before `bind`.
+    package var connected: (_ isResumed: Bool) -> Void = { _ in }
+    private let handshakes = HandshakeQueue()
     private var channel: (any Channel)?
     private var socketPath: String?
     private var http2: [ObjectIdentifier: HTTP2Connection] = [:]
@@ -99,7 +102,7 @@ package final class Listener: @unchecked Sendable {
 
     private func makeBootstrap() -> ServerBootstrap {
         ServerBootstrap(group: loop)
-            .serverChannelOption(.backlog, value: 1_024)
+            .serverChannelOption(.backlog, value: 4_096)
             .childChannelOption(.writeBufferWaterMark, value: Self.waterMark)
             .childChannelOption(.maxMessagesPerRead, value: 4)
             .childChannelOption(
@@ -162,6 +165,7 @@ package final class Listener: @unchecked Sendable {
         channel.closeFuture.assumeIsolated().whenComplete { _ in self.accepted[key] = nil }
         let pipeline = channel.pipeline.syncOperations
         if let contexts {
+            if plainRouter == nil { try pipeline.addHandler(HandshakeQueue.Gate(handshakes)) }
             let make = { [refused] in TLSHandler(server: contexts.current(), refused: refused) }
             try pipeline.addHandler(plainRouter == nil ? make() : TLSDetector(make) as any ChannelHandler)
         }
@@ -197,6 +201,7 @@ package final class Listener: @unchecked Sendable {
         let certificate = Self.peerCertificate(pipeline)
         // Without TLS there is no handler.
         let tls: TLSHandler? = try? pipeline.handler(type: TLSHandler.self)
+        if let tls { connected(tls.isResumed) }
         let isPresented = tls?.hasPeerCertificate ?? false
         let router: any StreamRouter = tls == nil ? plainRouter ?? router : router
         if isHTTP2 {

@@ -30,11 +30,11 @@ package struct RequestHead: Sendable {
     }
 
     /// The part of the target before `?`.
-    package var path: Substring { target.prefix { $0 != "?" } }
+    package var path: Substring { Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") }) }
 
     /// The part of the target behind `?`; empty if there is none.
     package var query: Substring {
-        guard let mark = target.firstIndex(of: "?") else { return "" }
-        return target[target.index(after: mark)...]
+        guard let mark = target.utf8.firstIndex(of: UInt8(ascii: "?")) else { return "" }
+        return Substring(target.utf8[mark...].dropFirst())
     }
 }

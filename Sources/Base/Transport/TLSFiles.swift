@@ -22,6 +22,10 @@ package struct TLSFiles: Sendable, Equatable {
     /// Outgoing connections accept any server, as self-signed certificates need.
     package var skipsVerification: Bool = false
 
+    /// A secret file from which the keys of session tickets are derived; whoever has it can pose as any client.
+    /// Without it sessions are not resumed. Tickets end when the certificate or the trusted authorities change.
+    package var ticketSecret: String?
+
     /// Names the files.
     package init(
         certificate: String, key: String, trustedAuthorities: String? = nil,
@@ -98,6 +102,9 @@ final class TLSContexts {
                 authorities: files.trustedAuthorities)
         }
         try context.restrict(files.policy)
+        if let secret = files.ticketSecret, let trusted = files.trustedAuthorities {
+            context.acceptTickets(keyedBy: [secret, trusted, files.certificate])
+        }
         return context
     }
 

@@ -69,7 +69,7 @@ enum ServerHelp {
           --shutdown-grace-period TIME Most time for pods to stop at a shutdown (default 2m)
           --max-pods N                 Most pods on this node (default 250)
           --model-cache SIZE           Size of the model cache (default: fits the disk)
-          --process-memory-limit SIZE  Restart the controllers or the node agent beyond this (default: a
+          --process-memory-limit SIZE  Restart leaking controllers or node agents beyond this (default: a
                                        third and an eighth of the machine's memory, at least 512Mi)
           --eviction-hard LIST         Evict pods below these (default memory.available<100Mi and
                                        nodefs.available<5%, at most 1Gi)

@@ -13,7 +13,7 @@ package final class ChildProcess: SupervisedProcess {
         /// As in "the node agent".
         var name: String
         var launch: @Sendable () async throws -> any RunningChild
-        var memoryBytesMax: Int64
+        var memory: MemoryAllowance
         var api: any APITransport
         /// Given to each process when it begins.
         package var settings: JSON = .null
@@ -23,11 +23,11 @@ package final class ChildProcess: SupervisedProcess {
         package var announced: @Sendable (JSON?) async -> Void = { _ in }
 
         package init(
-            name: String, memoryBytesMax: Int64, api: any APITransport,
+            name: String, memory: MemoryAllowance, api: any APITransport,
             launch: @escaping @Sendable () async throws -> any RunningChild
         ) {
             (self.name, self.launch) = (name, launch)
-            (self.memoryBytesMax, self.api) = (memoryBytesMax, api)
+            (self.memory, self.api) = (memory, api)
         }
     }
 
@@ -37,6 +37,7 @@ package final class ChildProcess: SupervisedProcess {
         /// Oldest first. They are forgotten with this process, so an upgrade tries them again.
         var suspects: [Suspect] = []
         var problems: [String] = []
+        var shortage: String?
         var progress: UInt64 = 0
         var isStopping: Bool = false
     }
@@ -59,7 +60,9 @@ package final class ChildProcess: SupervisedProcess {
     package var name: String { definition.name }
 
     /// What the child says is wrong: quarantined objects, and the processes that it supervises.
-    package var problems: [String] { state.withLock { $0.problems } }
+    package var problems: [String] {
+        state.withLock { $0.problems + [$0.shortage].compactMap(\.self) }
+    }
 
     /// Keeps the child running until the task is cancelled, which kills it.
     package func run() async {
@@ -90,9 +93,13 @@ package final class ChildProcess: SupervisedProcess {
     private func attend(_ run: any RunningChild) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
+                var memory: MemoryAllowance = self.definition.memory
                 var (isBusy, told): (Bool, JSON?) = (true, nil)
                 while await Ticks.next(every: .milliseconds(isBusy ? 250 : 1_000)) {
-                    isBusy = await run.enforceLimits(memoryBytesMax: self.definition.memoryBytesMax)
+                    isBusy = await run.enforceLimits(&memory)
+                    self.state.withLock {
+                        $0.shortage = memory.shortage.map { "\(self.name) \($0)" }
+                    }
                     let facts: JSON = await self.definition.facts()
                     if exchange(&told, with: facts) != facts { self.probeRequests.send() }
                 }

@@ -59,12 +59,12 @@ package actor ChildRun: RunningChild {
     package var progress: UInt64 { watchdog.progress }
 
     /// Ends the process if it exceeds a limit: first with a backtrace, and at the next call for good.
-    package func enforceLimits(memoryBytesMax: Int64) -> Bool {
+    package func enforceLimits(_ allowance: inout MemoryAllowance) -> Bool {
         guard verdict == nil else {
             kill()
             return true
         }
-        guard !isReaped, let found = watchdog.inspect(process, memoryBytesMax: memoryBytesMax)
+        guard !isReaped, let found = watchdog.inspect(process, &allowance)
         else {
             return watchdog.hasJobs
         }

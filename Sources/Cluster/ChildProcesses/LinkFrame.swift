@@ -12,6 +12,8 @@ struct LinkFrame: Sendable {
         case cancel
         /// A part of an answer's body, and its last part.
         case piece, last
+        /// A piece after which the sender waits, and the word that it has been read.
+        case pause, resume
         /// Why there is no answer, or no more of it.
         case failure
     }

@@ -17,9 +17,12 @@ package final class ProcessLink: APITransport {
         var asked: [UInt32: Pieces.Continuation] = [:]
         /// The other side's, with their answers once those have begun.
         var answering: [UInt32: (any APIAnswer)?] = [:]
+        /// Those of them that wait for their readers.
+        var paused: [UInt32: Pieces.Continuation] = [:]
     }
 
-    /// The body of any other request than a watch is sent in frames of about this size.
+    /// The body of any other request than a watch is sent in frames of about this size. A sender gets no
+    /// further ahead of its reader.
     private static let frameBytes: Int = 1 << 20
     private static let lost: APIFailure = .serviceUnavailable("the other process has ended")
 
@@ -91,11 +94,17 @@ package final class ProcessLink: APITransport {
             let isWatch: Bool = request.target.firstRange(of: "watch=true") != nil
             var pending: LinkFrame = LinkFrame(.piece, frame.id, status: answer.status)
             if isWatch { write(pending) }
+            var unread: Int = 0
             while let piece = try await answer.next() {
                 pending.payload += piece
                 guard isWatch || pending.payload.count >= Self.frameBytes else { continue }
-                // Waiting leaves what a slow reader has not taken to the server and its bounds.
-                guard (try? await channel.writeAndFlush(pending.encoded)) != nil else { return }
+                unread += pending.payload.count
+                if unread < Self.frameBytes {
+                    write(pending)
+                } else {
+                    unread = 0
+                    await writeAndAwaitReader(pending)
+                }
                 pending.payload = []
             }
             pending.kind = .last
@@ -105,6 +114,16 @@ package final class ProcessLink: APITransport {
         }
     }
 
+    /// Waiting leaves what a slow reader has not taken to the server and its bounds.
+    private func writeAndAwaitReader(_ frame: LinkFrame) async {
+        let (wait, end): (Pieces, Pieces.Continuation) = Pieces.makeStream()
+        state.withLock {
+            if $0.answering[frame.id] == nil { end.finish() } else { $0.paused[frame.id] = end }
+        }
+        write(LinkFrame(.pause, frame.id, status: frame.status, payload: frame.payload))
+        for await _ in wait {}
+    }
+
     private func write(_ frame: LinkFrame) { channel.writeAndFlush(frame.encoded, promise: nil) }
 
     private func receive(_ frame: LinkFrame) {
@@ -112,8 +131,12 @@ package final class ProcessLink: APITransport {
         case .request:
             state.withLock { $0.answering[frame.id] = .some(nil) }
             request.yield(frame)
-        case .cancel: state.withLock { $0.answering.removeValue(forKey: frame.id) }??.close()
-        case .piece: state.withLock { $0.asked[frame.id] }?.yield(frame)
+        case .cancel, .resume:
+            if frame.kind == .cancel {
+                state.withLock { $0.answering.removeValue(forKey: frame.id) }??.close()
+            }
+            state.withLock { $0.paused.removeValue(forKey: frame.id) }?.finish()
+        case .piece, .pause: state.withLock { $0.asked[frame.id] }?.yield(frame)
         case .last, .failure:
             state.withLock { $0.asked.removeValue(forKey: frame.id) }?.yield(frame)
         }
@@ -155,6 +178,7 @@ package final class ProcessLink: APITransport {
             guard frame.kind != .failure else {
                 throw .serviceUnavailable(String(decoding: frame.payload, as: UTF8.self))
             }
+            if frame.kind == .pause { link.write(LinkFrame(.resume, id)) }
             progress.withLock { $0 = (frame.status, frame.payload, frame.kind == .last) }
         }
 

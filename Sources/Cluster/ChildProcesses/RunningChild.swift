@@ -9,7 +9,7 @@ package protocol RunningChild: AnyObject, Sendable {
 
     /// Ends the process if it exceeds a limit.
     /// - Returns: whether it has work in hand, or is being ended.
-    func enforceLimits(memoryBytesMax: Int64) async -> Bool
+    func enforceLimits(_ allowance: inout MemoryAllowance) async -> Bool
     func kill() async
     /// Ends the process, which has closed its link or is no longer wanted, and waits for that.
     func finish() async -> ChildEnding

@@ -22,6 +22,7 @@ internal import HostSystem
     /// For the child.
     let descriptor: Descriptor
     private let journal: OpaquePointer
+    private let start: ContinuousClock.Instant = .now
     /// By slot.
     private var jobs: [Int32: Job] = [:]
     /// Changes whenever the child takes up work.
@@ -41,7 +42,9 @@ internal import HostSystem
     deinit { unsafe keelson_journal_free(journal) }
 
     /// - Returns: why the process must end, and the thread to blame, if any.
-    func inspect(_ process: Int32, memoryBytesMax: Int64) -> (reason: String, thread: Int32?)? {
+    func inspect(_ process: Int32, _ allowance: inout MemoryAllowance) -> (
+        reason: String, thread: Int32?
+    )? {
         var current: [Int32: Job] = [:]
         progress = 0
         for slot in 0..<KEELSON_JOURNAL_SLOTS {
@@ -61,8 +64,10 @@ internal import HostSystem
         let longest: Job? = jobs.values.filter { $0.usedTicks > 0 }.max {
             $0.usedTicks < $1.usedTicks
         }
-        if Self.memoryBytes(of: process) > memoryBytesMax {
-            return ("more than \(memoryBytesMax >> 20)Mi of memory", longest?.thread)
+        if let reason = allowance.objection(
+            toUsing: Self.memoryBytes(of: process), at: .now - start, isOnOneObject: longest != nil)
+        {
+            return (reason, longest?.thread)
         }
         guard let longest, longest.usedTicks > Self.jobSecondsMax * sysconf(Int32(_SC_CLK_TCK))
         else {

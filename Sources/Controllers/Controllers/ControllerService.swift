@@ -58,7 +58,8 @@ package struct ControllerService: Sendable {
                 instance: instance, clockwork: clockwork, log: log, mayWrite: { leadership.isHeld })
             onLoop(loop)
             defer { onLoop(nil) }
-            await loop.dropManagedFields()
+            await loop.filterCaches(
+                unread: Set(Self.watched(in: release)).subtracting(allPlanners(release).flatMap { type(of: $0).reads }))
             await loop.showRefusals(inStatusOf: Self.kindsWithConditions)
             let autoscaler: AutoscalerController = AutoscalerController(
                 client, instance: instance, clockwork: clockwork, log: log,

@@ -2,7 +2,7 @@ internal import Planning
 internal import ResourceModel
 
 /// Keeps the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt` in every namespace.
-struct NamespaceDefaultsPlanner: Planner {
+struct NamespaceDefaultsPlanner: SelectivePlanner {
     static let name: String = "serviceaccount-controller"
     static let reads: [GroupVersionKind] = [
         CoreKinds.namespace, CoreKinds.serviceAccount, CoreKinds.configMap,
@@ -10,6 +10,10 @@ struct NamespaceDefaultsPlanner: Planner {
 
     private static let accountName: String = "default"
     private static let bundleName: String = "kube-root-ca.crt"
+
+    func readsContent(of object: Resource) -> Bool {
+        object.name == Self.bundleName || object.reference == ServerCAPublisher.reference
+    }
 
     func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         if object.kind == CoreKinds.namespace { return [object.reference] }

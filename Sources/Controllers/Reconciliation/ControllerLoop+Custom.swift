@@ -44,9 +44,11 @@ extension ControllerLoop {
 
     /// Keeps a cache of custom resources until their definition is gone.
     func follow(_ watch: CustomWatches.Watch) async {
-        let informer = Informer(
+        var informer = Informer(
             client, watch.kind, clockwork: clockwork, log: log,
             isServed: { await self.isServed(watch) })
+        informer.filter = .custom(
+            replicasPath: observed.custom[watch.name]?.replicasPath, isOwnershipEnough: unreadKinds != nil)
         await informer.run { await self.learn($0, of: watch) }
         custom.end(watch, in: &observed)
     }
@@ -55,7 +57,7 @@ extension ControllerLoop {
 
     private func learn(_ news: Informer.News, of watch: CustomWatches.Watch) {
         guard custom.isCurrent(watch) else { return }
-        learn(news.withoutContent(replicasPath: observed.custom[watch.name]?.replicasPath), watch.kind)
+        learn(news, watch.kind)
     }
 }
 
@@ -65,36 +67,5 @@ extension Resource {
         guard isTerminating else { return false }
         let conditions = json.value(at: "status.conditions").arrayValue ?? []
         return conditions.contains { $0["reason"] == "InstanceDeletionCompleted" }
-    }
-}
-
-extension Informer.News {
-    /// With no more of the objects than what they are, their metadata, and as `spec.replicas` their scale.
-    fileprivate func withoutContent(replicasPath: String?) -> Informer.News {
-        func short(_ object: JSON) -> JSON {
-            var short: JSON = object.withoutContent
-            short["spec"] = replicasPath.map { ["replicas": object.value(at: $0) ?? 0] }
-            return short
-        }
-        return switch self {
-        case .list(let objects, let version):
-            .list(objects.map(short), resourceVersion: version)
-        case .event(.added(let object)): .event(.added(short(object)))
-        case .event(.modified(let object)): .event(.modified(short(object)))
-        case .event(.deleted(let object)): .event(.deleted(short(object)))
-        case .event(.bookmark): self
-        }
-    }
-}
-
-extension JSON {
-    fileprivate var withoutContent: JSON {
-        var metadata = self["metadata"]
-        metadata["managedFields"] = nil
-        var short = JSON.emptyObject
-        short["apiVersion"] = self["apiVersion"]
-        short["kind"] = self["kind"]
-        short["metadata"] = metadata
-        return short
     }
 }

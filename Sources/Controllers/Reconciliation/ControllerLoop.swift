@@ -27,8 +27,8 @@ public actor ControllerLoop {
     private let planners: [any Planner]
     /// The indices of the planners that read each kind, for the kinds seen so far.
     var readers: [GroupVersionKind: [Int]] = [:]
-    /// False for planners that never read `managedFields`, which are half of an object's memory.
-    private var keepsManagedFields: Bool = true
+    /// The kinds of which the garbage collector alone reads something; nil while objects are cached whole.
+    private(set) var unreadKinds: Set<GroupVersionKind>?
     let kinds: [GroupVersionKind]
     /// Knows no custom resources.
     let givenClient: ObjectClient
@@ -88,15 +88,15 @@ public actor ControllerLoop {
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    /// Call it before `run`.
-    package func dropManagedFields() { keepsManagedFields = false }
+    /// Caches no more than `CacheFilter` keeps. Call it before `run`.
+    package func filterCaches(unread: Set<GroupVersionKind> = []) { unreadKinds = unread }
 
     /// Runs until the task is cancelled.
     public func run() async {
         await withDiscardingTaskGroup { group in
             for kind in kinds {
                 var informer = Informer(client, kind, clockwork: clockwork, log: log)
-                informer.keepsManagedFields = keepsManagedFields
+                if let unreadKinds { informer.filter = .builtIn(kind, for: planners, isRead: !unreadKinds.contains(kind)) }
                 group.addTask { [informer] in await informer.run { await self.learn($0, kind) } }
             }
             group.addTask { await self.queue.run { await self.perform($0) } }

@@ -20,7 +20,7 @@ package struct Informer: Sendable {
     private let clockwork: Clockwork
     private let log: Logger
     private let isServed: @Sendable () async -> Bool
-    var keepsManagedFields: Bool = true
+    var filter = CacheFilter()
 
     /// Watches a kind; those that a field selector selects, as in `spec.nodeName=n1`.
     /// - Parameter isServed: asked before each list and watch; a no ends it.
@@ -41,24 +41,19 @@ package struct Informer: Sendable {
     package func run(_ tell: @Sendable (News) async -> Void) async {
         await Reflector(kind, clockwork: clockwork, log: log).run(while: isServed) {
             () async throws(APIFailure) in
-            let list = try await client.list(kind, fieldSelector: fieldSelector)
-            await tell(.list(list.objects.map(trimmed), resourceVersion: list.resourceVersion))
+            let target: String = try client.target(kind, "limit=500", fieldSelector: fieldSelector, fields: filter.fields)
+            let list = try await client.list(target: target, of: kind, keeping: filter.kept)
+            await tell(.list(list.objects, resourceVersion: list.resourceVersion))
             return list.resourceVersion
         } watch: { (version) async throws(APIFailure) in
-            try await client.watch(kind, after: version, fieldSelector: fieldSelector)
+            try await client.watch(kind, after: version, fieldSelector: fieldSelector, fields: filter.fields)
         } tell: { event in
             switch event {
-            case .added(let object): await tell(.event(.added(trimmed(object))))
-            case .modified(let object): await tell(.event(.modified(trimmed(object))))
+            case .added(let object): await tell(.event(.added(filter.kept(object))))
+            case .modified(let object): await tell(.event(.modified(filter.kept(object))))
             case .deleted, .bookmark: await tell(.event(event))
             }
         }
-    }
-
-    private func trimmed(_ object: JSON) -> JSON {
-        var object = object
-        if !keepsManagedFields { object["metadata"]?["managedFields"] = nil }
-        return object
     }
 }
 

@@ -146,7 +146,7 @@ extension ModelContainer {
                 UploadPlanner(image: installation.image, pullSecret: installation.pullSecret),
             ], watching: [.coreNamespace], client: client, instance: podName, clockwork: .ofMachine,
             log: log, mayWrite: { leadership.isHeld })
-        await loop.dropManagedFields()
+        await loop.filterCaches()
         let recorder = LockRecorder(scoped, clockwork: .ofMachine, log: log)
         async let recording: Void = recorder.run { leadership.isHeld }
         await loop.run()

@@ -14,6 +14,10 @@ enum AccountCredentials {
         "http": ["https-host"], "https": ["https-host"],
     ]
 
+    static func mayBe(in secret: Resource) -> Bool {
+        keys.values.joined().contains { secret.json["data"][$0] != nil }
+    }
+
     static func areUsed(by deployment: JSON) -> Bool {
         deployment["spec"]["model"]["credentials"] == "ServiceAccount"
     }

@@ -8,7 +8,7 @@ package import ResourceModel
 ///
 /// Shares are in the Service's annotation `keelson.dev/traffic`, as in `{"web-x":80,"web-y":20}`,
 /// by the value of the pods' label `keelson.dev/traffic-group`.
-package struct ModelDeploymentPlanner: Planner {
+package struct ModelDeploymentPlanner: SelectivePlanner {
     package static let name = "modeldeployment-controller"
     package static let reads: [GroupVersionKind] = [
         .modelDeployment, .model, .servingRuntime, .deployment, .service, .pod, .leaseResource,
@@ -35,6 +35,11 @@ package struct ModelDeploymentPlanner: Planner {
     private let settings: ServingSettings
 
     package init(_ settings: ServingSettings = ServingSettings()) { self.settings = settings }
+
+    package func readsContent(of object: Resource) -> Bool {
+        object.kind == Self.configMapKind
+            ? object.controller?.kind == .modelDeployment : APIKeySecret(object) != nil || AccountCredentials.mayBe(in: object)
+    }
 
     /// The model deployment itself, that to which an object belongs, or those that may use a
     /// model or a runtime.

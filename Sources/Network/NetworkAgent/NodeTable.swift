@@ -8,8 +8,8 @@ struct NodeTable {
     private(set) var subnet: IPv4Range?
     private(set) var routes: PeerRouter.Inputs
     private(set) var reserved: [IPv4Address: ReservedPorts] = [:]
-    /// The names of the other nodes that are ready.
-    private(set) var readyPeers: [IPv4Range: String] = [:]
+    /// The names of the other nodes.
+    private(set) var peerNames: [IPv4Range: String] = [:]
     private(set) var warnings: [String] = []
 
     init(_ nodes: [Resource], _ settings: ServiceAgentSettings, after previous: PeerRouter.Inputs) {
@@ -42,7 +42,7 @@ struct NodeTable {
             } else if address?.isLoopback == false {
                 routes.peers[range] = address
                 if !ports.tunnelsOnLink { routes.directOnly.insert(range) }
-                if Conditions(of: node.json).isTrue("Ready") { readyPeers[range] = node.name }
+                peerNames[range] = node.name
             }
         }
     }

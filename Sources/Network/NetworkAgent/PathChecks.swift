@@ -8,6 +8,8 @@ struct PathChecks {
         /// Through the rules of the DNS Service, to this node's DNS server.
         case dnsQuery, serviceConnection
         case peer(name: String, subnet: IPv4Range)
+
+        var peer: String? { if case .peer(let name, _) = self { name } else { nil } }
     }
 
     /// One lost packet, or a process that is being replaced, is no problem.
@@ -67,6 +69,11 @@ struct PathChecks {
         unanswered = unanswered.filter { !$0.value.joined().contains(where: \.isAnswered) }
         return unanswered.isEmpty
     }
+
+    var silentPeers: [String] { unanswered.keys.compactMap(\.peer) }
+
+    /// A node that is down is reported as that.
+    mutating func excuse(_ node: String) { unanswered = unanswered.filter { $0.key.peer != node } }
 
     func problems(on node: NodeNetwork, _ routes: PeerRouter.Inputs) -> [String] {
         let firewall: String = "Look for a rule that drops them in: nft list ruleset"

@@ -57,7 +57,7 @@ actor PodNetworkAgent {
     private var failure: (since: MonotonicInstant, reason: String)?
     private var paths: PathChecks = PathChecks()
     /// The names of the other nodes that are ready.
-    private var readyPeers: [IPv4Range: String] = [:]
+    private var peerNames: [IPv4Range: String] = [:]
     private var reported: Set<String> = []
 
     init(
@@ -105,7 +105,7 @@ actor PodNetworkAgent {
 
     func follow(nodes: [Resource]) {
         let table = NodeTable(nodes, settings, after: routes)
-        readyPeers = table.readyPeers
+        peerNames = table.peerNames
         for warning in table.warnings { report(warning) }
         // While its Node is deleted and registered again, the node keeps serving its pods.
         let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
@@ -183,7 +183,7 @@ actor PodNetworkAgent {
 
     /// Tries DNS, a Service and other nodes. A path that fails has the machine set up again.
     /// - Returns: what keeps failing, each with its remedy.
-    func checkPaths() async -> [String] {
+    func checkPaths(isDown: @Sendable (_ node: String) async -> Bool) async -> [String] {
         if let failure, failure.since.adding(milliseconds: 20_000) < clockwork.monotonic() {
             return ["the pod network cannot be set up: \(failure.reason). Run: keelson doctor"]
         }
@@ -195,10 +195,13 @@ actor PodNetworkAgent {
         let tunnelled: Set<IPv4Range> = await router.tunnelledNeighbours
         paths.send(
             (hasOwnDNS ? [.dnsQuery, .serviceConnection] : [])
-                + PathChecks.neighbours(of: node.subnet, among: readyPeers), from: node,
+                + PathChecks.neighbours(of: node.subnet, among: peerNames), from: node,
             tunnelled: tunnelled)
         for pause: Int64 in [20, 200, 1_000] {
             await clockwork.pause(milliseconds: pause)
+            if pause == 1_000, !paths.collect() {
+                for name in paths.silentPeers where await isDown(name) { paths.excuse(name) }
+            }
             guard paths.collect() else { continue }
             // The interfaces may have got the right MTU.
             if !paths.mtuProblems.isEmpty { reroute() }

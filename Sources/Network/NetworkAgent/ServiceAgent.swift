@@ -5,6 +5,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import NameServer
 internal import NameService
+internal import Objects
 internal import Planning
 package import Reconciliation
 package import ResourceModel
@@ -66,7 +67,13 @@ package actor ServiceAgent {
     }
 
     /// Tries the pod network's paths, and returns the problems.
-    package func checkPaths() async -> [String] { await podNetwork?.checkPaths() ?? [] }
+    package func checkPaths() async -> [String] {
+        // Nodes do not watch each other's readiness: a change of all would cost the square of their number.
+        await podNetwork?.checkPaths { [client] name in
+            let node: JSON? = try? await client.get(ObjectClient.Address(.node, name: name))
+            return node != nil && !Conditions(of: node).isTrue("Ready")
+        } ?? []
+    }
 
     /// The pod subnets of the other nodes.
     var otherSubnets: [IPv4Range] {

@@ -24,6 +24,13 @@ struct Selection: Hashable, Sendable {
             + (fields.isEmpty ? "" : "&fields=" + fields.joined(separator: ","))
     }
 
+    /// Its name on the disk, which stays the same when a release asks for other fields.
+    var fileName: String {
+        guard path == "/api/v1/nodes", fieldSelector.isEmpty else { return target("") }
+        return
+            "\(path)?&fields=metadata.annotations.\(ReservedPorts.annotation),spec.podCIDR,status.addresses,status.conditions.type,status.conditions.status"
+    }
+
     /// The pods that NetworkPolicies can refer to: those that hold an address.
     /// - Parameter namespace: nil for all.
     static func peers(in namespace: String?) -> Selection {
@@ -36,7 +43,7 @@ struct Selection: Hashable, Sendable {
         "status.podIP!=,status.phase!=Succeeded,status.phase!=Failed")
 
     /// All that a node needs of other nodes and their pods; it hears of no change of the rest.
-    private var fields: [String] {
+    var fields: [String] {
         if fieldSelector == Self.peerSelector {
             return [
                 "metadata.labels", "spec.nodeName", "spec.hostNetwork", "spec.containers.ports",
@@ -46,7 +53,7 @@ struct Selection: Hashable, Sendable {
         guard path == "/api/v1/nodes", fieldSelector.isEmpty else { return [] }
         return [
             "metadata.annotations." + ReservedPorts.annotation, "spec.podCIDR", "status.addresses",
-            "status.conditions.type", "status.conditions.status",
+
             "metadata.labels.topology.kubernetes.io/zone",
             "metadata.annotations." + WireGuardKey.annotation,
         ]

@@ -74,12 +74,19 @@ struct Feed {
         return "\(metadata["namespace"].stringValue ?? "")/\(metadata["name"].stringValue ?? "")"
     }
 
+    /// A list has shown that the server has the same.
+    mutating func confirm() { (hasWatchedSinceList, relistSecond) = (false, nil) }
+
     /// Local watches have to list again.
     mutating func replace(with list: [JSON], version: Int64) {
         let new: [String: Bytes] = Dictionary(list.map { (Self.key(of: $0), $0.encoded) }) { $1 }
-        (hasWatchedSinceList, relistSecond) = (false, nil)
+        confirm()
         isUnsaved = isUnsaved || new != objects
         (objects, self.version, floor, recent) = (new, version, version, [])
+        expireWatchers()
+    }
+
+    mutating func expireWatchers() {
         for watcher in exchange(&watchers, with: [:]).values { Self.expire(watcher) }
     }
 

@@ -35,9 +35,7 @@ extension NodeCache {
         ).run(
             list: { () async throws(APIFailure) in
                 try await reporting(selection) { () async throws(APIFailure) in
-                    let (objects, version): ([JSON], Int64) = try await list(selection)
-                    await change(selection) { $0.replace(with: objects, version: version) }
-                    return version
+                    try await list(selection)
                 }
             },
             watch: { (version) async throws(APIFailure) in
@@ -93,10 +91,43 @@ extension NodeCache {
         if !Task.isCancelled, feeds[selection] != nil { body(&feeds[selection, default: Feed()]) }
     }
 
-    private nonisolated func list(_ selection: Selection) async throws(APIFailure) -> (
-        [JSON], Int64
-    ) {
-        try await client.list(target: selection.target("limit=500"))
+    /// A server that has the same objects only says so.
+    /// - Returns: the version from which to watch.
+    private nonisolated func list(_ selection: Selection) async throws(APIFailure) -> Int64 {
+        let target: String = selection.target("limit=500")
+        var first: JSON?
+        if let known = await summary(of: selection) {
+            first = try await client.call(
+                APIRequest("GET", target + "&unlessChecksum=\(known.checksum)"))
+            if first["unchanged"] == true,
+                let version = Int64(first.take()["metadata"]["resourceVersion"].stringValue ?? ""),
+                version >= known.version
+            {
+                await change(selection) {
+                    $0.confirm()
+                    // A pod that could not be read is in no list, and its node looks for it again after each.
+                    if selection.isNodePods { $0.expireWatchers() }
+                }
+                return version
+            }
+        }
+        let (objects, version): ([JSON], Int64) = try await client.list(
+            target: target, beginningWith: first)
+        await change(selection) { $0.replace(with: objects, version: version) }
+        return version
+    }
+
+    private func summary(of selection: Selection) -> (checksum: UInt64, version: Int64)? {
+        guard let feed = feeds[selection], feed.version > 0, let objects = feed.objects else {
+            return nil
+        }
+        // A projection's watch does not tell of every new version.
+        let coversVersion: Bool = selection.fields.isEmpty
+        return (
+            objects.values.reduce(0) {
+                $0 &+ (StoredObject($1)?.checksum(coversVersion: coversVersion) ?? 0)
+            }, feed.version
+        )
     }
 
     private func keepUp(since began: Int64) async {
@@ -126,7 +157,7 @@ extension NodeCache {
         for (selection, feed) in feeds where feed.isUnsaved {
             let size: Int = feed.objects?.values.reduce(0) { $0 + $1.count } ?? 0
             guard isLast || now - feed.lastSave >= size / Self.savedBytesPerSecond else { continue }
-            files[selection.target("")] = feed.list { _, _ in true }
+            files[selection.fileName] = feed.list { _, _ in true }
             feeds[selection]?.isUnsaved = false
             feeds[selection]?.lastSave = now
         }
@@ -143,7 +174,7 @@ extension NodeCache {
             return failure
         }
         if let failure {
-            for selection in feeds.keys where files[selection.target("")] != nil {
+            for selection in feeds.keys where files[selection.fileName] != nil {
                 feeds[selection]?.isUnsaved = true
             }
             throw failure
@@ -183,7 +214,7 @@ extension NodeCache {
         // What a running container was made from is not asked for until it restarts.
         let names: [String] =
             (Array(feeds.keys) + needed.compactMap(Selection.init(objectPath:))).map {
-                $0.target("")
+                $0.fileName
             }
             + tokens.keys
         try await offPoolUntilCancelled { try disk.removeAll(but: names) }

@@ -97,7 +97,7 @@ package actor NodeCache: APITransport {
     }
 
     private func unconfirmedFilter() -> (Bytes) -> Bool {
-        let volumes: JSON? = disk?.read(Selection(path: "/api/v1/persistentvolumes").target(""))
+        let volumes: JSON? = disk?.read(Selection(path: "/api/v1/persistentvolumes").fileName)
         let claims: Set<String> = PodNeeds.localClaims(among: volumes["items"].arrayValue ?? [])
         // The cache has encoded them.
         return {
@@ -108,7 +108,7 @@ package actor NodeCache: APITransport {
     /// Reads from the disk what is not known otherwise.
     func recall(_ selection: Selection) {
         guard feeds[selection]?.objects == nil,
-            let items = disk?.read(selection.target(""))["items"].arrayValue
+            let items = disk?.read(selection.fileName)["items"].arrayValue
         else { return }
         feeds[selection, default: Feed()].replace(with: items, version: 0)
         feeds[selection]?.isUnsaved = false

@@ -66,6 +66,10 @@ extension StateMachine {
         cursor.remaining -= wanted
         cursor.rest.range.key = Bytes(piece.slice(at: wanted - 1).key) + [0]
         cursor.follow(piece)
+        cursor.rest.bytesMax -= piece.byteCount
+        if cursor.rest.bytesMax <= 0, cursor.remaining > 0 {
+            (cursor.remaining, cursor.hasMore) = (0, true)
+        }
         guard rest.isKeysOnly || rest.hasRevisionBounds else { return piece }
         return stripped(piece.filter(rest.admits), for: rest)
     }

@@ -64,6 +64,17 @@ struct RaftLog {
         return Array(storage[position(of: first)...position(of: last)])
     }
 
+    /// The entry after which those through `last` take at most `bytes`.
+    func index(bytes: Int, before last: LogIndex) -> LogIndex {
+        var (index, rest): (LogIndex, Int) = (min(last, lastIndex), bytes)
+        while index > base.index {
+            rest -= storage[position(of: index)].sizeBytes
+            guard rest >= 0 else { break }
+            index = index.previous
+        }
+        return index
+    }
+
     /// Adds entries behind the last.
     mutating func append(_ entries: [Entry]) {
         for entry in entries { append(entry) }

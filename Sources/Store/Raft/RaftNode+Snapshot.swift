@@ -148,6 +148,13 @@ extension RaftNode {
 
 /// What comes behind an image.
 extension RaftNode {
+    /// How far the log can be compacted to keep `bytes` before `last`, and all that a responding follower lacks.
+    package func compactionPoint(keeping bytes: Int, before last: LogIndex) -> LogIndex {
+        leadership.progress.reduce(log.index(bytes: bytes, before: last)) {
+            $1.isActive || $1.wasActive ? min($0, $1.matchIndex) : $0
+        }
+    }
+
     /// As leader, the last entry that every member has or is being sent that needed an image in
     /// this term and still answers; nil if there is none. If the log behind it were forgotten
     /// before they have it, they would need another image, and where clients write much another

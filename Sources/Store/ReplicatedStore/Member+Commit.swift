@@ -104,8 +104,9 @@ extension Member {
     /// Lets Raft and the log forget entries that the backend includes.
     private mutating func releaseLog(through entry: EntryID, image: EntryID) {
         let kept = configuration.entriesKept
-        guard entry.index.rawValue > kept else { return }
-        var through = LogIndex(entry.index.rawValue - kept)
+        var through = max(
+            LogIndex(entry.index.rawValue - min(kept, entry.index.rawValue)),
+            raft.compactionPoint(keeping: configuration.entryBytesKept, before: entry.index))
         if log.sizeInSegments <= Self.segmentsHeldMax, let needed = raft.neededBehind {
             through = min(through, needed)
         }

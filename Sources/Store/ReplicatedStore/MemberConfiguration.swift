@@ -23,6 +23,8 @@ public struct MemberConfiguration: Sendable {
     public var limits: StoreLimits
     /// Applied entries kept in the log for followers that lag (etcd: 5,000).
     public var entriesKept: UInt64
+    /// Fewer are kept if they take more memory than this, unless a responding follower lacks them.
+    package var entryBytesKept: Int { Int(min(max(entriesKept, 5_000), 1 << 32)) * (32 << 20) / 5_000 }
     /// A backend commit starts when so many records wait …
     public var commitRecordsMax: Int
     /// … or so many bytes of keys and values …

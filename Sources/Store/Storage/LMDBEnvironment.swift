@@ -132,7 +132,8 @@ final class LMDBEnvironment: @unchecked Sendable {
         } catch {
             unsafe mdb_env_close(environment)
             // Some kernels for arm64 have little address space, and emulators count it as memory.
-            if opened == ENOMEM, sizeMax > 4 << 30 { return try unsafe open(path, sizeMax / 2, purpose) }
+            // Valgrind refuses a large mapping as invalid.
+            if opened == ENOMEM || opened == EINVAL, sizeMax > 4 << 30 { return try unsafe open(path, sizeMax / 2, purpose) }
             throw error
         }
         return unsafe environment

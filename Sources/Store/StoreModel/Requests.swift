@@ -69,6 +69,8 @@ public struct RangeRequest: Sendable, Equatable {
     public var minCreateRevision: Revision
     /// The highest creation revision answered; zero for no bound.
     public var maxCreateRevision: Revision
+    /// An embedded store may end the range after about so many bytes, as it would at its limit.
+    package var bytesMax: Int = .max
 
     /// Reads all keys of `range`, unsorted, at `revision`.
     public init(

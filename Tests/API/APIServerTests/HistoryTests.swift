@@ -15,6 +15,25 @@ import Testing
         return try await server.send("GET", "\(ObjectTests.configMaps)?\(query)").status
     }
 
+    @Test func `windows share one budget, and a small one keeps its history`() {
+        let keys = RegistryKeys(group: "", resource: "secrets", isNamespaced: true)
+        let budget = WindowBudget()
+        let caches = (0..<10).map { _ in ResourceCache(keys: keys, budget: budget) }
+        budget.caches = { caches }
+        defer { budget.caches = { [] } }
+        for number in 0..<200 {
+            let revision = Revision(Int64(number + 1))
+            let stored = KeyValue(
+                key: keys.key(namespace: "a", name: "\(number)"), value: Bytes(repeating: 32, count: number < 20 ? 100 : 1 << 19),
+                createRevision: revision, modRevision: revision, version: 1, lease: .zero)
+            caches[number / 20].apply(WatchBatch(revision: revision, events: [Event(kind: .put, keyValue: stored)]))
+            #expect(caches.map(\.eventBytes).reduce(0, +) <= WindowBudget.bytesMax)
+        }
+        #expect(caches[0].event(0) != nil && caches[1].event(0) == nil && caches[1].event(19) != nil)
+        for cache in caches { cache.close() }
+        #expect(budget.bytes == 0)
+    }
+
     @Test func `history is forgotten once it is old, by whoever comes first`() async throws {
         try await TestServer.run { server in
             let service = server.parts.service

@@ -19,6 +19,21 @@ import Testing
         Flow(level: level, schema: level, distinguisher: user)
     }
 
+    @Test func `waiting nodes get their turns in order, and a heartbeat passes them`() throws {
+        var dispatcher = dispatcher()
+        let lists = (0..<2_000).map {
+            dispatcher.arrive(flow("node \($0)", "node-high"), seats: 10, now: 0)
+        }
+        let beats = (0..<2).map { _ in
+            dispatcher.arrive(flow("beat", "node-high"), seats: 1, isUrgent: true, now: 0)
+        }
+        #expect(beats[0].isRunning && beats[1].isQueued)
+        let tickets = ([beats[0]] + lists).compactMap(\.ticket)
+        let started = tickets.flatMap { dispatcher.finish($0, now: 1) }
+        #expect(started == (lists + beats).filter(\.isQueued).compactMap(\.ticket).map { .run($0) })
+        #expect(!dispatcher.hasQueued)
+    }
+
     @Test func `a flood borrows what is lendable, fills its own queue, and is then rejected`() {
         var dispatcher = dispatcher()
         let outcomes = (0..<500).map { _ in dispatcher.arrive(flow("flood"), seats: 1, now: 0) }

@@ -14,6 +14,16 @@ import Testing
         "kind": "Pod", "apiVersion": "v1",
     ]
 
+    @Test func `parts are copied through lists, spaces and escapes`() throws {
+        let text = #"{"metadata":{}, "a": [ {"b":1 ,"c":"]\"}"}, 2, [], [{"b":[null]}] ], "\u003c.x": {"y":true}, "d":{"e":1}}"#
+        let paths = ["a.b.", "<.x.y.", "d.f."].map { ArraySlice($0.utf8) }
+        let parts = try #require(StoredObject(Array(text.utf8))).parts(at: paths)
+        #expect(try JSON(parsing: parts) == ["a": [["b": 1], [:], [], [["b": [.null]]]], "<.x": ["y": true]])
+        for length in 14..<text.utf8.count {
+            #expect(StoredObject(Array(text.utf8.prefix(length)))?.parts(at: paths).isEmpty == false)
+        }
+    }
+
     @Test func `type and metadata come first, and no resource version is kept`() {
         let stored = StoredObject.encode(pod)
         let text = String(decoding: stored.bytes, as: UTF8.self)

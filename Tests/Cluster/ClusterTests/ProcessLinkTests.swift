@@ -2,6 +2,7 @@ import APIClient
 import ChildProcesses
 import Foundation
 import ResourceModel
+import Synchronization
 import Testing
 
 @Suite struct ProcessLinkTests {
@@ -31,6 +32,31 @@ import Testing
         try await body(near, far)
         near.close()
         await serving
+    }
+
+    @Test(arguments: ["/pods", "/pods?watch=true"])
+    func `a sender gets no further ahead than two frames`(target: String) async throws {
+        final class Endless: APIAnswer {
+            let status = 200
+            let sent = Mutex(0)
+            func next() -> [UInt8]? {
+                sent.withLock {
+                    $0 += 1 << 18
+                    return $0 > 1 << 26 ? nil : Array(repeating: 0, count: 1 << 18)
+                }
+            }
+            func close() {}
+        }
+        let source = Endless()
+        try await withLinks(serving: { _ in source }) { near, _ in
+            let answer = try await near.send(APIRequest("GET", target))
+            var read = 0
+            for _ in 0..<10 {
+                try await Task.sleep(for: .milliseconds(20))
+                #expect(source.sent.withLock { $0 } - read <= 2 << 20)
+                read += try #require(await answer.next()).count
+            }
+        }
     }
 
     @Test func `many large requests at a time each get their own answer`() async throws {

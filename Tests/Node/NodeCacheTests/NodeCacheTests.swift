@@ -65,6 +65,35 @@ import Testing
         return nil
     }
 
+    @Test func `what has not changed over an outage is not sent again`() async throws {
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        func node(_ name: JSON) -> JSON {
+            ["apiVersion": "v1", "kind": "Node", "metadata": ["name": name]]
+        }
+        await server.put("nodes", node("first"))
+        await server.put("services", service("first"))
+        try await running { client in
+            let nodes = try await client.watch(.node, after: client.list(.node).resourceVersion)
+            let services = try await client.watch(
+                .service, after: client.list(.service).resourceVersion)
+            try await eventually { server.watchCount == 2 }
+            _ = try await server.other.patch(
+                ObjectClient.Address(.node, name: "first", subresource: "status"),
+                ["status": ["conditions": [["type": "Ready", "status": "True"]]]])
+            server.reconnect(to: server)
+            try await eventually { server.watchCount == 4 }
+            await server.put("nodes", node("second"))
+            await server.put("services", service("second"))
+            // A list with objects would have ended the watches, and a change of readiness would come first.
+            for watch in [nodes, services] {
+                guard case .added(let object) = try await watch.next() else {
+                    throw APIFailure.badRequest("another event")
+                }
+                #expect(object["metadata"]["name"] == "second")
+            }
+        }
+    }
+
     @Test func `any number of readers cost one list and one watch`() async throws {
         defer { try? FileManager.default.removeItem(atPath: directory) }
         await server.put("services", service("web"))

@@ -39,9 +39,9 @@ old=$(child s1 controller; child s1 node)
 stop s1 -KILL
 for process in $old; do eventually test ! -e "/proc/$process/fd/0"; done
 
-step "one that keeps exceeding its memory is a problem"
+step "a limit that is too small stops nothing, and is a problem"
 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd --process-memory-limit 1Mi
-eventually fails_with 'server s1: the node agent had to be started [0-9]+ times in a row: more than 1Mi of memory' k status
+eventually fails_with 'server s1: the node agent needs more memory than its limit of 1Mi: set --process-memory-limit [0-9]+Mi' k status
 stop s1
 
 step "an object is removed without the API"

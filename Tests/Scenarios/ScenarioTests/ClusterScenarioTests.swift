@@ -16,6 +16,7 @@ struct ClusterScenarioTests {
         "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/identity", "API/node-powers", "Harness/harness-checks", "API/store-overrides",
         "Cluster/components", "Cluster/outage", "Cluster/rotation", "Cluster/copies",
+        "Cluster/restart",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

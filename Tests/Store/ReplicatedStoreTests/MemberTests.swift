@@ -8,6 +8,22 @@ import Testing
 
 /// What a member does with requests, restarts, images and changes of membership.
 @Suite struct MemberTests {
+    @Test func `the log keeps few large entries, and a member that lacks more still catches up`() throws {
+        let cluster = try TestCluster(voters: 3)
+        let leader = cluster.elect()
+        let lagging = cluster.ids.first { $0 != leader }!
+        cluster.isolated = [lagging]
+        let value = String(repeating: "v", count: 1 << 20)
+        cluster.tick(50)
+        for number in 0..<40 { #expect(cluster.put(leader, "k\(number)", value)) }
+        cluster.tick(50)
+        let member = cluster.member(leader)!
+        #expect(member.store.appliedIndex.rawValue - member.raft.firstIndex.rawValue + 1 == 31)
+        cluster.isolated = []
+        cluster.tick(100)
+        #expect(cluster.get(lagging, "k39", isSerializable: true) == value)
+    }
+
     @Test func `a single member answers puts and reads`() throws {
         let cluster = try TestCluster(voters: 1)
         let leader = cluster.elect()

@@ -20,16 +20,13 @@ enum GeneratedName {
     /// A random UUID (RFC 9562, version 4).
     static func uid(_ high: UInt64, _ low: UInt64) -> String {
         let bits = [high & ~0xF000 | 0x4000, low & ~(0b11 << 62) | 0b10 << 62]
-        let digits = bits.map { number in
-            let text = String(number, radix: 16)
-            return String(repeating: "0", count: 16 - text.count) + text
-        }.joined()
-        var parts: [Substring] = []
-        var rest = Substring(digits)
-        for count in [8, 4, 4, 4, 12] {
-            parts.append(rest.prefix(count))
-            rest = rest.dropFirst(count)
+        var text: [UInt8] = []
+        text.reserveCapacity(36)
+        for place in 0..<32 {
+            if (8...20).contains(place), place % 4 == 0 { text.append(UInt8(ascii: "-")) }
+            let digit = UInt8(bits[place / 16] >> (60 - place % 16 * 4) & 15)
+            text.append(digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10)
         }
-        return parts.joined(separator: "-")
+        return String(decoding: text, as: UTF8.self)
     }
 }

@@ -70,6 +70,7 @@ struct HTTPRequest: Sendable {
     /// The media type of the body, without parameters, in lower case; empty if none is given.
     var contentType: String {
         let text = header("content-type") ?? ""
+        if text == "application/json" { return text }
         return text.prefix { $0 != ";" }.lowercased().filter { $0 != " " }
     }
 }

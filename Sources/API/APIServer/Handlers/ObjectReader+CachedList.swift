@@ -15,6 +15,11 @@ extension ObjectReader {
         let keys: RegistryKeys = call.resource.keys
         // A conversion webhook that fails must fail the list, not stall it behind the cache.
         guard keys.conversion == nil else { return nil }
+        // All nodes come at once, while the cache is being filled. Each would read the whole resource.
+        if call.user.node != nil, filter.name == nil {
+            return try await cachedPage(
+                call, filter, atLeast: call.store.revision(of: keys), limit: options.limit)
+        }
         let revision: Revision
         if try await caches.onLoop({ $0.known(keys) != nil }) {
             revision = try await call.store.revision(of: keys)
@@ -28,6 +33,26 @@ extension ObjectReader {
         // A cache that lags or is still filling must not fail a list that the store can serve.
         return try? await cachedPage(
             call, filter, atLeast: revision, limit: options.limit, millisecondsMax: 3_000)
+    }
+
+    /// The response to a client that has all objects already; nil if their checksum is another.
+    func confirmation(
+        of checksum: String, _ call: ResourceCall, _ filter: WatchFilter, _ view: ObjectView
+    ) async throws(APIFailure) -> Answer? {
+        guard let given = UInt64(checksum) else {
+            throw .badRequest("unlessChecksum must be a decimal number of 64 bits")
+        }
+        let page: ListPage = try await cachedPage(
+            call, filter, atLeast: call.store.revision(of: call.resource.keys), limit: 0)
+        let sum: UInt64 = page.objects.reduce(0) {
+            $0
+                &+ (StoredObject(view.bytes(of: $1))?.checksum(coversVersion: view.form == .object)
+                    ?? 0)
+        }
+        let body: JSON = [
+            "metadata": ["resourceVersion": .string("\(page.revision)")], "unchanged": true,
+        ]
+        return sum == given ? Answer(body: body.encoded) : nil
     }
 
     /// A later page; nil unless the resource is unchanged since the first one.
@@ -84,9 +109,13 @@ extension ListPage {
             named?.covers(entry.place) != false && selector?.matches(entry.object) != false
         }
         let mask: SelectorValues.Mask = selector?.mask ?? SelectorValues.Mask()
+        var bytes: Int = 0
         while let entry = entries.next(mask: mask, where: isChosen) {
             objects.append(entry.object)
-            guard Int64(objects.count) == limit, !entries.isEmpty else { continue }
+            bytes += entry.object.bytes.count
+            guard limit > 0, Int64(objects.count) == limit || bytes >= Self.bytesMax,
+                !entries.isEmpty
+            else { continue }
             continueToken = ContinueToken(revision: revision, after: entry.place).text
             if named == nil, selector == nil { remaining = Int64(entries.count) }
             return

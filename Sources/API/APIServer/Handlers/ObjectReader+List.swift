@@ -12,6 +12,11 @@ extension ObjectReader {
         let options = try ListOptions(call.request.query)
         let view = try encoder.view(call)
         let filter: WatchFilter = try filter(call, options)
+        if let checksum = call.request.query["unlessChecksum"], options.continueToken == nil,
+            let answer = try await confirmation(of: checksum, call, filter, view)
+        {
+            return .answer(answer)
+        }
         let page = try await page(call, options, filter)
         exchange.seat?.listed(
             objects: page.objects.count, bytes: page.byteCount,
@@ -93,6 +98,7 @@ extension ObjectReader {
         let keys = call.resource.keys
         let limit = options.limit
         var page = ListPage(objects: [], revision: at)
+        var bytes: Int = 0
         var start = place.map { keys.prefix(namespace: nil) + Bytes($0.utf8) + [0] }
         let prefix = keys.prefix(namespace: filter.namespace)
         if let start, !start.starts(with: prefix) {
@@ -106,9 +112,9 @@ extension ObjectReader {
             let wanted = isFiltered || limit == 0
                 ? Self.selectionPage : limit - Int64(page.objects.count)
             let answer = try await range(
-                RangeRequest(
-                    keys.range(namespace: filter.namespace, from: start),
-                    limit: min(wanted, Self.selectionPage), revision: page.revision),
+                .page(
+                    of: keys.range(namespace: filter.namespace, from: start), at: page.revision,
+                    limit: min(wanted, Self.selectionPage)),
                 options, isContinued: place != nil, call)
             if page.revision == .zero { page.revision = answer.revision }
             var last: KeyValue?
@@ -119,12 +125,19 @@ extension ObjectReader {
                 object = Self.checked(object, page.revision, readable, isParsed: isParsed)
                 if filter.selector != nil, !object.isReadable { continue }
                 page.objects.append(object)
+                bytes += object.bytes.count
                 if limit > 0, page.objects.count == limit { break }
             }
             guard let last else { return page }
             let isLastKey = last.key == answer.answer.keyValues.last?.key
             let hasMore = answer.answer.hasMore || !isLastKey
-            if limit > 0, page.objects.count == limit, hasMore {
+            let isLarge: Bool = bytes >= ListPage.bytesMax
+            // Each client would hold a copy of its own.
+            if isLarge, limit == 0, at == .zero, place == nil, keys.conversion == nil {
+                page.objects = []
+                return try await cachedPage(call, filter, atLeast: page.revision, limit: 0)
+            }
+            if limit > 0, page.objects.count == limit || isLarge, hasMore {
                 page.continueToken =
                     ContinueToken(revision: page.revision, after: keys.place(of: last.key)).text
                 if !isFiltered {

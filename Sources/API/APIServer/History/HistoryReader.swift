@@ -191,7 +191,7 @@ final class HistoryReader: Sendable {
                 let page: RangeResponse
                 do throws(KeyValueFailure) {
                     page = try await client.range(
-                        RangeRequest(rest, limit: CacheFeed.pageKeys, revision: revision),
+                        .page(of: rest, at: revision),
                         isSerializable: false
                     ).answer
                 } catch .store(.compacted) {

@@ -76,10 +76,16 @@ final class RequestLimiter: Sendable {
         let now: Int64 = surroundings.monotonic()
         let (flow, width, admission): (Flow, Int, Dispatcher.Admission) = state.withLock { state in
             refresh(&state, now)
-            let flow: Flow = state.dispatcher.configuration.flow(
+            var flow: Flow = state.dispatcher.configuration.flow(
                 of: request, user: user.name, groups: user.groups)
+            // A heartbeat shares its level with the lists of Nodes, and must not wait behind them.
+            let isHeartbeat: Bool = request.resource == "leases" && request.name == user.node
+            if isHeartbeat { flow.distinguisher = "heartbeat of " + user.name }
             let width: Int = state.costs.seats(of: request, bodyBytes: bodyBytes)
-            return (flow, width, state.dispatcher.arrive(flow, seats: width, now: now))
+            return (
+                flow, width,
+                state.dispatcher.arrive(flow, seats: width, isUrgent: isHeartbeat, now: now)
+            )
         }
         classified(headers(schema: flow.schema, level: flow.level))
         return try await ticket(for: admission, flow).map {

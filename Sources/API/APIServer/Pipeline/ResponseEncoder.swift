@@ -33,7 +33,9 @@ struct ResponseEncoder: Sendable {
         // client-go clears the type of a single object, so a typed item would not equal it.
         view.typesItems =
             !call.kind.traits.strategyCoversSchema
-            || call.request.header("user-agent")?.utf8.firstRange(of: " kubernetes/".utf8) == nil
+            || call.request.header("user-agent")?.utf8.split(separator: 0x20).dropFirst().contains {
+                $0.starts(with: "kubernetes/".utf8)
+            } != true
         return view
     }
 

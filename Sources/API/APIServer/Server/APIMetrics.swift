@@ -39,6 +39,9 @@ final class APIMetrics: Sendable {
     private let series: Mutex<[Labels: Series]> = Mutex([:])
     private let reads: Atomic<Int> = Atomic(0)
     private let writes: Atomic<Int> = Atomic(0)
+    private let handshakes: Mutex<[Bool: Int]> = Mutex([:])
+
+    func countHandshake(isResumed: Bool) { handshakes.withLock { $0[isResumed, default: 0] += 1 } }
 
     /// A request starts (1) or ends (-1).
     func addInFlight(_ request: HTTPRequest, _ change: Int) {
@@ -88,6 +91,10 @@ final class APIMetrics: Sendable {
         let name: String = "apiserver_current_inflight_requests"
         text += "\(name){request_kind=\"mutating\"} \(writes.load(ordering: .relaxed))\n"
         text += "\(name){request_kind=\"readOnly\"} \(reads.load(ordering: .relaxed))\n"
+        text += Self.head("tls_handshakes_total", "counter", "Completed TLS handshakes.")
+        for isResumed in [false, true] {
+            text += "apiserver_tls_handshakes_total{resumed=\"\(isResumed)\"} \(handshakes.withLock { $0[isResumed] ?? 0 })\n"
+        }
         text += Self.head("longrunning_requests", "gauge", "Open watches.")
         return text + "apiserver_longrunning_requests{verb=\"WATCH\"} \(watches)\n"
     }

@@ -141,18 +141,21 @@ package struct APIServerNode: Sendable {
             loop: loop, store: store, authentication: authentication, facts: facts,
             surroundings: surroundings, podStreams: podStreams, added: added, log: log)
         let trusted: String = await cluster.certificates.trustFile
-        let files = TLSFiles(
+        var files = TLSFiles(
             certificate: settings.servingCertificate?.certificate ?? identity.serverStem + ".crt",
             key: settings.servingCertificate?.key ?? identity.serverStem + ".key",
             trustedAuthorities: settings.clientCAFile ?? trusted, acceptsClientCertificate: true)
-        let listener = try await loop.submit {
+        files.ticketSecret = identity.authorityStem + ".key"
+        let listener = try await loop.submit { [files] in
             var limits = HTTP2Limits()
             limits.headerListBytesMax = RequestInlet.headBytesMax
             // Frames have 16 KiB.
             limits.continuationsMax = RequestInlet.headBytesMax >> 14 + 8
-            return try Listener(
+            let listener = try Listener(
                 loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: files,
                 limits: limits, connectionsMax: Self.connectionsMax)
+            listener.connected = parts.service.metrics.countHandshake
+            return listener
         }.get()
         let host = settings.host == "localhost" ? "127.0.0.1" : settings.host
         let port: Int = try await listener.bind(host: host, port: settings.port).get()

@@ -27,9 +27,7 @@ struct ObjectStore: Sendable {
         var start: Bytes?
         while true {
             let page: Revised<RangeResponse> = try await range(
-                RangeRequest(
-                    keys.range(namespace: namespace, from: start), limit: CacheFeed.pageKeys,
-                    revision: revision))
+                .page(of: keys.range(namespace: namespace, from: start), at: revision))
             if revision == .zero { revision = page.revision }
             page.answer.keyValues.forEach(body)
             guard page.answer.hasMore, let last = page.answer.keyValues.last else {
@@ -127,5 +125,14 @@ struct ObjectStore: Sendable {
 
     static func object(_ keyValue: KeyValue) -> VersionedObject {
         VersionedObject(bytes: keyValue.value, revision: keyValue.modRevision)
+    }
+}
+
+extension RangeRequest {
+    /// The beginning of a range, bounded in keys and in bytes.
+    static func page(of range: KeyRange, at revision: Revision, limit: Int64 = CacheFeed.pageKeys) -> RangeRequest {
+        var request = RangeRequest(range, limit: limit, revision: revision)
+        request.bytesMax = 2 << 20
+        return request
     }
 }

@@ -13,7 +13,8 @@ struct FieldProjection: Sendable, Hashable {
     private let text: String
     /// Each ends with a dot.
     private let paths: [ArraySlice<UInt8>]
-    let mayKeepManagedFields: Bool
+    /// Whether it names the resource version, so that a watch shows every change.
+    let followsVersion: Bool
 
     init(_ text: String) throws(APIFailure) {
         func paths(in text: String) -> [ArraySlice<UInt8>] {
@@ -29,12 +30,7 @@ struct FieldProjection: Sendable, Hashable {
                     + "as in metadata.labels,status.podIP")
         }
         (self.text, self.paths) = (text, paths(in: Self.identity) + given)
-        mayKeepManagedFields = given.contains {
-            let names: [String] = $0.split(separator: Self.dot).map {
-                String(decoding: $0, as: UTF8.self)
-            }
-            return names.last == "metadata" || names.contains("managedFields")
-        }
+        followsVersion = given.contains { $0.elementsEqual("metadata.resourceVersion.".utf8) }
     }
 
     static func == (left: FieldProjection, right: FieldProjection) -> Bool {
@@ -43,30 +39,7 @@ struct FieldProjection: Sendable, Hashable {
 
     func hash(into hasher: inout Hasher) { hasher.combine(text) }
 
-    func applied(to object: JSON) -> JSON {
-        Self.part(of: object, at: paths) ?? .emptyObject
-    }
-
-    /// Nil for an object without any of the paths.
-    private static func part(of value: JSON, at paths: [ArraySlice<UInt8>]) -> JSON? {
-        if paths.contains(where: \.isEmpty) { return value }
-        if let items = value.arrayValue {
-            return .array(items.map { part(of: $0, at: paths) ?? .emptyObject })
-        }
-        var kept: JSONObject = JSONObject()
-        for member in value.objectValue?.members ?? [] {
-            let name: String.UTF8View = member.name.utf8
-            let count: Int = name.count
-            var rests: [ArraySlice<UInt8>] = []
-            for path in paths
-            where path.count > count && path[path.startIndex + count] == dot
-                && path.starts(with: name)
-            {
-                rests.append(path.dropFirst(count + 1))
-            }
-            guard !rests.isEmpty else { continue }
-            kept[member.name] = part(of: member.value, at: rests)
-        }
-        return kept.members.isEmpty ? nil : .object(kept)
+    func applied(to object: Bytes) -> Bytes {
+        StoredObject(object)?.parts(at: paths) ?? Bytes("{}".utf8)
     }
 }

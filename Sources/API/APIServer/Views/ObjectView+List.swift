@@ -3,6 +3,9 @@ internal import ResourceModel
 
 /// A page of a list.
 struct ListPage: Sendable {
+    /// A page of a list with a limit ends early once it has so many bytes.
+    static let bytesMax: Int = 8 << 20
+
     /// The objects, in the order of their keys.
     var objects: [VersionedObject]
     /// The revision at which all of the list is read.
@@ -79,6 +82,7 @@ extension ObjectView {
         guard kind.traits.strategyCoversSchema, object.revision > .zero,
             !object.isConverted(to: key.apiVersion), let stored = StoredObject(object.bytes),
             // What is no JSON gets the general path's empty row.
+            object.selectorValues != nil || JSON.isValid(object.bytes),
             let parsed = try? JSON(parsing: object.bytes, omitting: kind.traits.unreadByColumns),
             parsed["metadata"]["resourceVersion"] == nil
         else { return false }

@@ -53,7 +53,12 @@ struct ObjectView: Sendable {
     }
 
     /// Whether objects are parsed to be shown, and not copied as they are.
-    var parsesObjects: Bool { form != .object || laterDefaults != nil }
+    var parsesObjects: Bool {
+        switch form {
+        case .object, .fields: laterDefaults != nil
+        case .table, .metadata: true
+        }
+    }
 
     /// The same view of the first or a later event of a watch.
     func asShown(first: Bool) -> ObjectView {
@@ -73,37 +78,36 @@ struct ObjectView: Sendable {
     /// Appends one object.
     func write(_ object: VersionedObject, to bytes: inout Bytes) {
         switch form {
-        case .object where laterDefaults != nil: parsed(object).write(to: &bytes)
-        case .object: object.write(apiVersion: key.apiVersion, to: &bytes)
+        case .object: writeWhole(object, to: &bytes)
         case .metadata(let version):
-            Self.partial(parsed(object), version).write(to: &bytes)
+            // The cache has checked its objects.
+            let short: Bytes? = object.selectorValues == nil || object.isConverted(to: key.apiVersion)
+                ? nil : StoredObject(object.bytes)?.parts(at: [ArraySlice("metadata.".utf8)])
+            Self.partial(parsed(short.map { VersionedObject(bytes: $0, revision: object.revision) } ?? object), version)
+                .write(to: &bytes)
         case .table(let version, _): writeTable(object, version, to: &bytes)
-        case .fields(let projection): projected(object, projection).write(to: &bytes)
+        case .fields(let projection): bytes += projected(object, projection)
         }
     }
 
     /// Whether a watcher is to hear of an object's modification.
     func showsChange(from old: VersionedObject, to new: VersionedObject) -> Bool {
-        guard case .fields(let projection) = form else { return true }
-        var before: JSON = projected(old, projection)
-        let after: JSON = projected(new, projection)
-        before["metadata"]["resourceVersion"] = after["metadata"]["resourceVersion"]
-        return before != after
+        guard case .fields(let projection) = form, !projection.followsVersion else { return true }
+        return projected(old.at(new.revision), projection) != projected(new, projection)
     }
 
-    private func projected(_ object: VersionedObject, _ projection: FieldProjection) -> JSON {
-        func compute() -> JSON { projection.applied(to: parsed(object, for: projection)) }
+    private func projected(_ object: VersionedObject, _ projection: FieldProjection) -> Bytes {
+        func compute() -> Bytes {
+            var whole: Bytes = []
+            whole.reserveCapacity(object.bytes.count + 64)
+            writeWhole(object, to: &whole)
+            return projection.applied(to: whole)
+        }
         return object.lastProjection?.value(of: projection, compute: compute) ?? compute()
     }
 
-    /// Most of an object's bytes are its managed fields.
-    private func parsed(_ object: VersionedObject, for projection: FieldProjection) -> JSON {
-        guard !projection.mayKeepManagedFields, laterDefaults == nil, kind.traits.strategyCoversSchema,
-            !object.isConverted(to: key.apiVersion),
-            var json = try? JSON(parsing: object.bytes, omitting: ["managedFields"])
-        else { return parsed(object) }
-        json["metadata"]["resourceVersion"] = object.revision == .zero ? nil : .string("\(object.revision)")
-        return json
+    private func writeWhole(_ object: VersionedObject, to bytes: inout Bytes) {
+        laterDefaults == nil ? object.write(apiVersion: key.apiVersion, to: &bytes) : parsed(object).write(to: &bytes)
     }
 
     /// A line of a watch.

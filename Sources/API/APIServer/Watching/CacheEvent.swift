@@ -49,7 +49,8 @@ final class CacheEvent {
         }
         let isShown: Bool = type != .modified || previous.map { view.showsChange(from: $0, to: object) } ?? true
         let line: Bytes = isShown ? view.line(type, object) : []
-        if !isPublished { written.append((type, view.key, line)) }
+        // Every node that resumes would find out again that nothing is to be sent.
+        if !isPublished || line.isEmpty && written.isEmpty { written.append((type, view.key, line)) }
         return line
     }
 

@@ -69,8 +69,7 @@ struct CacheFeed: Sendable {
         var revision = Revision.zero
         var start: Bytes?
         while true {
-            let request = RangeRequest(
-                keys.range(namespace: nil, from: start), limit: Self.pageKeys, revision: revision)
+            let request = RangeRequest.page(of: keys.range(namespace: nil, from: start), at: revision)
             let page = try await client.range(request, isSerializable: false)
             if revision == .zero { revision = page.revision }
             for keyValue in page.answer.keyValues {
@@ -120,6 +119,7 @@ final class CacheDirectory {
     private let clock: any Clock<Duration>
     private let log: Logger
     private var isStopped = false
+    private let budget = WindowBudget()
     /// What the cache of the services says of their addresses.
     let addressesInUse = AddressesInUse()
     /// What the caches of roles and bindings say of the rights of people.
@@ -140,13 +140,14 @@ final class CacheDirectory {
         self.clock = clock
         self.log = log
         self.starts = starts
+        budget.caches = { [weak self] in self.map { Array($0.caches.values) } ?? [] }
     }
 
     /// The cache of a resource; nil where there are too many, and once the server stops.
     func cache(_ keys: RegistryKeys) -> ResourceCache? {
         if let cache = caches[keys] { return cache }
         guard !isStopped, caches.count < Self.cachesMax else { return nil }
-        let cache = ResourceCache(keys: keys)
+        let cache = ResourceCache(keys: keys, budget: budget)
         caches[keys] = cache
         starts.yield(
             CacheFeed(

@@ -23,9 +23,10 @@ final class ResourceCache {
         var timeout: Scheduled<Void>
     }
 
-    /// Changes kept, and the bytes in them, beyond which the oldest are let go.
+    /// Changes kept, beyond which the oldest are let go.
     static let eventsMax = 4_000
-    static let eventBytesMax = 16 << 20
+    /// History is put in front of a window up to so many bytes.
+    static let eventBytesMax = WindowBudget.bytesMax / 2
     /// Changes stay for one or two such periods, as in the store's history.
     static let agingPeriod: TimeAmount = .minutes(5)
 
@@ -39,7 +40,12 @@ final class ResourceCache {
     /// The window cannot be extended back to this revision, or to an earlier one.
     private var outOfReach: Revision = .zero
     private var events: [CacheEvent] = []
-    private var eventBytes = 0
+    private(set) var eventBytes = 0 {
+        didSet { budget.bytes += eventBytes - oldValue }
+    }
+    private let budget: WindowBudget
+    /// How many events the last batch had: watchers that keep up may have yet to see them.
+    private var latestCount: Int = 0
     /// When the present period began, and the number of its first event.
     private var period: (start: NIODeadline, number: Int) = (.now(), 0)
     /// Objects that nobody can read.
@@ -62,8 +68,8 @@ final class ResourceCache {
     var closeFeed: () -> Void = {}
     private(set) var isClosed = false
 
-    init(keys: RegistryKeys) {
-        self.keys = keys
+    init(keys: RegistryKeys, budget: WindowBudget = WindowBudget()) {
+        (self.keys, self.budget) = (keys, budget)
     }
 
     /// The number that the next event will have.
@@ -185,6 +191,7 @@ final class ResourceCache {
         fanOut.flush()
         for session in Array(sessions.values) { session.finish() }
         sessions = [:]
+        drop(events.count)
         let waiting = waiting
         self.waiting = []
         for waiter in waiting {
@@ -233,6 +240,7 @@ extension ResourceCache {
         for event in older { event.wasPublished() }
         events.insert(contentsOf: older, at: 0)
         (firstNumber, eventBytes, windowStart) = (firstNumber - older.count, bytes, start)
+        budget.enforce()
     }
 
     /// All watchers lose their places, and list anew.
@@ -251,6 +259,8 @@ extension ResourceCache {
         _ batch: WatchBatch, values: [SelectorValues?] = [], on loop: (any EventLoop)? = nil,
         at now: NIODeadline = .now()
     ) {
+        guard !isClosed else { return }
+        latestCount = batch.events.count
         if now - period.start >= Self.agingPeriod {
             drop(min(period.number - firstNumber, events.count - fanOut.pendingCount))
             period = (now, nextNumber)
@@ -266,7 +276,9 @@ extension ResourceCache {
                 event.previous?.isReadable == false
             }
             if isMended { emptyWindow() }
-            trim(latest: fanOut.pendingCount + batch.events.count)
+            // A quarter at once, so that moving the rest is paid for by many events.
+            if events.count > Self.eventsMax { trim(toCount: Self.eventsMax * 3 / 4) }
+            budget.enforce()
             let concerned: [WatchSession] = index.sessions(for: events.suffix(batch.events.count))
             // All of them first: sending to one may make another pump.
             for session in concerned { session.resume(at: nextNumber - batch.events.count) }
@@ -299,14 +311,12 @@ extension ResourceCache {
         unreadableChange = event.revision
     }
 
-    /// Lets the oldest changes go, but for the `latest`: many may come at once, as when a lease
+    /// Lets the oldest changes go, but for the latest: many may come at once, as when a lease
     /// ends, and watchers that are up to date have yet to see them.
-    private func trim(latest: Int) {
-        guard events.count > Self.eventsMax || eventBytes > Self.eventBytesMax else { return }
-        // A quarter at once, so that moving the rest is paid for by many events.
+    func trim(toCount countMax: Int = .max, toBytes bytesMax: Int = .max) {
         var (dropped, bytes): (Int, Int) = (0, eventBytes)
-        while dropped < events.count - latest,
-            events.count - dropped > Self.eventsMax * 3 / 4 || bytes > Self.eventBytesMax * 3 / 4
+        while dropped < events.count - fanOut.pendingCount - latestCount,
+            events.count - dropped > countMax || bytes > bytesMax
         {
             bytes -= events[dropped].bytes
             dropped += 1

@@ -22,30 +22,30 @@ extension Findings {
     }
 
     private mutating func container(
-        _ path: String, _ container: JSON, volumes: Set<String>, needsImage: Bool
+        _ path: @autoclosure () -> String, _ container: JSON, volumes: Set<String>, needsImage: Bool
     ) {
-        requiredForm(path + ".name", container["name"], .dns1123Label)
+        requiredForm(path() + ".name", container["name"], .dns1123Label)
         let image = container["image"].stringValue ?? ""
-        if needsImage, image.isEmpty { required(path + ".image") }
+        if needsImage, image.isEmpty { required(path() + ".image") }
         if image.first?.isWhitespace ?? false || image.last?.isWhitespace ?? false {
-            invalid(path + ".image", .string(image), "must not have leading or trailing whitespace")
+            invalid(path() + ".image", .string(image), "must not have leading or trailing whitespace")
         }
-        containerPorts(path + ".ports", container["ports"])
-        variables(path + ".env", container["env"])
+        containerPorts(path() + ".ports", container["ports"])
+        variables(path() + ".env", container["env"])
         for (index, source) in (container["envFrom"].arrayValue ?? []).enumerated() {
-            variableSource("\(path).envFrom[\(index)]", source)
+            variableSource("\(path()).envFrom[\(index)]", source)
         }
-        mounts(path + ".volumeMounts", container["volumeMounts"], volumes: volumes)
+        mounts(path() + ".volumeMounts", container["volumeMounts"], volumes: volumes)
         for (index, device) in container["volumeDevices"].list.enumerated() where !volumes.contains(device["name"].string) {
-            notFound("\(path).volumeDevices[\(index)].name", device["name"])
+            notFound("\(path()).volumeDevices[\(index)].name", device["name"])
         }
-        resources(path + ".resources", container["resources"])
+        resources(path() + ".resources", container["resources"])
         for name in ["livenessProbe", "readinessProbe", "startupProbe"] {
-            probe("\(path).\(name)", container[name], needsOneSuccess: name != "readinessProbe")
+            probe("\(path()).\(name)", container[name], needsOneSuccess: name != "readinessProbe")
         }
         for name in ["postStart", "preStop"] {
             if let handler = container["lifecycle"][name] {
-                self.handler("\(path).lifecycle.\(name)", handler)
+                self.handler("\(path()).lifecycle.\(name)", handler)
             }
         }
     }
@@ -60,10 +60,10 @@ extension Findings {
         }
     }
 
-    private mutating func containerPorts(_ path: String, _ ports: JSON?) {
+    private mutating func containerPorts(_ path: @autoclosure () -> String, _ ports: JSON?) {
         let ports = ports.arrayValue ?? []
         for (index, port) in ports.enumerated() {
-            let place = "\(path)[\(index)]"
+            var place: String { "\(path())[\(index)]" }
             form(place + ".name", port["name"], .portName)
             if port["containerPort"].isUnset {
                 required(place + ".containerPort")
@@ -72,7 +72,7 @@ extension Findings {
             }
             if !port["hostPort"].isUnset { range(place + ".hostPort", port["hostPort"], portRange) }
         }
-        distinct(ports.enumerated().map { ("\(path)[\($0.offset)].name", $0.element["name"]) })
+        if ports.count > 1 { distinct(ports.enumerated().map { ("\(path())[\($0.offset)].name", $0.element["name"]) }) }
     }
 
     private mutating func hostPorts(_ path: String, _ spec: JSON?) {
@@ -95,9 +95,9 @@ extension Findings {
     }
 
     /// Variables of an environment.
-    package mutating func variables(_ path: String, _ variables: JSON?) {
+    package mutating func variables(_ path: @autoclosure () -> String, _ variables: JSON?) {
         for (index, variable) in (variables.arrayValue ?? []).enumerated() {
-            let place = "\(path)[\(index)]"
+            var place: String { "\(path())[\(index)]" }
             if variable["name"].isUnset { required(place + ".name") }
             variableName(place + ".name", variable["name"])
             guard let source = variable["valueFrom"] else { continue }
@@ -117,9 +117,9 @@ extension Findings {
             }
             for name in ["configMapKeyRef", "secretKeyRef"] {
                 guard let reference = source[name] else { continue }
-                let place = "\(place).valueFrom.\(name)"
-                if reference["name"].isUnset { required(place + ".name") }
-                requiredForm(place + ".key", reference["key"], .configMapKey)
+                let field = "\(place).valueFrom.\(name)"
+                if reference["name"].isUnset { required(field + ".name") }
+                requiredForm(field + ".key", reference["key"], .configMapKey)
             }
             if let reference = source["fieldRef"], reference["fieldPath"].isUnset {
                 required(place + ".valueFrom.fieldRef.fieldPath")
@@ -140,10 +140,10 @@ extension Findings {
         }
     }
 
-    private mutating func mounts(_ path: String, _ mounts: JSON?, volumes: Set<String>) {
+    private mutating func mounts(_ path: @autoclosure () -> String, _ mounts: JSON?, volumes: Set<String>) {
         var places: Set<String> = []
         for (index, mount) in (mounts.arrayValue ?? []).enumerated() {
-            let place = "\(path)[\(index)]"
+            var place: String { "\(path())[\(index)]" }
             let name = mount["name"].stringValue ?? ""
             if name.isEmpty {
                 required(place + ".name")
@@ -167,20 +167,20 @@ extension Findings {
     }
 
     /// A path that stays below where it begins; an absent one is not looked at.
-    mutating func relativePath(_ path: String, _ value: JSON?) {
+    mutating func relativePath(_ path: @autoclosure () -> String, _ value: JSON?) {
         guard let text = value.stringValue, !text.isEmpty else { return }
-        if BytePath(text).isAbsolute { invalid(path, value, "must be a relative path") }
+        if BytePath(text).isAbsolute { invalid(path(), value, "must be a relative path") }
         if BytePath(text).hasDotDot {
-            invalid(path, value, "must not contain '..'")
+            invalid(path(), value, "must not contain '..'")
         }
     }
 }
 
 extension Findings {
-    fileprivate mutating func variableName(_ path: String, _ name: JSON?) {
+    fileprivate mutating func variableName(_ path: @autoclosure () -> String, _ name: JSON?) {
         guard name.string.utf8.contains(where: { $0 < 0x20 || $0 > 0x7E || $0 == 0x3D }) else { return }
         invalid(
-            path, name,
+            path(), name,
             "a valid environment variable name must consist only of printable ASCII characters "
                 + "other than '='")
     }

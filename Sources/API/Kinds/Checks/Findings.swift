@@ -45,33 +45,33 @@ package struct Findings {
     }
 
     /// What cannot be changed is as it was.
-    package mutating func immutable(_ path: String, _ value: JSON?, was old: JSON?) {
-        if value != old { errors.append(.immutable(path, value ?? .null)) }
+    package mutating func immutable(_ path: @autoclosure () -> String, _ value: JSON?, was old: JSON?) {
+        if value != old { errors.append(.immutable(path(), value ?? .null)) }
     }
 
     /// A text that keeps a rule; an absent or empty one is not looked at.
-    package mutating func form(_ path: String, _ value: JSON?, _ rule: NameRule) {
+    package mutating func form(_ path: @autoclosure () -> String, _ value: JSON?, _ rule: NameRule) {
         guard let text = value.stringValue, !text.isEmpty else { return }
-        for problem in rule.problems(text) { invalid(path, value, problem) }
+        for problem in rule.problems(text) { invalid(path(), value, problem) }
     }
 
     /// A text that must be there and keep a rule.
-    package mutating func requiredForm(_ path: String, _ value: JSON?, _ rule: NameRule) {
-        if value.isUnset { required(path) }
-        form(path, value, rule)
+    package mutating func requiredForm(_ path: @autoclosure () -> String, _ value: JSON?, _ rule: NameRule) {
+        if value.isUnset { required(path()) }
+        form(path(), value, rule)
     }
 
     /// A whole number within bounds; an absent one is not looked at.
-    package mutating func range(_ path: String, _ value: JSON?, _ bounds: ClosedRange<Int64>) {
+    package mutating func range(_ path: @autoclosure () -> String, _ value: JSON?, _ bounds: ClosedRange<Int64>) {
         guard let number = value.integerValue, !bounds.contains(number) else { return }
         let text = "must be between \(bounds.lowerBound) and \(bounds.upperBound), inclusive"
-        invalid(path, value, text)
+        invalid(path(), value, text)
     }
 
     /// A whole number that is not negative; an absent one is not looked at.
-    package mutating func notNegative(_ path: String, _ value: JSON?) {
+    package mutating func notNegative(_ path: @autoclosure () -> String, _ value: JSON?) {
         guard let number = value.integerValue, number < 0 else { return }
-        invalid(path, value, "must be greater than or equal to 0")
+        invalid(path(), value, "must be greater than or equal to 0")
     }
 
     /// A number or a percentage, not negative; an absent one is not looked at.

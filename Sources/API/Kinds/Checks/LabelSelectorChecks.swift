@@ -17,12 +17,12 @@ extension JSON? {
 
 extension Findings {
     /// Labels as such.
-    package mutating func labels(_ path: String, _ labels: JSON?) {
+    package mutating func labels(_ path: @autoclosure () -> String, _ labels: JSON?) {
         for member in labels.objectValue?.members ?? [] {
             for problem in NameRule.qualifiedName.problems(member.name) {
-                invalid(path, .string(member.name), problem)
+                invalid(path(), .string(member.name), problem)
             }
-            form(path, member.value, .labelValue)
+            form(path(), member.value, .labelValue)
         }
     }
 

@@ -30,9 +30,9 @@ extension Findings {
         }
     }
 
-    mutating func tolerations(_ path: String, _ tolerations: JSON?) {
+    mutating func tolerations(_ path: @autoclosure () -> String, _ tolerations: JSON?) {
         for (index, toleration) in (tolerations.arrayValue ?? []).enumerated() {
-            let place = "\(path)[\(index)]"
+            var place: String { "\(path())[\(index)]" }
             form(place + ".key", toleration["key"], .qualifiedName)
             if toleration["key"].isUnset, toleration["operator"] != "Exists" {
                 invalid(
@@ -53,31 +53,31 @@ extension Findings {
         }
     }
 
-    private mutating func hostAliases(_ path: String, _ aliases: JSON?) {
+    private mutating func hostAliases(_ path: @autoclosure () -> String, _ aliases: JSON?) {
         for (index, alias) in (aliases.arrayValue ?? []).enumerated() {
             let address = alias["ip"].stringValue ?? ""
             if !IPAddress.isV4(address), !IPAddress.isV6(address) {
-                invalid("\(path)[\(index)].ip", alias["ip"], IPAddress.problem)
+                invalid("\(path())[\(index)].ip", alias["ip"], IPAddress.problem)
             }
             for (place, name) in (alias["hostnames"].arrayValue ?? []).enumerated() {
-                form("\(path)[\(index)].hostnames[\(place)]", name, .dns1123Subdomain)
+                form("\(path())[\(index)].hostnames[\(place)]", name, .dns1123Subdomain)
             }
         }
     }
 
-    private mutating func affinity(_ path: String, _ affinity: JSON?) {
+    private mutating func affinity(_ path: @autoclosure () -> String, _ affinity: JSON?) {
         let required = "requiredDuringSchedulingIgnoredDuringExecution"
         let preferred = "preferredDuringSchedulingIgnoredDuringExecution"
         if let selector = affinity["nodeAffinity"][required],
             (selector["nodeSelectorTerms"].arrayValue ?? []).isEmpty
         {
             self.required(
-                "\(path).nodeAffinity.\(required).nodeSelectorTerms",
+                "\(path()).nodeAffinity.\(required).nodeSelectorTerms",
                 "must have at least one node selector term")
         }
         for kind in ["nodeAffinity", "podAffinity", "podAntiAffinity"] {
             for (index, wish) in (affinity[kind][preferred].arrayValue ?? []).enumerated() {
-                let place = "\(path).\(kind).\(preferred)[\(index)]"
+                var place: String { "\(path()).\(kind).\(preferred)[\(index)]" }
                 if let weight = wish["weight"].integerValue, !(1...100).contains(weight) {
                     invalid(place + ".weight", .integer(weight), "must be in the range 1-100")
                 }
@@ -87,7 +87,7 @@ extension Findings {
             }
             guard kind != "nodeAffinity" else { continue }
             for (index, term) in (affinity[kind][required].arrayValue ?? []).enumerated() {
-                affinityTerm("\(path).\(kind).\(required)[\(index)]", term)
+                affinityTerm("\(path()).\(kind).\(required)[\(index)]", term)
             }
         }
     }
@@ -98,9 +98,9 @@ extension Findings {
         requiredForm(path + ".topologyKey", term["topologyKey"], .qualifiedName)
     }
 
-    private mutating func spreading(_ path: String, _ constraints: JSON?) {
+    private mutating func spreading(_ path: @autoclosure () -> String, _ constraints: JSON?) {
         for (index, constraint) in (constraints.arrayValue ?? []).enumerated() {
-            let place = "\(path)[\(index)]"
+            var place: String { "\(path())[\(index)]" }
             if let skew = constraint["maxSkew"].integerValue, skew <= 0 {
                 invalid(place + ".maxSkew", .integer(skew), "must be greater than 0")
             }

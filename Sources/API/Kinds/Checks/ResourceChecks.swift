@@ -3,10 +3,10 @@ package import ResourceModel
 extension Findings {
     /// What is needed and the most that may be used: amounts that are not negative, and no need
     /// beyond its limit.
-    package mutating func resources(_ path: String, _ resources: JSON?) {
+    package mutating func resources(_ path: @autoclosure () -> String, _ resources: JSON?) {
         for list in ["limits", "requests"] {
             for member in resources[list].objectValue?.members ?? [] {
-                let place = "\(path).\(list)[\(member.name)]"
+                var place: String { "\(path()).\(list)[\(member.name)]" }
                 for problem in NameRule.qualifiedName.problems(member.name) {
                     invalid(place, .string(member.name), problem)
                 }
@@ -20,7 +20,7 @@ extension Findings {
                 let amount = Self.amount(request.value), most < amount
             else { continue }
             invalid(
-                path + ".requests", .string(amount.description),
+                path() + ".requests", .string(amount.description),
                 "must be less than or equal to \(request.name) limit of \(most)")
         }
     }

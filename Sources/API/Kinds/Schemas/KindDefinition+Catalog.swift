@@ -116,7 +116,8 @@ extension KindTraits {
             (podSpecPath, readiness) = ("spec", .condition("Ready"))
             unreadByColumns += [
                 "annotations", "env", "volumeMounts", "volumes", "tolerations", "resources",
-                "ports", "readinessProbe", "livenessProbe", "securityContext", "affinity",
+                "ports", "readinessProbe", "livenessProbe", "securityContext", "affinity", "labels",
+                "command", "args", "ownerReferences",
             ]
         case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController":
             (podSpecPath, readiness) = ("spec.template.spec", .replicas)

@@ -18,7 +18,7 @@ final class SchemaType: Sendable {
     private let hasInertFields: Bool
 
     /// A reference, so that a walk does not copy the rules and retain all that they hold.
-    private final class CompiledField: Sendable {
+    fileprivate final class CompiledField: Sendable {
         let rules: FieldRules
         init(_ rules: FieldRules) { self.rules = rules }
     }
@@ -62,7 +62,7 @@ final class SchemaType: Sendable {
     func normalize(_ value: inout JSON) {
         guard case .object(let given) = value else { return }
         for member in given.members {
-            guard let index = position(of: member.name),
+            guard member.value.stringValue?.isEmpty != false, let index = position(of: member.name),
                 fields[index].rules.meansAbsence(member.value)
             else { continue }
             value[member.name] = nil
@@ -95,16 +95,16 @@ final class SchemaType: Sendable {
         while let index = rest.popLowestBit() {
             let (member, was): (JSON?, JSON?) = (value[names[index]], old[names[index]])
             // What an update leaves alone has no new errors.
-            if old != nil, member == was { continue }
+            if case .some = old, member == was { continue }
             let field: CompiledField = fields[index]
             let place: String = findings.place(path.child(names[index]))
             if field.rules.isImmutable, old != nil { findings.immutable(place, member, was: was) }
             if field.rules.isRequired,
-                member == nil || member == "" || member == [] || member == .null
+                member?.isBlank != false
             {
                 findings.required(place)
             } else if let member {
-                field.rules.validate(member, old: was, at: place, &findings)
+                field.validate(member, old: was, at: place, &findings)
             }
         }
         for (names, isRequired) in unions {
@@ -179,24 +179,26 @@ extension UInt64 {
     }
 }
 
-extension FieldRules {
+extension SchemaType.CompiledField {
     fileprivate func validate(_ value: JSON, old: JSON?, at path: String, _ found: inout Findings) {
-        switch container {
+        switch rules.container {
         case .single:
-            if let sizeMax, value.stringValue?.utf8.count ?? 0 > sizeMax {
+            if let sizeMax = rules.sizeMax, value.stringValue?.utf8.count ?? 0 > sizeMax {
                 found.tooLong(path, bytesMax: sizeMax)
             }
             // An empty string that is not required is as good as absent, unless Go has a pointer.
-            if value != "" || field.keepsZero { validateOne(value, old: old, at: path, &found) }
+            if value.stringValue?.isEmpty != true || rules.field.keepsZero {
+                validateOne(value, old: old, at: path, &found)
+            }
         case .list:
             let items: [JSON] = value.arrayValue ?? []
-            if let sizeMax, items.count > sizeMax {
+            if let sizeMax = rules.sizeMax, items.count > sizeMax {
                 found.tooMany(path, items.count, most: sizeMax)
             }
             for (index, item) in items.enumerated() {
                 validateOne(item, old: nil, at: found.place("\(path)[\(index)]"), &found)
             }
-            guard isUnique, items.count > 1 else { return }
+            guard rules.isUnique, items.count > 1 else { return }
             var seen: Set<[UInt8]> = []
             for (index, item) in items.enumerated() {
                 let key: JSON = item["name"] ?? item
@@ -205,27 +207,31 @@ extension FieldRules {
             }
         case .map:
             let members: [JSONObject.Member] = value.objectValue?.members ?? []
-            if let sizeMax, members.count > sizeMax {
+            if let sizeMax = rules.sizeMax, members.count > sizeMax {
                 found.tooMany(path, members.count, most: sizeMax)
             }
             for member in members {
                 // Kubernetes names the map, not the key, for a wrong label.
                 let place: String = found.place(
-                    format == .labelValue ? path : "\(path)[\(member.name)]")
-                if let keyFormat { found.format(place, .string(member.name), keyFormat) }
+                    rules.format == .labelValue ? path : "\(path)[\(member.name)]")
+                if let keyFormat = rules.keyFormat {
+                    found.format(place, .string(member.name), keyFormat)
+                }
                 validateOne(member.value, old: nil, at: place, &found)
             }
         }
     }
 
     private func validateOne(_ value: JSON, old: JSON?, at path: String, _ found: inout Findings) {
-        if let element { return element.validate(value, old: old, at: path, &found) }
-        if !allowed.isEmpty, !allowed.containsExactly(value.stringValue ?? "") {
-            found.unsupported(path, value, allowed)
+        if let element = rules.element {
+            return element.validate(value, old: old, at: path, &found)
         }
-        if let format { found.format(path, value, format) }
-        guard let minimum else { return }
-        if let maximum { return found.range(path, value, minimum...maximum) }
+        if !rules.allowed.isEmpty, !rules.allowed.containsExactly(value.stringValue ?? "") {
+            found.unsupported(path, value, rules.allowed)
+        }
+        if let format = rules.format { found.format(path, value, format) }
+        guard let minimum = rules.minimum else { return }
+        if let maximum = rules.maximum { return found.range(path, value, minimum...maximum) }
         // A quantity is a string; so is a percentage, which is no quantity.
         if let amount = try? Quantity(value), amount < Quantity(minimum) {
             found.invalid(path, value, "must be greater than or equal to \(minimum)")
@@ -234,6 +240,15 @@ extension FieldRules {
 }
 
 extension JSON {
+    fileprivate var isBlank: Bool {
+        switch self {
+        case .null: true
+        case .string(let text): text.isEmpty
+        case .array(let items): items.isEmpty
+        default: false
+        }
+    }
+
     fileprivate var isContainer: Bool {
         switch self {
         case .object, .array: true
@@ -263,7 +278,7 @@ extension Findings {
     }
 
     mutating func union(_ path: String, _ value: JSON, of names: [String], isRequired: Bool) {
-        let count: Int = names.count { value[$0] != nil }
+        let count: Int = value.objectValue?.members.count { names.containsExactly($0.name) } ?? 0
         guard count > 1 || count == 0 && isRequired else { return }
         let given: [String] = names.filter { value[$0] != nil }
         let list: String = names.map { "`\($0)`" }.joined(separator: ", ")

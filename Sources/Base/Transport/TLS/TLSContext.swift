@@ -151,6 +151,20 @@ package final class TLSContext: @unchecked Sendable {
         if isServer { unsafe check?.install(in: pointer) }
     }
 
+    /// Resumes the sessions of any process in which these files had the same content; only before the context is used.
+    func acceptTickets(keyedBy paths: [String]) {
+        defer { ERR_clear_error() }
+        var (digest, buffer): (Digest, Bytes) = (Digest(), Bytes(repeating: 0, count: 4_096))
+        for path in paths {
+            guard let file = unsafe BIO_new_file(path, "r") else { return }
+            defer { unsafe BIO_free(file) }
+            while case let count = unsafe BIO_read(file, &buffer, 4_096), count > 0 { digest.update(buffer, in: 0..<Int(count)) }
+            guard unsafe BIO_number_read(file) > 0 else { return }
+        }
+        let keys: Bytes = (0..<3).flatMap { Digest.sha256(digest.finalized() + Bytes("session ticket \($0)".utf8)) }
+        invariant(unsafe keelson_tls_accept_tickets(pointer, keys) == 1, "OpenSSL refuses ticket keys")
+    }
+
     private func use(_ identity: Identity) throws(TLSFileError) {
         defer { ERR_clear_error() }
         try TLSFileError.about(identity.certificate, "certificate") { path in

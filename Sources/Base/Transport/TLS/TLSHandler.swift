@@ -77,6 +77,7 @@ package final class TLSHandler: ChannelDuplexHandler {
     /// The other end's certificate in DER, once hands are shaken; nil if it showed no good one.
     package var peerCertificate: Bytes? { session?.peerCertificate }
 
+    var isResumed: Bool { session?.isResumed ?? false }
     /// Whether the other end showed a certificate, valid or not.
     var hasPeerCertificate: Bool { session?.hasPeerCertificate ?? false }
 

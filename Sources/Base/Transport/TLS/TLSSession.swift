@@ -102,6 +102,7 @@ final class TLSSession {
         let code = unsafe SSL_do_handshake(ssl)
         if code == 1 {
             try unsafe context.check?.admit(ssl, isServer: isServer)
+            unsafe keelson_tls_issue_ticket(ssl)
             return true
         }
         guard try isWaiting(code) else { throw .noHandshake }
@@ -198,6 +199,8 @@ extension TLSSession {
         return unsafe String(
             decoding: UnsafeBufferPointer(start: start, count: Int(count)), as: UTF8.self)
     }
+
+    var isResumed: Bool { unsafe SSL_session_reused(ssl) == 1 }
 
     var hasPeerCertificate: Bool { unsafe SSL_get0_peer_certificate(ssl) != nil }
 

@@ -96,7 +96,7 @@ final class ControlPlane: Sendable {
         let memory: Int64 = Int64(clamping: ProcessInfo.processInfo.physicalMemory)
         var definition: ChildProcess.Definition = ChildProcess.Definition(
             name: isNode ? "the node agent" : "the controllers' process",
-            memoryBytesMax: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)),
+            memory: MemoryAllowance(limit: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)), machineBytes: memory),
             api: api
         ) { [environment, dataDirectory, log] in
             try await environment.launch(component, dataDirectory: dataDirectory, log)

@@ -1,3 +1,4 @@
+package import APIClient
 package import BackupPolicies
 package import ChildProcesses
 package import Containerd
@@ -13,6 +14,8 @@ package protocol HostEnvironment: Sendable {
     var failingJobs: FailingJobs { get }
     /// Whether a node runs the Service proxy, DNS and the gateway.
     var hasDataPlane: Bool { get }
+    /// Runs on a node in their place.
+    func standInForDataPlane(_ api: any APITransport) async
 
     /// Waits for SIGTERM or SIGINT, and returns its name.
     func nextSignal() async throws -> String
@@ -49,4 +52,8 @@ package struct NodeRuntime: Sendable {
     package init(_ containers: any ContainerRuntime, daemon: ContainerdDaemon? = nil) {
         (self.containers, self.daemon) = (containers, daemon)
     }
+}
+
+extension HostEnvironment {
+    package func standInForDataPlane(_ api: any APITransport) async {}
 }

@@ -73,6 +73,8 @@ struct NodeComponent: ComponentWork {
                         await gateway.refresh(services)
                     }
                 }
+            } else {
+                group.addTask { await environment.standInForDataPlane(api) }
             }
             group.addTask { await runNode(services, settings.on(network)) }
             for await _ in stop { break }

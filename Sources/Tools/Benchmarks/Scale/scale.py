@@ -79,7 +79,8 @@ def endpoints(version):
 
 
 class Simulation:
-    def __init__(self, port, nodes, options):
+    def __init__(self, port, nodes, options, nodesim):
+        self.nodesim = nodesim
         self.port, self.nodes, self.options, self.pods = port, nodes, options, nodes * options.pods
         self.latencies, self.tasks, self.simulators = [], [], []
         self.created, self.running = 0, 0
@@ -120,7 +121,7 @@ class Simulation:
         async def register(first):
             async with turns:
                 self.simulators.append(await asyncio.create_subprocess_exec(
-                    *BESIDE, self.options.nodesim, "--server", f"https://127.0.0.1:{self.port}", "--first", str(first),
+                    *BESIDE, self.nodesim, "--server", f"https://127.0.0.1:{self.port}", "--first", str(first),
                     "--count", str(min(NODES_IN_A_PROCESS, self.nodes - first)), *flags,
                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=open("log", "a")))
                 await expect(self.simulators[-1], b"registered\n")
@@ -192,7 +193,7 @@ class Simulation:
         while is_done and time.monotonic() - began < RESTART_SECONDS_MAX:
             nodes = json.loads(await self.connection().call("GET", "/api/v1/nodes"))["items"]
             if all(node["status"]["conditions"][0]["status"] == "True" for node in nodes):
-                return f"{time.monotonic() - began:.0f}"
+                return f"{time.monotonic() - began:.1f}, with {cpu_seconds(servers[index:index + 1]):.1f} of the server's CPU"
             await asyncio.sleep(3)
         return f"over {RESTART_SECONDS_MAX}"
 
@@ -314,7 +315,8 @@ def measure(system, nodes, options):
                     # It backs off for long from an API server that is not there yet.
                     time.sleep(8)
                 servers.append(start(command.split()))
-            return asyncio.run(Simulation(port, nodes, options).run(servers))
+            nodesim = system is previous and options.previous_nodesim or options.nodesim
+            return asyncio.run(Simulation(port, nodes, options, nodesim).run(servers))
         except Exception:
             print(open("log").read()[-2000:])
             raise
@@ -330,6 +332,7 @@ def main():
     parser.add_argument("--keelson", type=os.path.abspath, required=True)
     parser.add_argument("--nodesim", type=os.path.abspath, required=True)
     parser.add_argument("--previous", type=os.path.abspath, help="an earlier release, to run as well")
+    parser.add_argument("--previous-nodesim", type=os.path.abspath, help="its agents; by default it gets today's")
     parser.add_argument("--tools", type=os.path.abspath, help="where `make tools` put Kubernetes")
     parser.add_argument("--etcd", type=os.path.abspath, help="the program under Kubernetes")
     parser.add_argument("--pods", type=int, default=30, help="for each node")

@@ -5,7 +5,7 @@ internal import Primitives
 struct Setup: Sendable {
     let servers: Int
     let agents: Int
-    let serversRunPods: Bool
+    var serversRunPods: Bool
     /// Whether the machines keep their join tokens in their units.
     let keepsTokens: Bool
     let hasModel: Bool

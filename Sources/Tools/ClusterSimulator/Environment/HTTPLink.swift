@@ -42,7 +42,9 @@ final class HTTPLink: VirtualConnection {
             heard = scheduler.now
             switch part {
             case .status(let status): onStatus(status)
-            case .piece(let bytes): if !onPiece(bytes) { throw .stopped }
+            case .piece(let bytes):
+                network.census?.received(bytes, for: request.address)
+                if !onPiece(bytes) { throw .stopped }
             case .end: return
             case .reset: throw .lost("connection reset")
             }
@@ -63,6 +65,9 @@ final class HTTPLink: VirtualConnection {
         guard let service = network.services[network.key(of: place, on: server)],
             service.process.state != .dead
         else { throw .refused(place) }
+        network.census?.sent(
+            request.address, to: service.process,
+            isConnected: established?.server === service.process)
         let connection: LocalConnection
         if let established, established.server === service.process,
             Scheduler.shared.seconds < established.until

@@ -34,7 +34,7 @@ final class Machine: @unchecked Sendable {
     /// A clone has its original's.
     let node: String
     let runtime = FakeRuntime()
-    /// The last byte of its address.
+    /// The last two bytes of its address.
     var hostNumber: UInt32
     var link: Link = .up
     var isOn: Bool = false
@@ -58,7 +58,7 @@ final class Machine: @unchecked Sendable {
         (self.name, self.role, self.node, self.hostNumber) = (name, role, node ?? name, hostNumber)
     }
 
-    var address: String { "10.0.0.\(hostNumber)" }
+    var address: String { "10.0.\(hostNumber >> 8).\(hostNumber & 255)" }
     var addressBits: UInt32 { 10 << 24 | hostNumber }
     var directory: String { Self.root + name }
     var processes: [SimulatedProcess] {

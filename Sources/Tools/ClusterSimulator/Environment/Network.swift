@@ -15,6 +15,7 @@ final class Network: @unchecked Sendable {
     static var latency: Duration { .microseconds(100 + Scheduler.shared.random.below(3_000)) }
 
     var machines: [Machine] = []
+    var census: Census?
     /// Both by `key`.
     var streams: [String: (loop: SeededEventLoop, accept: VirtualEventLoop.Initializer)] = [:]
     var services: [String: Service] = [:]

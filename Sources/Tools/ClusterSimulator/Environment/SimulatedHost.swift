@@ -1,3 +1,4 @@
+internal import APIClient
 internal import BackupPolicies
 internal import ChildProcesses
 internal import ClusterHost
@@ -35,6 +36,8 @@ final class SimulatedHost: HostEnvironment {
             }
         }
     }
+
+    func standInForDataPlane(_ api: any APITransport) async { await network.census?.watch(api) }
 
     func terminate() { process.post(signals.send) }
 
@@ -112,7 +115,7 @@ final class SimulatedHost: HostEnvironment {
 
         var process: Int32 { Int32(simulated.id) }
 
-        func enforceLimits(memoryBytesMax: Int64) -> Bool { false }
+        func enforceLimits(_ allowance: inout MemoryAllowance) -> Bool { false }
         func kill() { simulated.end(code: nil) }
 
         func finish() -> ChildEnding {

@@ -23,9 +23,12 @@ struct SimulateCluster: ParsableCommand {
     @Flag(help: "Run each of --seeds twice, and compare the traces.") var twice: Bool = false
     @Flag(help: "Shrink a story that fails.") var shrink: Bool = false
     @Flag(help: "Show the machines' logs in a story.") var logs: Bool = false
+    @Option(help: "Count the work after a restart and a mass flap of so many agents.") var census:
+        UInt16?
     @Flag(help: .hidden) var child: Bool = false
 
     func validate() throws {
+        guard census ?? 2 >= 2 else { throw ValidationError("--census needs at least 2 agents") }
         guard seeds == nil ? !twice : seeds != 0 && !shrink && !logs else {
             throw ValidationError(
                 "--twice needs --seeds above 0; --shrink and --logs, a single story")
@@ -62,7 +65,7 @@ struct SimulateCluster: ParsableCommand {
             steps: given
                 ?? PlanGenerator(seed: seed, Setup(seed: seed, isFull: full)).plan(
                     episodes: Int(episodes)),
-            bug: bug, showsLogs: logs)
+            bug: bug, showsLogs: logs, census: census)
     }
 
     private func check(_ trial: Trial) throws -> Bool {

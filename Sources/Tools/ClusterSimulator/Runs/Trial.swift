@@ -22,9 +22,12 @@ struct Trial: Sendable {
     var steps: [Step]
     var bug: PlantedBug?
     var showsLogs: Bool = false
+    /// The number of agents of a `Census`, which takes the place of the steps.
+    var census: UInt16?
 
     var arguments: [String] {
-        ["--seed", "\(seed)"] + (isFull ? ["--full"] : [])
+        let own: [String] = ["--seed", "\(seed)"] + (census.map { ["--census", "\($0)"] } ?? [])
+        return own + (isFull ? ["--full"] : [])
             + ["--steps", steps.isEmpty ? "," : steps.map(\.text).joined(separator: ",")]
             + (bug.map { ["--bug", $0.rawValue] } ?? []) + (showsLogs ? ["--logs"] : [])
     }
@@ -58,8 +61,13 @@ struct Trial: Sendable {
             let story = Story(showsLogs: showsLogs)
             var setup = Setup(seed: seed, isFull: isFull)
             if steps.contains(where: { $0.action == .backUp }) { setup.hasBackups = true }
-            let admin = Operator(Cluster(setup, story))
             do {
+                if let census {
+                    setup.serversRunPods = false
+                    try Census(agents: Int(census)).take(in: Cluster(setup, story))
+                    story.succeed()
+                }
+                let admin = Operator(Cluster(setup, story))
                 try admin.found()
                 for step in steps { try admin.perform(step) }
                 try admin.recover()
