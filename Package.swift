@@ -243,7 +243,7 @@ let api: [Module] = [
     module(.api, "ServiceModel", .vocabulary, "ResourceModel"),
     module(
         .api, "VolumeProtocol", .vocabulary,
-        "ClusterRecords Primitives ResourceModel",
+        "ClusterRecords Kinds Objects Primitives ResourceModel",
         release: "-Osize"),
     module(
         .api, "ObjectHistory", .vocabulary,
@@ -448,8 +448,9 @@ let node: [Module] = [
     module(
         .node, "VolumeData", .library,
         """
-        APIClient CProcess HostSystem Logging Mounting NIOCore NIOPosix Planning PodModel Primitives
-        Reconciliation ResourceModel Retries Runtimes Transport VolumeProtocol
+        APIClient CProcess ClusterConnection HTTPClient HostSystem Logging Mounting NIOCore NIOPosix
+        Objects Planning PodModel Primitives Reconciliation ResourceModel Retries Runtimes Transport
+        VolumeProtocol
         """,
         release: "-Osize"),
     module(
@@ -551,8 +552,8 @@ let backup: [Module] = [
     module(
         .backup, "BackupArchive", .library,
         """
-        CCrypto CZstd Environment MVCC ObjectStorage Primitives ResourceModel Storage
-        StoreModel
+        CCrypto CProcess CZstd Environment HTTPClient HostSystem MVCC ObjectStorage Primitives
+        ResourceModel Storage StoreModel
         """),
     module(
         .backup, "Backups", .library,
@@ -564,8 +565,8 @@ let backup: [Module] = [
         .backup, "Recording", .library,
         """
         APIClient BackupArchive BackupService Backups ClusterRecords Environment EtcdAPI EtcdClient
-        EtcdServer EtcdSnapshots Logging NIOCore NIOPosix Primitives ResourceModel Retries Storage
-        StoreModel
+        EtcdServer EtcdSnapshots Logging NIOCore NIOPosix ObjectHistory Objects Primitives
+        ResourceModel Retries Storage StoreModel
         """),
     module(
         .backup, "BackupPolicies", .library,
@@ -582,8 +583,9 @@ let backup: [Module] = [
     module(
         .backup, "VolumeBackups", .library,
         """
-        APIClient BackupArchive BackupPolicies Backups ClusterRecords HostSystem Logging
-        ObjectStorage Objects Primitives ResourceModel Storage StoreModel VolumeProtocol
+        APIClient BackupArchive BackupPolicies Backups ClusterRecords Environment EtcdServer
+        HostSystem Logging ObjectStorage Objects Primitives ResourceModel Storage StoreModel
+        VolumeProtocol
         """,
         release: "-Osize"),
     module(
@@ -594,7 +596,7 @@ let backup: [Module] = [
         """),
     module(
         .backup, "VolumeBackupsTests", .tests,
-        "BackupArchive BackupPolicies Primitives ResourceModel VolumeBackups VolumeProtocol"),
+        "BackupArchive BackupPolicies Objects Primitives ResourceModel VolumeBackups VolumeProtocol"),
     module(
         .backup, "BackupsTests", .liveTests,
         """
@@ -710,10 +712,11 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console Containerd
-        Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging MachineChecks
-        MachineInspection Manifests ModelContainers ModelGateway NameServer OpenIDConnect PodModel
-        Primitives ResourceModel Runtimes ServiceModel StockServing StoreCommands Transport
+        APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console
+        Containerd Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging
+        MachineChecks MachineInspection Manifests ModelContainers ModelGateway NameServer
+        OpenIDConnect PodModel Primitives ResourceModel Runtimes ServiceModel StockServing
+        StoreCommands Transport VolumeData VolumeProtocol
         """,
         release: "-Onone"),
     module(
@@ -739,14 +742,14 @@ let cli: [Module] = [
     module(
         .cli, "Commands", .library,
         """
-        APIClient APIServer ArgumentParser BackupArchive BackupPolicies Backups Certificates
-        ClusterAccess ClusterHost Console Containerd ControllerHost DashboardServer Describing
-        Drafting EtcdAPI EtcdClient EtcdServer GatewayModel HTTPClient HealthPages HostNetwork
-        HostSystem KServe Kinds Logging MachineChecks MachineInspection Manifests ModelKinds
-        ModelPlanning ModelRouting ModelSources ModelStorage NIOCore NIOPosix ObjectHistory
-        ObjectStorage Objects Patching Planning Primitives Printing Reconciliation Recording
-        ResourceModel Restoring Runtimes ServiceModel ServiceRules StockServing StoreCommands
-        StoreModel Transport VolumeProtocol Wire
+        APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
+        Backups Certificates ClusterAccess ClusterHost Console Containerd ControllerHost
+        DashboardServer Describing Drafting Encryption EtcdAPI EtcdClient EtcdServer GatewayModel
+        HTTPClient HealthPages HostNetwork HostSystem KServe Kinds Logging MachineChecks
+        MachineInspection Manifests ModelKinds ModelPlanning ModelRouting ModelSources ModelStorage
+        NIOCore NIOHTTP1 NIOPosix ObjectHistory ObjectStorage Objects Patching Planning Primitives
+        Printing Reconciliation Recording ResourceModel Restoring Runtimes ServiceModel ServiceRules
+        StockServing StoreCommands StoreModel Transport VolumeBackups VolumeData VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),

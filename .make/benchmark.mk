@@ -72,6 +72,9 @@ benchmark-tunnels: test-deps $(if $(KEELSON),,keelson) ## Measures pod to pod th
 	bash $(BENCHMARKS)/Containers/tunnels.sh '$(PROGRAM)'
 
 VOLUME_MB ?= 2000
+benchmark-stock-volumes: tools seaweedfs $(if $(KEELSON),,keelson) ## Measures a volume's backup and restore on a stock Kubernetes, beside restic; as root
+	bash $(BENCHMARKS)/Backup/stock_volumes.sh '$(PROGRAM)'
+
 benchmark-backup: tools seaweedfs ## Measures snapshots beside etcd's, their cost to writers, and volumes beside restic; as root (VOLUME_MB=)
 	$(BUILD) $(RELEASE) --product keelson
 	$(BUILD) $(RELEASE) --product benchmark

@@ -76,6 +76,8 @@ tools: test-deps clients ## Fetches etcd, Kubernetes and their clients for the e
 	@[ -d $(TOOLS)/python ] || $(PIP) --target $(TOOLS)/python '$(PYTHON_CLIENT)'
 	@$(call conda,kubernetes,$(KUBERNETES))
 	@$(call conda,prometheus,prometheus)
+	@$(call conda,rclone,rclone)
+	@$(call conda,openssh,openssh)
 	@$(call conda,helm,kubernetes-helm)
 	@[ -d $(TOOLS)/uv ] || $(PIP) --no-deps --target $(TOOLS)/uv 'uv~=0.13.0'
 	@$(TRAIN) sklearn-1 xgboost-3

@@ -14,6 +14,10 @@ package enum VolumeKeys {
     package static let restoreTime: String = "backup.keelson.dev/restore-time"
     package static let restoreSource: String = "backup.keelson.dev/restore-source"
 
+    /// On a claim of a stock Kubernetes until a restore has filled it: `new`, then `writing`.
+    package static let filling: String = "backup.keelson.dev/filling"
+    /// On such a claim: `"false"` has it read without a VolumeSnapshot.
+    package static let snapshot: String = "backup.keelson.dev/snapshot"
     /// On a pod.
     package static let preCommand: String = "backup.keelson.dev/pre-command"
     package static let postCommand: String = "backup.keelson.dev/post-command"

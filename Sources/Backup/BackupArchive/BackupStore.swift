@@ -44,15 +44,19 @@ extension BackupStore {
     }
 }
 
-/// Opens a directory or `s3://BUCKET/PREFIX`; nothing is read or created yet.
+/// Opens a directory or a bucket; nothing is read or created yet.
 /// - Parameters:
 ///   - isPersistent: the caller retries by itself, so requests give up early.
 ///   - isStopped: polled during requests to a bucket.
 package func openBackupStore(
     _ location: String, isPersistent: Bool = false, isStopped: @escaping () -> Bool = { false },
+    secret: [String: String] = [:],
     s3: () throws -> S3Configuration = { try S3Configuration.fromEnvironment() }
 ) throws -> any BackupStore {
     try checkBackupScheme(location)
+    if let place = try RcloneLocation(location) {
+        return try RcloneStore(place, settings: secret, isStopped: isStopped)
+    }
     guard S3Location.isS3(location) else { return DirectoryStore(location) }
     let place: S3Location = try S3Location(parsing: location)
     var configuration: S3Configuration = try s3()
@@ -66,19 +70,24 @@ package func openBackupStore(
 /// Splits the path or URL of one file into a store and a name in it.
 package func openBackupFile(_ path: String) throws -> (store: any BackupStore, name: String) {
     try checkBackupScheme(path)
+    if let place = try RcloneLocation(path) {
+        return (try openBackupStore("\(place.scheme)://\(place.authority)"), place.path)
+    }
     guard S3Location.isS3(path) else { return (DirectoryStore(""), path) }
     let place: S3Location = try S3Location(parsing: path)
     return (try openBackupStore("s3://\(place.bucket)"), place.key)
 }
 
-package func isBucketLocation(_ text: String) -> Bool { S3Location.isS3(text) }
+package func isBucketLocation(_ text: String) -> Bool {
+    S3Location.isS3(text) || RcloneLocation.matches(text)
+}
 
 /// Refuses the URL of another service, which would otherwise become a local directory.
 package func checkBackupScheme(_ text: String) throws(ArchiveError) {
     // restic and rclone write these without slashes.
     let services: [String] = ["azure", "b2", "gs", "rclone", "rest", "s3", "sftp", "swift"]
     let bytes: Bytes = Bytes(text.utf8)
-    guard !S3Location.isS3(text), let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
+    guard !isBucketLocation(text), let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
         !bytes[..<colon].contains(UInt8(ascii: "/"))
     else { return }
     let scheme: String = String(decoding: bytes[..<colon], as: UTF8.self)
@@ -86,6 +95,6 @@ package func checkBackupScheme(_ text: String) throws(ArchiveError) {
         return
     }
     throw .failed(
-        "unsupported backup location \"\(scheme):...\": expected a local path or s3://BUCKET/PREFIX. "
+        "unsupported backup location \"\(scheme):...\": expected a local path or s3://BUCKET/PREFIX, or gs://, azblob:// or sftp://. "
             + "For another service with an S3 API, set AWS_ENDPOINT_URL")
 }

@@ -18,6 +18,26 @@ package struct BackupPolicy: Sendable, Equatable {
 
     package init(_ object: JSON) { self.object = object }
 
+    /// What the flags of a recorder say of volumes.
+    package init(_ settings: BackupSettings, backsUpVolumes: Bool) {
+        func duration(_ nanoseconds: Int64?) -> JSON? {
+            nanoseconds.map { .string(PolicyDuration.text(milliseconds: $0 / 1_000_000)) }
+        }
+        var spec: JSON = [
+            "location": .string(settings.location), "schedule": .string(settings.schedule),
+            "volumes": ["enabled": .bool(backsUpVolumes)],
+        ]
+        spec["interval"] = duration(settings.intervalNanoseconds)
+        for (name, count) in [
+            "count": settings.count, "daily": settings.daily, "weekly": settings.weekly,
+            "monthly": settings.monthly,
+        ] {
+            spec["retention"][name] = .integer(Int64(count))
+        }
+        spec["retention"]["maxAge"] = duration(settings.ageNanosecondsMax)
+        object = ["spec": spec]
+    }
+
     private var spec: JSON? { object["spec"] }
     package var location: String { spec["location"].stringValue ?? "" }
     package var isRemote: Bool { isBucketLocation(location) }

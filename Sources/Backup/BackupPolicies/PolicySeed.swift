@@ -69,7 +69,7 @@ package struct PolicySeed: Sendable {
             return false
         }
         let before: [String: String] = s3
-        s3 = BackupSecret.values(of: try S3Configuration.fromEnvironment())
+        s3 = try BackupSecret.values(for: fields["location"].stringValue ?? defaultLocation ?? "")
         return s3 != before
     }
 
@@ -166,7 +166,7 @@ package struct PolicySeed: Sendable {
             }
         }
         if news.contains("key") { set(BackupSecret.encryptionKey, keys.text) }
-        if news.contains("s3") { for name in BackupSecret.s3Keys { set(name, s3[name]) } }
+        if news.contains("s3") { for name in BackupSecret.locationKeys { set(name, s3[name]) } }
         return secret
     }
 

@@ -24,13 +24,13 @@ package struct ResolvedBackupPolicy: Sendable, Equatable {
             let bytes: Bytes = member.value.stringValue.flatMap(Base64.decode) ?? []
             if member.name == BackupSecret.encryptionKey {
                 keys = try BackupKeys(parsing: bytes, path: "\(member.name) in the \(name)")
-            } else if BackupSecret.s3Keys.contains(member.name) {
+            } else if BackupSecret.locationKeys.contains(member.name) {
                 values[member.name] = String(decoding: bytes, as: UTF8.self)
             } else {
                 // A misspelt encryptionKey would leave the backups readable.
                 throw .failed(
                     "the \(name) has the unknown key \(GoText.quoted(member.name)): expected "
-                        + ([BackupSecret.encryptionKey] + BackupSecret.s3Keys).joined(
+                        + ([BackupSecret.encryptionKey] + BackupSecret.locationKeys).joined(
                             separator: ", ")
                 )
             }
@@ -90,6 +90,9 @@ package enum BackupSecret {
         "AWS_REGION", addressingStyle, authorities,
     ]
 
+    static let locationKeys: [String] =
+        s3Keys + RcloneLocation.settingNames.values.joined().sorted()
+
     package static func key(_ name: String) -> String {
         "/registry/core/secrets/kube-system/" + name
     }
@@ -100,8 +103,7 @@ package enum BackupSecret {
         _ name: String, for location: String, unlessIn policy: ResolvedBackupPolicy?,
         nowSeconds: Int64
     ) throws -> JSON? {
-        guard isBucketLocation(location) else { return nil }
-        let values: [String: String] = Self.values(of: try S3Configuration.fromEnvironment())
+        let values: [String: String] = try Self.values(for: location)
         guard !values.isEmpty, values != policy?.secret else { return nil }
         var secret: JSON = PolicySeed.object("v1", "Secret", name, nowSeconds)
         secret["metadata"]["namespace"] = "kube-system"
@@ -110,6 +112,13 @@ package enum BackupSecret {
             secret["data", default: .emptyObject][key] = .string(Base64.encode(Bytes(text.utf8)))
         }
         return secret
+    }
+
+    /// This process's settings for a location; empty if that needs none.
+    package static func values(for location: String) throws -> [String: String] {
+        guard isBucketLocation(location) else { return [:] }
+        return try RcloneLocation(location)?.environmentSettings()
+            ?? values(of: S3Configuration.fromEnvironment())
     }
 
     /// Empty for a configuration with neither credentials nor an endpoint.

@@ -23,7 +23,9 @@ struct ArchiveAccess: Sendable, Equatable {
     }
 
     func open() throws -> any BackupStore {
-        try openBackupStore(location, isPersistent: true, s3: { try resolved.s3Configuration() })
+        try openBackupStore(
+            location, isPersistent: true, secret: resolved.secret,
+            s3: { try resolved.s3Configuration() })
     }
 }
 

@@ -142,7 +142,9 @@ package actor BackupSupervisor {
                 settings, keys: resolved.keys, member: member, formerMember: former,
                 isShared: settings.isContinuous || resolved.policy.isRemote, log: log
             ) { isStopped in
-                try openBackupStore(location, isPersistent: true, isStopped: isStopped) {
+                try openBackupStore(
+                    location, isPersistent: true, isStopped: isStopped, secret: resolved.secret
+                ) {
                     try resolved.s3Configuration()
                 }
             }

@@ -17,6 +17,7 @@ package enum APIRestore {
     private static let bindingAnnotations: [String] = [
         "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller",
         "volume.kubernetes.io/selected-node", ClaimOrigin.time, ClaimOrigin.source,
+        "backup.keelson.dev/filling",
     ]
 
     /// - Parameter items: as the history API lists them, each with its `resource` and `object`.

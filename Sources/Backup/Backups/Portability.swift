@@ -65,6 +65,11 @@ package struct Portability {
         // Each implementation hashes its templates in its own way.
         case "controllerrevisions.apps"
         where isMove && object["metadata"]["ownerReferences"] != nil: return true
+        // That of a volume backup that was under way.
+        case "volumesnapshotcontents.snapshot.storage.k8s.io"
+        where object["spec"]["volumeSnapshotRef"]["name"].stringValue?.hasPrefix("keelson-backup-")
+            == true:
+            return true
         case "endpoints":
             let service: JSON? = saved(
                 ObjectName(kind: "services", namespace: name.namespace, name: name.name))

@@ -1,4 +1,4 @@
-import Objects
+internal import Objects
 package import Primitives
 package import ResourceModel
 package import StoreModel
@@ -36,6 +36,7 @@ package struct RestoreSelection: Sendable {
     var superseded: Set<ObjectName> = []
     /// The pods of finished Jobs, which no controller would make again.
     package internal(set) var finishedPods: Set<ObjectName> = []
+    var excludedNamespaces: Set<String> = []
     /// The replicas that autoscalers allow their workloads.
     var autoscaled: [ObjectName: ClosedRange<Int>] = [:]
 
@@ -61,7 +62,16 @@ package struct RestoreSelection: Sendable {
             !finishedPods.contains(name)
         else { return false }
         return name == policySecret.map { ObjectName(kind: "secrets", namespace: "kube-system", name: $0) }
-            || superseded.contains(name) || RestorePlan.isSkipped(value: value, name)
+            || superseded.contains(name) || RestorePlan.isSkipped(value: value, name) || exclusion(of: value, name) != nil
+    }
+
+    /// Why a label keeps an object out of a restore. That of a namespace counts unless the namespace is asked for.
+    package func exclusion(of value: Bytes, _ name: ObjectName) -> String? {
+        let isExcluded: Bool =
+            name.kind == "namespaces" || excludedNamespaces.contains(name.namespace ?? "")
+            ? excludedNamespaces.contains(name.namespace ?? name.name)
+            : StoredObject(value)?.labels().contains { $0.name == Resource.backupExclusion && $0.value == "true" } == true
+        return isExcluded ? "excluded by the label " + Resource.backupExclusion : nil
     }
 
     /// Every name must mean one saved object before anything is written.
@@ -240,7 +250,7 @@ package struct RestorePlan {
         var step = RestoreStep(
             name: name, action: .create, modRevision: .zero, value: saved.value)
         if selection.skips(saved.value, name) {
-            step.action = .skip
+            (step.action, step.note) = (.skip, selection.exclusion(of: saved.value, name))
             return step
         }
         try await checkOwners(of: saved, name, &identities)

@@ -16,6 +16,11 @@ extension RestoreSelection {
         guard !isResolved else { return self }
         var result: RestoreSelection = self
         result.isResolved = true
+        if namespace == nil {
+            forEach("namespaces", in: source) {
+                if $1.isExcludedFromBackup { result.excludedNamespaces.insert($0.name) }
+            }
+        }
         if filter.hasSelector {
             result.labelled = []
             source.forEachObject(of: self) {
@@ -42,7 +47,9 @@ extension RestoreSelection {
             }
         }
         for (owner, names) in revisions where result.wants(owner) {
-            guard let value = source.entry(owner)?.value, !skips(value, owner) else { continue }
+            guard let value = source.entry(owner)?.value, !result.skips(value, owner) else {
+                continue
+            }
             // A controller recreates only the current revision, and none while it is paused.
             guard names.count > 1 || (try? JSON(parsing: value))["spec"]["paused"] == true else {
                 continue
@@ -112,6 +119,16 @@ extension RestoreSelection {
                 object["spec"]["nodeName"] = nil
                 object["status"] = ["phase": "Pending"]
             }
+        }
+        let pod = Resource(name.kind == "pods" ? saved : saved["spec"]["template"] ?? .null)
+        if present == nil,
+            ["init", "post"].contains(where: {
+                pod.annotation($0 + ".hook.restore.velero.io/command") != nil
+            })
+        {
+            caveats.append(
+                "Velero's restore hooks are not run: run the command yourself, or in an init container"
+            )
         }
         guard let present else { return (object, caveats) }
         switch name.kind {

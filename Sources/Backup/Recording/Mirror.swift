@@ -3,6 +3,7 @@ internal import BackupService
 internal import Backups
 internal import EtcdServer
 internal import EtcdSnapshots
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -115,6 +116,23 @@ final class Mirror: ChangeSource {
                     revision: next, milliseconds: BackupService.now, leases: [],
                     events: [Event(kind: new == nil ? .delete : .put, keyValue: stored)]))
             queuedBytes += stored.value.count + 256
+        }
+
+        /// A namespace that was recreated in a gap may be another tenant's, whose history must not begin with the objects of the old one.
+        mutating func endEarlierNamespace(at key: Bytes, before next: Bytes) throws {
+            guard let old = places["namespaces"]?[key],
+                case let namespace = Resource(try JSON(parsing: next)),
+                Resource(try JSON(parsing: value(at: old))).uid != namespace.uid
+            else { return }
+            for (resource, own) in places {
+                for (inner, place) in own
+                where try ObjectName(key: inner)?.namespace == namespace.name
+                    && Resource(JSON(parsing: value(at: place))).creation < namespace.creation
+                {
+                    try set(inner, of: resource, to: nil)
+                }
+            }
+            try set(key, of: "namespaces", to: nil)
         }
 
         /// A segment or a snapshot ends with the positions that belong to its objects.
@@ -233,6 +251,9 @@ final class Mirror: ChangeSource {
     ) throws {
         try content.withLock { state in
             for (key, value, fingerprint) in changes {
+                if resource == "namespaces", let value {
+                    try state.endEarlierNamespace(at: key, before: value)
+                }
                 try state.set(key, of: resource, to: value, fingerprint: fingerprint)
             }
             guard let position else { return }

@@ -1,5 +1,5 @@
 internal import APIClient
-internal import BackupArchive
+package import BackupArchive
 internal import BackupService
 internal import Backups
 internal import Dispatch
@@ -9,7 +9,7 @@ package import EtcdClient
 package import EtcdServer
 internal import Glibc
 package import Logging
-internal import Primitives
+package import Primitives
 internal import ResourceModel
 internal import Storage
 internal import StoreModel
@@ -26,7 +26,9 @@ package final class Recorder: Sendable {
     private let source: Source
     private let name: String
     private let settings: StoreSettings
-    private let keys: BackupKeys
+    package let keys: BackupKeys
+    private let mirrored: Mutex<Mirror?> = Mutex(nil)
+    private let backsUpVolumes: Bool
     private let log: Logger
     private let running: Mutex<(service: BackupService, status: RecordingStatus)?> = Mutex(nil)
     private let watching: Mutex<ClusterWatch?> = Mutex(nil)
@@ -34,8 +36,11 @@ package final class Recorder: Sendable {
     /// - Parameters:
     ///   - name: of the source, for people.
     ///   - settings: only its name and its backups count.
-    package init(_ source: Source, called name: String, settings: StoreSettings, log: Logger) throws
-    {
+    package init(
+        _ source: Source, called name: String, settings: StoreSettings,
+        backsUpVolumes: Bool = false, log: Logger
+    ) throws {
+        self.backsUpVolumes = backsUpVolumes
         var keyless: StoreSettings = settings
         keyless.backups.keyFile = ""
         // Once: the file may be a pipe.
@@ -45,7 +50,16 @@ package final class Recorder: Sendable {
         _ = try service()
     }
 
+    package var scope: RecordingScope? { if case .api(let api) = source { api.scope } else { nil } }
+
     package var isEncrypted: Bool { !keys.isEmpty }
+
+    /// Its status, and the last revision that it has seen; nil unless it is recording an API.
+    package var progress: (status: RecordingStatus, revision: Revision)? {
+        guard let status = running.withLock({ $0?.status }), let mirror = mirrored.withLock({ $0 })
+        else { return nil }
+        return (status, mirror.state().revision)
+    }
 
     package var metrics: String {
         guard let (service, status) = running.withLock({ $0 }) else {
@@ -165,6 +179,7 @@ package final class Recorder: Sendable {
         }
         var run: Run = Run(files: files, status: RecordingStatus(cluster: earlier?.cluster ?? id))
         (run.status.source, run.status.isContinuous) = (name, settings.backups.isContinuous)
+        run.status.backsUpVolumes = backsUpVolumes
         run.status.completeMilliseconds = earlier?.completeMilliseconds
         if let earlier { run.earlierEnd = run.coverage.value.withLock { $0.resume(earlier) } }
         return try await body(run)
@@ -202,7 +217,11 @@ package final class Recorder: Sendable {
                 api, into: mirror, run.coverage, isContinuous: settings.backups.isContinuous,
                 log: log)
             watching.withLock { $0 = watch }
-            defer { watching.withLock { $0 = nil } }
+            mirrored.withLock { $0 = mirror }
+            defer {
+                watching.withLock { $0 = nil }
+                mirrored.withLock { $0 = nil }
+            }
             if let end = run.earlierEnd {
                 watch.cover {
                     for name in [""] + mirror.positions.keys { $0.lose(name, since: end) }

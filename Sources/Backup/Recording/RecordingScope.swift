@@ -127,6 +127,11 @@ package struct RecordingScope: Sendable, Equatable {
             && !excludedNamespaces.contains(namespace)
     }
 
+    package func includesClaims(in namespace: String) -> Bool {
+        includes(resource: ObjectName.claims)
+            && includes(ObjectName(kind: "namespaces", name: namespace))
+    }
+
     /// - Throws: for a name that is most likely a typo. One with a group may be of a later CRD.
     func check(against served: [RecordedResource]) throws(BackupError) {
         for name in resources + excludedResources {

@@ -50,6 +50,7 @@ package struct RecordingStatus: Sendable, Equatable {
     package var snapshotMilliseconds: Int64?
     package var isStopped: Bool = false
     package var isContinuous: Bool = true
+    package var backsUpVolumes: Bool = false
     /// By resource, why it cannot be read.
     package var unreadable: [String: String] = [:]
     package var failures: [String] = []
@@ -69,6 +70,7 @@ package struct RecordingStatus: Sendable, Equatable {
         for member in json["unreadable"].objectValue?.members ?? [] {
             unreadable[member.name] = member.value.stringValue
         }
+        backsUpVolumes = json["backsUpVolumes"] == true
         failures = texts(json["failures"])
         gaps = (json["gaps"].arrayValue ?? []).map {
             RecordingGap(
@@ -85,6 +87,7 @@ package struct RecordingStatus: Sendable, Equatable {
             "isStopped": .bool(isStopped), "isContinuous": .bool(isContinuous),
             "unreadable": .emptyObject, "failures": .array(failures.map(JSON.string)),
         ]
+        if backsUpVolumes { json["backsUpVolumes"] = true }
         json["writtenTime"] = time(writtenMilliseconds)
         json["completeTime"] = time(completeMilliseconds)
         json["snapshotTime"] = time(snapshotMilliseconds)

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import Backups
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -16,8 +17,12 @@ struct ResourceReader: Sendable {
 
     func open(_ query: String) async throws(APIFailure) -> any APIAnswer {
         let single: String? = scope.namespaces.count == 1 ? scope.namespaces[0] : nil
+        // An excluded Namespace is recorded, so that a restore knows to leave out its objects.
+        let selector: String =
+            resource.name == "namespaces"
+            ? "" : "&labelSelector=" + ObjectClient.escaped(Resource.backupExclusion + "!=true")
         let answer: any APIAnswer = try await transport.send(
-            APIRequest("GET", resource.path(in: single) + "?" + query))
+            APIRequest("GET", resource.path(in: single) + "?" + query + selector))
         guard answer.status != 200 else { return answer }
         // A proxy may respond with something other than a Status.
         throw (try? JSON(parsing: try await answer.body())).flatMap { APIFailure(status: $0) }

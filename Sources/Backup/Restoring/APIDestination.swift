@@ -14,6 +14,7 @@ package final class APIDestination: RestoreDestination {
     /// How long to wait for a webhook that the restore itself may have to start; nil for ever.
     package var webhookTimeout: Duration? = .zero
     package var allowsDataLoss: Bool = false
+    package var filler: (any VolumeFiller)?
     /// Only what the plan has announced is replaced.
     var replaced: Set<ObjectName> = []
     /// The server's responses to the writes.
@@ -30,8 +31,7 @@ package final class APIDestination: RestoreDestination {
         try await APIRestoreRun(self, pass).run(report: report)
     }
 
-    /// The Kubernetes API takes no volume contents.
-    package var volumes: [JSON] { [] }
+    package var volumes: [JSON] { filler?.volumes ?? [] }
 
     package func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
         throw BackupError(description: "the Kubernetes API has no volume backups")

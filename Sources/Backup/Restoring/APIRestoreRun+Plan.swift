@@ -64,6 +64,7 @@ extension APIRestoreRun {
         step.caveats += caveats
         step.expectation = destination.selection.expectation(of: item.saved, name)
         write.record = RestoreRecord(step)
+        try await planData(of: &write, &step)
         if status != nil, present != nil {
             write.record.action = .change
             write.record.fields.append(".status: added")
@@ -224,7 +225,33 @@ extension APIRestoreRun {
         ].stringValue.map { "changed since by " + $0 }
     }
 
-    /// An API takes no volume contents, so only a retained volume brings data back.
+    private func planData(of write: inout Write, _ step: inout RestoreStep) async throws {
+        guard let filler = destination.filler, pass != .readBack else { return }
+        guard step.name.kind == ObjectName.claims else {
+            let makesPods: Bool =
+                step.name.isCustom || step.name.kind == "pods"
+                || (write.item.saved["spec"]["template"] ?? write.item.saved["spec"]["jobTemplate"])
+                    != nil
+            guard write.record.writes, makesPods,
+                let claim = unfilled.first(where: { $0.namespace == step.name.namespace })
+            else { return }
+            throw BackupError(description: "it is held back until claim \(claim.name) has its data")
+        }
+        var claim = try JSON(parsing: step.value)
+        // A retained volume has its data.
+        guard write.present != nil || PersistentVolumeClaim(claim).spec.volumeName.isEmpty else {
+            return
+        }
+        unfilled.insert(step.name)
+        let marks: [String: String] = try await filler.plan(
+            &write.record, saved: write.item.saved, present: write.present,
+            isWriting: pass == .write)
+        if pass != .write || write.record.volume == nil { unfilled.remove(step.name) }
+        for (key, value) in marks { claim["metadata"]["annotations"][key] = .string(value) }
+        step.value = claim.encoded
+    }
+
+    /// Binds a claim to its retained volume.
     private func fitStorage(_ step: inout RestoreStep, _ saved: JSON) async throws {
         if step.name.kind == "persistentvolumes", step.action == .create,
             let objection = destination.portability?.objection(toCreating: saved)

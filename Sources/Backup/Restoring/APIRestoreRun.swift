@@ -41,6 +41,8 @@ final class APIRestoreRun {
     var created: [ObjectName: JSON] = [:]
     /// What it has written in any way, or would.
     var touched: Set<ObjectName> = []
+    /// The claims that should have data and lack it. No workload of their namespaces may start.
+    var unfilled: Set<ObjectName> = []
 
     var api: any RestoreAPI { destination.api }
 
@@ -124,7 +126,9 @@ final class APIRestoreRun {
             if outline.selection.skips(value, name)
                 || destination.portability?.isMachinery(saved ?? .null, name) == true
             {
-                others.append(RestoreRecord(name, .skip))
+                var record = RestoreRecord(name, .skip)
+                record.note = outline.selection.exclusion(of: value, name)
+                others.append(record)
             } else if let saved {
                 items.append(Item(name: name, saved: saved))
             } else {
@@ -193,6 +197,14 @@ final class APIRestoreRun {
             if pass == .write { await patch(&writes) }
             for write in writes where pass == .write { try await resumeRollout(write) }
             done += writes
+        }
+        if pass == .write, first.name.kind == ObjectName.claims, let filler = destination.filler {
+            let written: [ObjectName] = done.filter { $0.record.error == nil }.map(\.item.name)
+            let errors: [ObjectName: String] = await filler.fill(written)
+            unfilled.subtract(written.filter { errors[$0] == nil })
+            for index in done.indices {
+                done[index].record.error = done[index].record.error ?? errors[done[index].item.name]
+            }
         }
         touched.formUnion(
             done.filter { $0.record.writes && $0.record.error == nil }.map(\.item.name))

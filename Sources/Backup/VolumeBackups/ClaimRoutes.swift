@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupPolicies
+internal import Objects
 internal import ResourceModel
 internal import StoreModel
 internal import VolumeProtocol
@@ -26,7 +27,7 @@ struct ClaimRoutes {
             result["policy"] = try await service.policy().map {
                 Self.summary($0, isDetailed: call.isAdministrator)
             }
-            if path.isEmpty, call.isAdministrator {
+            if path.isEmpty, call.isAdministrator, service.recorder == nil {
                 result["unclaimed"] = .array(try await service.unclaimedDirectories())
             }
             return result
@@ -40,11 +41,15 @@ struct ClaimRoutes {
             var row: JSON = Self.row(situation)
             // Another node takes over a mounted volume.
             row["isNodeReady"] =
-                situation.isMounted ? true : .bool(try await isReady(situation.node))
+                situation.isMounted || service.recorder != nil
+                ? true : .bool(try await isReady(situation.node))
             return row
         case ("GET", "backups"):
             return ["items": .array(try await backups(situation).map { .string($0.name) })]
         case ("POST", "backup"): return try await backUp(situation, call)
+        case ("POST", _) where service.recorder != nil:
+            throw VolumeError("only a Keelson cluster can do that")
+        case ("POST", "import"): return try await restoreImport(situation, call)
         case ("POST", "restore"): return try await restore(situation, call)
         case ("POST", "move"): return try await move(situation, call)
         default: throw APIFailure.pageNotFound
@@ -66,30 +71,23 @@ struct ClaimRoutes {
     }
 
     private func rows(in namespace: String?) async throws -> [JSON] {
-        func byName(_ objects: [JSON]) -> [String: JSON] {
-            Dictionary(objects.map { ($0["metadata"]["name"].stringValue ?? "", $0) }) { $1 }
-        }
-        let claims: [JSON] = try await service.list(
-            "/api/v1/" + (namespace.map { "namespaces/\($0)/" } ?? "") + Self.resource)
-        guard !claims.isEmpty else { return [] }
-        let volumes: [String: JSON] = byName(try await service.list("/api/v1/persistentvolumes"))
-        let namespaces: [String: JSON] = byName(try await service.list("/api/v1/namespaces"))
-        let policy: BackupPolicy? = try await service.policy()
-        return claims.compactMap { claim in
-            guard let identity = ClaimIdentity(claim["metadata"]) else { return nil }
-            let volume: JSON? = volumes[claim["spec"]["volumeName"].stringValue ?? ""]
-            guard let volume, ClaimIdentity(volume["spec"]["claimRef"]) == identity else {
-                return [
-                    "namespace": .string(identity.namespace), "name": .string(identity.name),
+        var (rows, excluded): ([JSON], [String: [String]]) = ([], [:])
+        for (claim, bound) in try await service.situations(in: namespace) {
+            guard var situation = bound else {
+                rows.append([
+                    "namespace": .string(claim.namespace), "name": .string(claim.name),
                     "exemption": "no volume yet",
-                ]
+                ])
+                continue
             }
-            return Self.row(
-                VolumeSituation(
-                    volume: volume, identity: identity, claim: claim,
-                    namespace: namespaces[identity.namespace], policy: policy,
-                    nowSeconds: VolumeService.nowMilliseconds / 1_000))
+            if situation.exemption == nil, excluded[claim.namespace] == nil {
+                excluded[claim.namespace] = try await service.pods(in: claim.namespace).flatMap(
+                    \.excludedClaims)
+            }
+            situation.isExcludedByPod = excluded[claim.namespace]?.contains(claim.name) == true
+            rows.append(Self.row(situation))
         }
+        return rows
     }
 
     /// For `keelson backup status`. The location, which problems name too, is not for tenants.
@@ -114,7 +112,7 @@ struct ClaimRoutes {
         return summary
     }
 
-    private static func row(_ situation: VolumeSituation) -> JSON {
+    static func row(_ situation: VolumeSituation) -> JSON {
         var row: JSON = .emptyObject
         let node: String? = VolumeSituation.node(of: situation.volume)
         let texts: KeyValuePairs<String, String?> = [
@@ -125,6 +123,8 @@ struct ClaimRoutes {
             "activity": situation.annotation(VolumeKeys.activity), "problem": situation.problem,
             "exemption": situation.isSupported
                 ? situation.exemption : "no local-path, CSI or NFS file system",
+            "method": situation.annotation(VolumeSituation.method),
+            "lastDrill": situation.annotation(VolumeSituation.lastDrill),
             "request": situation.request?.id,
             "action": situation.request?.action.rawValue,
             "settled": situation.annotation(VolumeKeys.settledClaim),
@@ -191,10 +191,40 @@ struct ClaimRoutes {
         guard try await !service.locations().own.isReadOnly else {
             throw VolumeError("a rehearsal takes no backups")
         }
-        guard situation.policy?.backsUpVolumes == true else { throw VolumeError(Self.disabled) }
+        guard situation.policy?.backsUpVolumes == true else {
+            throw VolumeError(
+                service.recorder == nil
+                    ? Self.disabled : "volume backups are off: run keelson backup install --volumes"
+            )
+        }
         var request: VolumeRequest = VolumeRequest(.backup)
         // The body is optional.
         request.isRestorePoint = (try? call.json())["isRestorePoint"] == true
+        guard let recorder = service.recorder else { return try await submit(request, situation) }
+        guard situation.isSupported else { throw VolumeError("a block volume cannot be backed up") }
+        guard !situation.isFilling else { throw VolumeError(Self.busy) }
+        guard recorder.includes(situation.identity.namespace) else {
+            throw VolumeError("its claim is not recorded")
+        }
+        if request.isRestorePoint { request.id += VolumeRequest.restorePointSuffix }
+        try await service.annotate(situation, [VolumeKeys.request: request.id])
+        return ["request": .string(request.id)]
+    }
+
+    /// Replaces a volume's data with what an administrator has placed for its claim.
+    private func restoreImport(_ situation: VolumeSituation, _ call: VolumeCall) async throws
+        -> JSON
+    {
+        try await call.authorize(
+            "get", "secrets", "kube-system",
+            VolumeImport.name(for: situation.identity.namespace, situation.identity.name))
+        guard let saved = try await service.imported(for: situation.identity) else {
+            throw APIFailure.pageNotFound
+        }
+        var request = VolumeRequest(.restore)
+        (request.source, request.seconds, request.overwrites) = (
+            saved.repository.claim, saved.backup.seconds, true
+        )
         return try await submit(request, situation)
     }
 

@@ -1,5 +1,6 @@
 internal import BackupPolicies
 internal import ClusterRecords
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -36,6 +37,10 @@ struct NodeRoutes {
             if call.method != "GET" { try checkEnabled(situation) }
             return try await service.locations().own.serve(file, of: situation.identity, call)
         case ("GET", "source"):
+            if let saved = try await service.pendingImport(situation) {
+                return try await saved.repository.location.serve(
+                    file, of: saved.repository.claim, call)
+            }
             guard let source = try situation.source() else {
                 throw VolumeError("the restore is no longer wanted")
             }
@@ -100,7 +105,12 @@ struct NodeRoutes {
         return try await order(situation, hasData: !awaitsData)
     }
 
-    private func order(_ situation: VolumeSituation, hasData: Bool) async throws -> JSON {
+    private func order(_ given: VolumeSituation, hasData: Bool) async throws -> JSON {
+        var situation: VolumeSituation = given
+        if given.request == nil, given.order(hasData: hasData).action == .backup {
+            situation.isExcludedByPod = try await service.pods(in: given.identity.namespace)
+                .flatMap(\.excludedClaims).contains(given.identity.name)
+        }
         let order: VolumeOrder = situation.order(hasData: hasData)
         if let request = situation.request, request.id != order.request, situation.claim != nil {
             let text: String =
@@ -130,7 +140,7 @@ struct NodeRoutes {
         try checkEnabled(situation)
         let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
-        if !own.settings.policy.isRemote,
+        if !own.settings.policy.isRemote, service.recorder == nil,
             try await service.keys(under: RecordKind.servers.prefix).count > 1
         {
             throw VolumeError("with several servers, volume backups need an s3:// location")
@@ -157,6 +167,12 @@ struct NodeRoutes {
     }
 
     private func openSource(_ situation: VolumeSituation) async throws -> JSON {
+        if let saved = try await service.pendingImport(situation) {
+            return [
+                "password": .string(saved.repository.password),
+                "backup": .string(saved.backup.name),
+            ]
+        }
         guard let source = try situation.source() else {
             throw VolumeError("the restore is no longer wanted")
         }
@@ -204,10 +220,12 @@ struct NodeRoutes {
 
     private func commit(_ situation: VolumeSituation, _ body: JSON) async throws -> JSON {
         try checkEnabled(situation)
+        guard !situation.isFilling else { throw VolumeError(ClaimRoutes.busy) }
         guard var backup = VolumeBackup(name: body["backup"].stringValue ?? "") else {
             throw APIFailure.badRequest("expected the name of a backup")
         }
-        backup.milliseconds = VolumeService.nowMilliseconds
+        // A recorder knows when it took a snapshot.
+        if service.recorder == nil { backup.milliseconds = VolumeService.nowMilliseconds }
         let pruned: Int64 = situation.annotation(Self.lastPrune).flatMap(Timestamp.seconds) ?? 0
         let isDue: Bool = abs(situation.nowSeconds - pruned) > Self.pruneSeconds
         let own: VolumeLocation = try await service.locations().own
@@ -221,6 +239,9 @@ struct NodeRoutes {
         var changes: [String: String?] = [
             VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
             VolumeSituation.restoredAt: nil, VolumeSituation.place: place,
+            VolumeSituation.method: BackupMethod(rawValue: body["method"].stringValue ?? "")?
+                .rawValue,
+            VolumeSituation.claimUID: situation.identity.uid,
             VolumeSituation.restorePointsSince: situation.request?.isRestorePoint == true
                 ? situation.annotation(VolumeSituation.restorePointsSince) ?? backup.time : nil,
         ]
@@ -249,6 +270,7 @@ struct NodeRoutes {
         outcome["message"] = report["message"]
         outcome["error"] = report["error"]
         if error == nil, report["action"] == "restore" {
+            try await service.removeImport(for: situation.identity)
             changes.merge(situation.settlement) { $1 }
             changes[VolumeSituation.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
             if situation.isMounted { changes[VolumeKeys.hold] = .some(nil) }
@@ -291,7 +313,9 @@ struct NodeRoutes {
         var (outcome, changes): (JSON, [String: String?]) = (outcome, changes)
         outcome["id"] = .string(id)
         changes[VolumeKeys.outcome] = outcome.encodedText
-        try await VolumeRequest.remove(id, of: situation.identity, in: service.store)
+        if service.recorder == nil {
+            try await VolumeRequest.remove(id, of: situation.identity, in: service.store)
+        }
         try await service.annotate(situation, changes)
     }
 }

@@ -1,7 +1,6 @@
 package import APIClient
 internal import Primitives
 package import ResourceModel
-internal import Synchronization
 internal import VolumeProtocol
 
 extension VolumeLocation {
@@ -52,20 +51,12 @@ extension VolumeLocation {
     }
 }
 
-/// A claim's repository, served read-only as a server would, to a process that has only the location.
+/// A claim's repository, served as a server would, to a process that has only the location.
 package struct StoredRepository: APITransport {
-    private final class Answer: APIAnswer {
-        let status: Int = 200
-        private let rest: Mutex<Bytes?>
-
-        init(_ body: Bytes) { rest = Mutex(body) }
-        func next() -> Bytes? { rest.withLock { exchange(&$0, with: nil) } }
-        func close() {}
-    }
-
     package let claim: ClaimIdentity
     package let password: String
     let location: VolumeLocation
+    var isWritable: Bool = false
 
     /// The target is `/FILE`, with a query.
     package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
@@ -76,12 +67,12 @@ package struct StoredRepository: APITransport {
                 parts.first { $0.hasPrefix(name + "=") }.map {
                     String($0.dropFirst(name.count + 1))
                 }
-            }, body: [], node: nil, isAdministrator: false, authorize: { _, _, _, _ in })
-        var readable: VolumeLocation = location
-        readable.isReadOnly = true
+            }, body: request.body, node: nil, isAdministrator: false, authorize: { _, _, _, _ in })
+        var place: VolumeLocation = location
+        place.isReadOnly = !isWritable
         do {
-            return Answer(
-                try await readable.serve(BytePath(parts.first ?? "").components, of: claim, call))
+            return WholeAnswer(
+                try await place.serve(BytePath(parts.first ?? "").components, of: claim, call))
         } catch {
             throw APIFailure(ofBackups: error)
         }

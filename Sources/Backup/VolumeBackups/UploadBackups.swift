@@ -46,7 +46,7 @@ package struct UploadBackups: Sendable {
     {
         try openBackupStore(
             place.settings.policy.location, isPersistent: true, isStopped: isStopped,
-            s3: place.settings.s3Configuration)
+            secret: place.settings.secret, s3: place.settings.s3Configuration)
     }
 
     /// Writes it again if the location has it under another key than the first.

@@ -129,8 +129,10 @@ struct VolumeArchive {
 
     /// Since 1970.
     private func snapshotTimes() throws -> [Int64] {
-        try openBackupStore(settings.policy.location, s3: settings.s3Configuration)
-            .scheduledSnapshots().map { $0.milliseconds / 1_000 }
+        try openBackupStore(
+            settings.policy.location, secret: settings.secret, s3: settings.s3Configuration
+        )
+        .scheduledSnapshots().map { $0.milliseconds / 1_000 }
     }
 
     /// One backup more is kept than of snapshots, and the last one before each snapshot: manual

@@ -10,7 +10,7 @@ internal import VolumeProtocol
 /// Reads the volume backups and uploaded models of a location, without restic. It marks what is damaged, so that the
 /// next backup does not build on it. Every call blocks.
 package struct VolumeCheck {
-    package struct Result {
+    package struct Result: Sendable {
         package var fileCount: Int = 0
         /// The digests of all uploads in the location.
         package var uploads: Set<String> = []
@@ -77,16 +77,8 @@ package struct VolumeCheck {
                 situation.annotation(VolumeSituation.place) == "\(policy.locationMark)/\(directory)"
             else { continue }
             do {
-                guard let oldest = try archive.backups(of: claim).first else {
-                    throw VolumeError("its backups are gone")
-                }
-                let password: String = try archive.access(to: claim).password
-                let inventory: VolumeInventory? = try archive.inventory(of: claim.repository)
-                // restic would fail for the backups from before a repair.
-                if usesRestic, oldest.milliseconds >= inventory?.wholeSinceMilliseconds ?? 0 {
-                    result.repositories.append(
-                        StoredRepository(
-                            claim: claim, password: password, location: archive.location))
+                if let repository = try Self.repository(of: claim, in: archive), usesRestic {
+                    result.repositories.append(repository)
                 }
             } catch {
                 result.problems.append(
@@ -95,15 +87,48 @@ package struct VolumeCheck {
             }
         }
         let left: Set<String> = Set(result.repositories.map(\.claim.repository))
-        func isDue(_ name: String) -> Bool {
-            (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
-        }
         try check(try archive.storage.list(""), in: archive, &result) {
-            !left.contains(BytePath($0).head) && isDue($0)
+            !left.contains(BytePath($0).head) && Self.isDue($0, on: day)
         }
         let own: String = UploadBackups.directory(beside: directory)
-        try checkUploads(&result) { BytePath($0).parent == own && isDue($0) }
+        try checkUploads(&result) { BytePath($0).parent == own && Self.isDue($0, on: day) }
         return result
+    }
+
+    /// The same for one claim.
+    static func share(of claim: ClaimIdentity, in archive: VolumeArchive, day: Int64) throws
+        -> Result
+    {
+        var result = Result()
+        let root: String = claim.repository
+        try VolumeCheck(location: "in the backup location", keys: archive.location.settings.keys)
+            .check(
+                try archive.storage.list(root).map { ("\(root)/\($0.name)", $0.bytes) },
+                in: archive, &result
+            ) { isDue($0, on: day) }
+        if let repository = try repository(of: claim, in: archive) {
+            result.repositories = [repository]
+        }
+        return result
+    }
+
+    private static func isDue(_ name: String, on day: Int64) -> Bool {
+        (Int64(BytePath(name).name.prefix(2), radix: 16) ?? 0) % 7 == day % 7
+    }
+
+    /// Nil if restic would fail for the backups from before a repair.
+    private static func repository(of claim: ClaimIdentity, in archive: VolumeArchive) throws
+        -> StoredRepository?
+    {
+        guard let oldest = try archive.backups(of: claim).first else {
+            throw VolumeError("its backups are gone")
+        }
+        let password: String = try archive.access(to: claim).password
+        guard
+            try oldest.milliseconds >= archive.inventory(of: claim.repository)?
+                .wholeSinceMilliseconds ?? 0
+        else { return nil }
+        return StoredRepository(claim: claim, password: password, location: archive.location)
     }
 
     private func checkUploads(_ result: inout Result, reads: (String) -> Bool) throws {

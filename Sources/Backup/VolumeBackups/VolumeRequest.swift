@@ -9,6 +9,7 @@ package import VolumeProtocol
 /// where neither a tenant nor a node can write: only this can name another namespace's data.
 package struct VolumeRequest: Sendable, Equatable {
     static let prefix: String = RecordKey.volumeRequests
+    static let restorePointSuffix: String = "-point"
 
     package var id: String = String(UInt64.random(in: 0...(.max)), radix: 36)
     package var action: VolumeOrder.Action
@@ -35,6 +36,18 @@ package struct VolumeRequest: Sendable, Equatable {
         overwrites = json["overwrites"] == true
         target = json["target"].stringValue
         isRestorePoint = json["isRestorePoint"] == true
+    }
+
+    /// A recorder keeps a request, which is always for a backup, as its ID on the volume until that has its outcome.
+    init?(announcedOn volume: JSON) {
+        // A damaged outcome ends no request.
+        let outcome: JSON? = VolumeKeys.annotation(VolumeKeys.outcome, of: volume).flatMap {
+            try? JSON(parsing: $0)
+        }
+        guard let id = VolumeKeys.annotation(VolumeKeys.request, of: volume),
+            outcome["id"].stringValue != id
+        else { return nil }
+        (self.id, action, isRestorePoint) = (id, .backup, id.hasSuffix(Self.restorePointSuffix))
     }
 
     var json: JSON {

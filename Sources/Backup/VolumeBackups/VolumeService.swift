@@ -12,7 +12,9 @@ package import VolumeProtocol
 /// The routes under `/keelson/v1/volumes` (docs/internals/formats/volume-backups.md). It keeps no
 /// state, so any server takes any request.
 package struct VolumeService: Sendable {
-    let store: any KeyValueClient
+    private let ownStore: (any KeyValueClient)?
+    /// Set in a recorder, which reaches a stock Kubernetes through its API alone.
+    let recorder: RecorderSettings?
     let api: ObjectClient
     /// Why the scheduler would not put a pod on a node; nil if it could.
     package var obstacle: @Sendable (_ pod: JSON, _ node: JSON) -> String? = { _, _ in nil }
@@ -21,8 +23,46 @@ package struct VolumeService: Sendable {
     ///   - store: must decrypt what is encrypted at rest.
     ///   - transport: has an administrator's rights.
     package init(store: any KeyValueClient, transport: any APITransport) {
-        self.store = store
+        (ownStore, recorder) = (store, nil)
         api = ObjectClient(transport, manager: "volume-backup")
+    }
+
+    package init(_ recorder: RecorderSettings, transport: any APITransport) {
+        (ownStore, self.recorder) = (nil, recorder)
+        api = ObjectClient(transport, manager: "volume-backup")
+    }
+
+    var store: any KeyValueClient {
+        get throws {
+            guard let ownStore else { throw VolumeError("only a Keelson cluster can do that") }
+            return ownStore
+        }
+    }
+
+    /// A core object; nil if there is none.
+    func object(_ resource: String, _ name: String, in namespace: String? = nil) async throws
+        -> JSON?
+    {
+        guard recorder != nil else {
+            return try await store.document(
+                ObjectName(kind: resource, namespace: namespace, name: name).key
+            ).value
+        }
+        do throws(APIFailure) {
+            return try await api.call(
+                APIRequest(
+                    "GET",
+                    "/api/v1/" + (namespace.map { "namespaces/\($0)/" } ?? "")
+                        + "\(resource)/\(name)"))
+        } catch {
+            guard error.code == 404 else { throw error }
+            return nil
+        }
+    }
+
+    private func settings() async throws -> ResolvedBackupPolicy? {
+        if let recorder { return recorder.location.settings }
+        return try await ResolvedBackupPolicy.read(from: store)
     }
 
     static var nowMilliseconds: Int64 { HostClock.now() / 1_000_000 }
@@ -37,7 +77,7 @@ package struct VolumeService: Sendable {
             case "settings" where call.node != nil || call.isAdministrator:
                 let policy: BackupPolicy = try await policy() ?? BackupPolicy(.emptyObject)
                 let seconds: JSON = .integer(policy.keepDeletedMilliseconds / 1_000)
-                return (["keepDeletedSeconds": seconds] as JSON).encoded
+                return (["keepDeletedSeconds": seconds, "takesImports": true] as JSON).encoded
             case "kept" where call.method == "PUT" && call.path.count == 2:
                 try await noteKept(on: call.path[1], call)
                 return JSON.emptyObject.encoded
@@ -71,7 +111,7 @@ package struct VolumeService: Sendable {
         // The policy is read more often than that, since its interval may become shorter.
         while (try? await Task.sleep(for: min(period, .seconds(30)))) != nil {
             do {
-                guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
+                guard let settings = try await settings() else {
                     continue
                 }
                 period = .nanoseconds(
@@ -79,7 +119,7 @@ package struct VolumeService: Sendable {
                 period = max(period, .seconds(10))
                 if let last, last.duration(to: .now) < period { continue }
                 last = .now
-                try await sweep(settings)
+                try await sweep()
             } catch {
                 guard !Task.isCancelled else { return }
                 log.warning(
@@ -89,7 +129,7 @@ package struct VolumeService: Sendable {
         }
     }
 
-    private func sweep(_ settings: ResolvedBackupPolicy) async throws {
+    private func sweep() async throws {
         let claims: Set<ClaimIdentity> = Set(
             try await list("/api/v1/persistentvolumeclaims").compactMap {
                 ClaimIdentity($0["metadata"])
@@ -100,9 +140,10 @@ package struct VolumeService: Sendable {
         let now: Int64 = Self.nowMilliseconds / 1_000
         let live: Set<String> = Set(claims.union(held).map(\.repository))
         let cluster: String = try await clusterID()
-        try await VolumeArchive.with(try await VolumeLocations.read(settings, store).own) {
+        try await VolumeArchive.with(try await locations().own) {
             try $0.sweep(cluster: cluster, live: live, nowSeconds: now)
         }
+        guard recorder == nil else { return }
         // `snapshot apply` writes a request just before its claim, so one pass has to go by.
         for key in try await keys(under: VolumeRequest.prefix) {
             var document: StoredDocument = try await store.document(key)
@@ -126,11 +167,13 @@ package struct VolumeService: Sendable {
     }
 
     func policy() async throws -> BackupPolicy? {
-        try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)
+        if let recorder { return recorder.location.settings.policy }
+        return try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)
     }
 
     /// - Throws: if the cluster has no policy.
     func locations() async throws -> VolumeLocations {
+        if let recorder { return VolumeLocations(own: recorder.location) }
         guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
             throw VolumeError("the cluster has no backup location: create backuppolicy/default")
         }
@@ -138,7 +181,7 @@ package struct VolumeService: Sendable {
     }
 
     func clusterID() async throws -> String {
-        try await store.document("/registry/core/namespaces/kube-system").value["metadata"]["uid"]
+        try await object("namespaces", "kube-system")["metadata"]["uid"]
             .stringValue ?? ""
     }
 
@@ -151,22 +194,49 @@ package struct VolumeService: Sendable {
 
     /// Nil unless the volume is a directory of a node or is mounted, and has had a claim.
     func situation(ofVolume name: String) async throws -> VolumeSituation? {
-        guard let volume = try await store.document(Self.key(ofVolume: name)).value,
-            VolumeSituation.node(of: volume) != nil || VolumeKeys.isMounted(volume),
+        guard let volume = try await object("persistentvolumes", name),
+            recorder != nil || VolumeSituation.node(of: volume) != nil
+                || VolumeKeys.isMounted(volume),
             let identity = ClaimIdentity(volume["spec"]["claimRef"])
         else { return nil }
-        async let claim: JSON? = store.document(identity.key).value
-        async let namespace: JSON? = store.document(
-            "/registry/core/namespaces/" + identity.namespace
-        )
-        .value
-        async let request: JSON? = store.document(VolumeRequest.key(identity)).value
+        async let claim: JSON? = object(
+            "persistentvolumeclaims", identity.name, in: identity.namespace)
+        async let namespace: JSON? = object("namespaces", identity.namespace)
+        async let request: JSON? = ownStore?.document(VolumeRequest.key(identity)).value
         async let policy: BackupPolicy? = policy()
         return try await VolumeSituation(
             volume: volume, identity: identity,
             claim: claim.flatMap { ClaimIdentity($0["metadata"]) == identity ? $0 : nil },
-            namespace: namespace, policy: policy, request: VolumeRequest(request),
-            nowSeconds: Self.nowMilliseconds / 1_000)
+            namespace: namespace, policy: policy,
+            request: recorder == nil ? VolumeRequest(request) : VolumeRequest(announcedOn: volume),
+            nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder)
+    }
+
+    /// Each claim, with its situation if it is bound.
+    func situations(in namespace: String?) async throws -> [(ClaimIdentity, VolumeSituation?)] {
+        func byName(_ objects: [JSON]) -> [String: JSON] {
+            Dictionary(objects.map { (Resource($0).name, $0) }) { $1 }
+        }
+        let claims: [JSON] = try await list(
+            "/api/v1/" + (namespace.map { "namespaces/\($0)/" } ?? "") + "persistentvolumeclaims")
+        guard !claims.isEmpty else { return [] }
+        let volumes: [String: JSON] = byName(try await list("/api/v1/persistentvolumes"))
+        let namespaces: [String: JSON] = byName(try await list("/api/v1/namespaces"))
+        let policy: BackupPolicy? = try await policy()
+        return claims.compactMap { claim in
+            guard let identity = ClaimIdentity(claim["metadata"]) else { return nil }
+            guard let volume = volumes[PersistentVolumeClaim(claim).spec.volumeName],
+                ClaimIdentity(volume["spec"]["claimRef"]) == identity
+            else { return (identity, nil) }
+            return (
+                identity,
+                VolumeSituation(
+                    volume: volume, identity: identity, claim: claim,
+                    namespace: namespaces[identity.namespace], policy: policy,
+                    request: recorder == nil ? nil : VolumeRequest(announcedOn: volume),
+                    nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder)
+            )
+        }
     }
 
     func list(_ path: String) async throws -> [JSON] {
@@ -186,17 +256,13 @@ package struct VolumeService: Sendable {
 
     /// The pods that use a claim and have not ended.
     func pods(of claim: ClaimIdentity) async throws -> [JSON] {
-        try await list("/api/v1/namespaces/\(claim.namespace)/pods").filter {
-            pod in
-            let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
-            return !Pod(pod).isFinished
-                && volumes.contains {
-                    let parts: [String] = [pod["metadata"]["name"], $0["name"]].compactMap(
-                        \.stringValue)
-                    return $0["ephemeral"] == nil
-                        ? $0["persistentVolumeClaim"]["claimName"].stringValue == claim.name
-                        : parts.joined(separator: "-") == claim.name
-                }
+        try await pods(in: claim.namespace).filter { $0.claimsByVolume.values.contains(claim.name) }
+            .map(\.json)
+    }
+
+    func pods(in namespace: String) async throws -> [Pod] {
+        try await list("/api/v1/namespaces/\(namespace)/pods").map { Pod($0) }.filter {
+            !$0.isFinished
         }
     }
 

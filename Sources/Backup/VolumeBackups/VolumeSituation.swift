@@ -1,4 +1,5 @@
 internal import BackupPolicies
+internal import Objects
 internal import ResourceModel
 internal import VolumeProtocol
 
@@ -24,6 +25,12 @@ struct VolumeSituation: Sendable {
     /// On a CSI or NFS volume: the one node that may reach its backups. Nodes cannot write these volumes.
     static let backupNode: String = "backup.keelson.dev/node"
 
+    /// On a volume: the `BackupMethod` of its last backup, and the UID of the claim that has that backup.
+    static let method: String = "backup.keelson.dev/method"
+    static let claimUID: String = "backup.keelson.dev/claim-uid"
+    /// From a recorder: when a volume's backups last passed the drill, or why they did not.
+    static let lastDrill: String = "backup.keelson.dev/last-drill"
+    static let drillError: String = "backup.keelson.dev/drill-error"
     /// A new volume gets time to fill before its first backup.
     private static let firstBackupSeconds: Int64 = 300
     private static let overdueSeconds: Int64 = 900
@@ -36,6 +43,9 @@ struct VolumeSituation: Sendable {
     var policy: BackupPolicy?
     var request: VolumeRequest?
     var nowSeconds: Int64
+    var recorder: RecorderSettings?
+    /// Whether the annotation of a pod keeps it out of Velero's backups.
+    var isExcludedByPod: Bool = false
 
     /// The node of a volume that is a directory of Keelson's; nil for other storage.
     static func node(of volume: JSON?) -> String? {
@@ -50,7 +60,15 @@ struct VolumeSituation: Sendable {
 
     var name: String { volume["metadata"]["name"].stringValue ?? "" }
     var isMounted: Bool { VolumeKeys.isMounted(volume) }
-    var isSupported: Bool { isMounted || Self.node(of: volume) != nil }
+    var isSupported: Bool {
+        recorder == nil
+            ? isMounted || Self.node(of: volume) != nil
+            : PersistentVolume(volume).spec.volumeMode != "Block"
+    }
+    var isFilling: Bool {
+        recorder != nil && VolumeKeys.annotation(VolumeKeys.filling, of: claim) != nil
+    }
+    private var reader: String { recorder == nil ? "node \(node)" : "the recorder" }
     var node: String { (isMounted ? annotation(Self.backupNode) : Self.node(of: volume)) ?? "" }
     var namespaceUID: String { namespace["metadata"]["uid"].stringValue ?? "" }
     var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
@@ -71,7 +89,17 @@ struct VolumeSituation: Sendable {
     var exemption: String? {
         if policy?.isRehearsal == true { return "a rehearsal takes no backups" }
         guard policy?.backsUpVolumes == true else { return "volume backups are off" }
-        return choice == "false" ? "opted out" : nil
+        if isFilling { return "it is being restored" }
+        if recorder?.includes(identity.namespace) == false { return "its claim is not recorded" }
+        if choice == "false" { return "opted out" }
+        guard VolumeKeys.annotation(VolumeKeys.enabled, of: claim) != "true" else { return nil }
+        if [claim, namespace, volume].contains(where: { Resource($0 ?? .null).isExcludedFromBackup }
+        ) {
+            return "excluded by the label " + Resource.backupExclusion
+        }
+        if isExcludedByPod { return "excluded by its pod's backup-volumes-excludes" }
+        return recorder != nil && Resource(claim ?? .null).controller?.kind?.kind == "Pod"
+            ? "it goes with its pod" : nil
     }
 
     private var choice: String? {
@@ -79,12 +107,15 @@ struct VolumeSituation: Sendable {
             ?? VolumeKeys.annotation(VolumeKeys.enabled, of: namespace)
     }
 
-    /// Whether its backups are in a location that the policy no longer names.
+    /// Whether its backups are in a location that the policy no longer names, or are those of an earlier claim.
     var isLeftBehind: Bool {
         guard let policy, !policy.isRehearsal, let place = annotation(Self.place) else {
             return false
         }
-        return !place.hasPrefix(policy.locationMark) && annotation(Self.restoredAt) == nil
+        return
+            (!place.hasPrefix(policy.locationMark)
+            || annotation(Self.claimUID) ?? identity.uid != identity.uid)
+            && annotation(Self.restoredAt) == nil
     }
 
     /// When the next backup is due; nil for never.
@@ -106,7 +137,16 @@ struct VolumeSituation: Sendable {
 
     /// What an operator has to act on.
     var problem: String? {
-        if let error = annotation(VolumeKeys.error) { return error }
+        if isFilling {
+            return
+                "its restore has not finished: if that was interrupted, run the same keelson restore again"
+        }
+        // A node clears the error of a volume that has become exempt.
+        if recorder == nil || exemption == nil,
+            let error = annotation(VolumeKeys.error) ?? annotation(Self.drillError)
+        {
+            return error
+        }
         if let choice, !["true", "false"].contains(choice) {
             return "invalid \(VolumeKeys.enabled) \(GoText.quoted(choice)): expected true or false"
         }
@@ -118,15 +158,15 @@ struct VolumeSituation: Sendable {
         }
         if exemption == nil, isLeftBehind {
             return "the backup location has changed, and has no backup of it yet: "
-                + (annotation(VolumeKeys.activity) ?? "node \(node) is about to take one")
+                + (annotation(VolumeKeys.activity) ?? "\(reader) is about to take one")
         }
         guard !isNew, let due = dueSeconds, nowSeconds - due > Self.overdueSeconds else {
             return nil
         }
         return "its backup is overdue by \(HumanDuration.text(seconds: nowSeconds - due)): "
             + (annotation(VolumeKeys.activity)
-                ?? (isMounted
-                    ? "it is backed up only while a pod mounts it" : "check node \(node)"))
+                ?? (isMounted && recorder == nil
+                    ? "it is backed up only while a pod mounts it" : "check \(reader)"))
     }
 
     /// The marks of the last restores. They stay on the policy and the claim for ever, so the

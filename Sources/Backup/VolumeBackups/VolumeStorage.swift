@@ -1,5 +1,6 @@
 internal import BackupArchive
 internal import BackupPolicies
+internal import Environment
 internal import Glibc
 internal import HostSystem
 internal import ObjectStorage
@@ -51,6 +52,9 @@ private func openWritable(_ place: VolumeLocation) throws -> any VolumeStorage {
     let location: String = place.settings.policy.location
     guard place.settings.policy.isRemote else {
         return DirectoryVolumes(location: location, top: place.directory)
+    }
+    if let remote = try RcloneLocation("\(location)/\(place.directory)") {
+        return RcloneVolumes(store: try RcloneStore(remote, settings: place.settings.secret))
     }
     var configuration: S3Configuration = try place.settings.s3Configuration()
     configuration.attemptsMax = 4
@@ -104,6 +108,45 @@ private struct BucketVolumes: VolumeStorage {
             return false
         } catch {
             throw error
+        }
+    }
+}
+
+private struct RcloneVolumes: VolumeStorage {
+    let store: RcloneStore
+
+    func list(_ directory: String) throws -> [(name: String, bytes: Int)] {
+        try store.files(below: directory)
+    }
+    func size(of name: String) throws -> Int? { try store.size(of: name) }
+
+    func read(_ name: String, offset: Int, count: Int?) throws -> Bytes? {
+        var bytes: Bytes = []
+        do {
+            try store.read(name, offset: offset, count: count) {
+                bytes += $0
+                guard bytes.count <= VolumeKeys.fileBytesMax else {
+                    throw VolumeError("\(name) is too large")
+                }
+            }
+        } catch DiskError.notFound {
+            return nil
+        }
+        return bytes
+    }
+
+    func write(_ name: String, _ bytes: Bytes) throws {
+        let sink: any BackupSink = try store.create(name, replaces: true)
+        try sink.write(bytes)
+        try sink.finish()
+    }
+
+    func remove(_ name: String) throws -> Bool {
+        do {
+            try store.remove([name])
+            return true
+        } catch ArchiveError.deletionDenied {
+            return false
         }
     }
 }

@@ -1,5 +1,5 @@
 package import NIOCore
-internal import NIOHTTP1
+package import NIOHTTP1
 internal import NIOPosix
 
 /// Serves HTTP/1.1 requests whose bodies fit in memory, each in a task of its own.
@@ -17,6 +17,20 @@ package enum RequestServer {
         },
         respond: @escaping Responder
     ) async throws -> any Channel {
+        try await start(
+            host: host, port: port, bodyBytesMax: bodyBytesMax, prepare: prepare,
+            admits: { _ in true }, handle: { await respond($0.method.rawValue, $0.uri, $1) })
+    }
+
+    package typealias Handler =
+        @Sendable (HTTPRequestHead, _ body: [UInt8]) async -> (status: Int, body: [UInt8])
+
+    /// - Parameter admits: asked before a body is read. A refusal closes the connection.
+    package static func start(
+        host: String, port: Int, bodyBytesMax: Int,
+        prepare: @escaping @Sendable (ChannelPipeline.SynchronousOperations) throws -> Void,
+        admits: @escaping @Sendable (HTTPRequestHead) -> Bool, handle respond: @escaping Handler
+    ) async throws -> any Channel {
         try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelInitializer { channel in
@@ -26,6 +40,7 @@ package enum RequestServer {
                     try prepare(pipeline)
                     try pipeline.configureHTTPServerPipeline()
                     try pipeline.addHandlers(
+                        HeadCheck(admits),
                         NIOHTTPServerRequestAggregator(maxContentLength: bodyBytesMax),
                         RequestHandler(respond))
                 }
@@ -34,12 +49,29 @@ package enum RequestServer {
     }
 }
 
+private final class HeadCheck: ChannelInboundHandler {
+    typealias InboundIn = HTTPServerRequestPart
+
+    private let admits: (HTTPRequestHead) -> Bool
+    private var isRefused: Bool = false
+
+    init(_ admits: @escaping (HTTPRequestHead) -> Bool) { self.admits = admits }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if case .head(let head) = unwrapInboundIn(data), !admits(head) {
+            isRefused = true
+            context.close(promise: nil)
+        }
+        if !isRefused { context.fireChannelRead(data) }
+    }
+}
+
 private final class RequestHandler: ChannelInboundHandler {
     typealias InboundIn = NIOHTTPServerRequestFull
 
-    private let respond: RequestServer.Responder
+    private let respond: RequestServer.Handler
 
-    init(_ respond: @escaping RequestServer.Responder) { self.respond = respond }
+    init(_ respond: @escaping RequestServer.Handler) { self.respond = respond }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let request: NIOHTTPServerRequestFull = unwrapInboundIn(data)
@@ -47,7 +79,7 @@ private final class RequestHandler: ChannelInboundHandler {
             request.head, Array(buffer: request.body ?? ByteBuffer()), context.channel
         )
         context.eventLoop.makeFutureWithTask { [respond] in
-            await respond(head.method.rawValue, head.uri, bytes)
+            await respond(head, bytes)
         }.whenSuccess { status, body in
             let start: HTTPResponseHead = HTTPResponseHead(
                 version: .http1_1, status: HTTPResponseStatus(statusCode: status),

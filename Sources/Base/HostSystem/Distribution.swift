@@ -61,6 +61,15 @@ package enum Distribution {
         return path
     }
 
+    /// Runs the archive's program through its loader, which needs no root; nil if there is none.
+    package static func command(of package: NodePackage) -> [String]? {
+        guard let directory,
+            case let path = "\(directory)/programs/\(package.name)/\(package.programs[0])",
+            HostFiles.status(path) != nil
+        else { return nil }
+        return [directory + "/ld.so", "--library-path", directory, "--inhibit-rpath", "", path]
+    }
+
     /// A node calls it at its start: the link may lead to another copy, which may be deleted.
     package static func linkLibraries() {
         guard let directory, geteuid() == 0, HostFiles.link(libraryLink) != directory else {

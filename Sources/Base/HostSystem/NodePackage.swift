@@ -8,11 +8,15 @@ package struct NodePackage: Sendable {
     /// 0.9.8 cannot parse the maps of Services, and none before 1.0.6 is tested.
     package static let nftables: NodePackage = NodePackage("nftables", ["nft"], atLeast: [1, 0, 6])
     package static let runc = NodePackage("runc", ["runc"], atLeast: [1, 1])
+    package static let restic = NodePackage(
+        "restic", ["restic"], atLeast: [0, 14], asking: "version")
+    /// From 1.63 on, a file gets its name only when it is whole.
+    package static let rclone = NodePackage("rclone", ["rclone"], atLeast: [1, 63])
     package static let all: [NodePackage] = [
         containerd, nftables, runc,
         // For `ip -N`. BusyBox's has a lower number.
         NodePackage("iproute2", ["ip", "bridge", "ss"], atLeast: [5, 3], asking: "-V"),
-        NodePackage("restic", ["restic"], atLeast: [0, 14], asking: "version"),
+        restic,
         NodePackage("conntrack", ["conntrack"]),
         NodePackage("iptables", ["iptables", "iptables-restore"]),
         NodePackage("wireguard-tools", ["wg"]), NodePackage("wireguard-go", ["wireguard-go"]),

@@ -102,7 +102,7 @@ package struct S3Configuration: Sendable {
             ?? profile["s3.endpoint_url"] ?? profile["endpoint_url"]
         result.usesPathStyle =
             ["path": true, "virtual": false][
-                profile["s3.addressing_style"] ?? ""]
+                variable("AWS_S3_ADDRESSING_STYLE") ?? profile["s3.addressing_style"] ?? ""]
         if let path = variable("AWS_CA_BUNDLE") ?? profile["ca_bundle"] {
             guard let bundle = file(path) else {
                 throw .configuration("cannot read the CA bundle \(path)")

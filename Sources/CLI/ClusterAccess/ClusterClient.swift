@@ -17,6 +17,8 @@ package final class ClusterClient {
     package var onWarning: (String) -> Void
     /// Told a line about each response. It has no headers or bodies, which may hold credentials.
     package var onResponse: ((String) -> Void)?
+    /// Asked for the response to a request under `/keelson/` that the server has refused; nil leaves it at that.
+    package var detour: ((Request, ClusterClient) throws -> Bytes?)?
 
     /// Nothing is sent yet.
     /// - Parameter onWarning: told what the server warns of.
@@ -56,6 +58,15 @@ package final class ClusterClient {
     /// Sends a request and waits for its whole answer.
     /// - Throws: `APIFailure` if the server refuses, `HTTPFailure` if it cannot be asked.
     package func bytes(_ request: Request) throws -> Bytes {
+        do {
+            return try wholeBody(request)
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) && request.path.hasPrefix("/keelson/") {
+            guard let body = try detour?(request, self) else { throw failure }
+            return body
+        }
+    }
+
+    private func wholeBody(_ request: Request) throws -> Bytes {
         let bytesMax: Int = 1 << 30
         var body: Bytes = []
         try stream(request, timeout: requestTimeout, reportsWarnings: true) {

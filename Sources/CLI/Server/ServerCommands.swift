@@ -26,6 +26,7 @@ package enum ServerCommands {
         GatewayMain.runIfAsked(arguments, with: { ModelRoutes(peers: $0) })
         DNSMain.runIfAsked(arguments)
         KubeAPIServerMain.runIfAsked(arguments)
+        VolumeWorkerMain.runIfAsked(arguments)
         ModelContainerMain.runIfAsked(arguments)
         guard arguments.count == 3, let component = Component(rawValue: arguments[1]) else {
             return

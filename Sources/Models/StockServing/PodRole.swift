@@ -1,5 +1,5 @@
 internal import ModelKinds
-internal import ResourceModel
+package import ResourceModel
 
 /// What a container of Keelson's image does for models on a stock Kubernetes
 /// (docs/internals/formats/models.md).
@@ -93,12 +93,14 @@ extension GroupVersionKind {
     static let disruptionBudget: GroupVersionKind = GroupVersionKind(
         group: "policy", version: "v1", kind: "PodDisruptionBudget")
 
-    static func rbac(_ kind: String) -> GroupVersionKind {
+    package static func rbac(_ kind: String) -> GroupVersionKind {
         GroupVersionKind(group: "rbac.authorization.k8s.io", version: "v1", kind: kind)
     }
 
     /// - Parameter body: all but `apiVersion`, `kind`, the name and the namespace.
-    func object(_ name: String, in namespace: String? = nil, _ body: JSON = .emptyObject) -> JSON {
+    package func object(_ name: String, in namespace: String? = nil, _ body: JSON = .emptyObject)
+        -> JSON
+    {
         var object: JSON = [
             "apiVersion": .string(group.isEmpty ? version : "\(group)/\(version)"),
             "kind": .string(kind), "metadata": body["metadata"] ?? .emptyObject,
@@ -113,9 +115,9 @@ extension GroupVersionKind {
 }
 
 /// The parts of RBAC's objects.
-enum Access {
+package enum Access {
     /// - Parameters: lists are words with spaces between them.
-    static func rule(
+    package static func rule(
         _ verbs: String, _ resources: String, in group: String = "", named: String = ""
     )
         -> JSON
@@ -131,7 +133,7 @@ enum Access {
     }
 
     /// Binds a role to the ServiceAccount of the same name.
-    static func binding(_ kind: String, _ name: String, in namespace: String) -> JSON {
+    package static func binding(_ kind: String, _ name: String, in namespace: String) -> JSON {
         [
             "roleRef": [
                 "apiGroup": "rbac.authorization.k8s.io", "kind": .string(kind),

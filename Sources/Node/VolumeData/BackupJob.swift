@@ -1,5 +1,5 @@
 internal import HostSystem
-internal import Primitives
+internal import Objects
 internal import ResourceModel
 internal import Runtimes
 internal import VolumeProtocol
@@ -21,11 +21,8 @@ struct BackupJob: Sendable {
         await job.show("backing up")
         let opened: JSON = try await job.client.post("open")
         let restic: Restic = job.restic("own", opened, showing: "backing up")
-        if opened["isInitialized"] != true {
-            try await restic.run(["init", "--repository-version", "2"])
-        }
+        try await restic.prepare(opened)
         let isRepair: Bool = opened["needsIndex"] == true
-        if isRepair { try await restic.run(["rebuild-index"]) }
         let path: String = try await blocking { try VolumeFiles.resolved(job.path) }
         var parent: String? = VolumeBackup(name: opened["backup"].stringValue ?? "")?.snapshot
         for _ in 0..<Self.attemptsMax {
@@ -35,14 +32,15 @@ struct BackupJob: Sendable {
             try await blocking { try HostFiles.syncFileSystem(of: path) }
             let began: ContinuousClock.Instant = .now
             guard try await job.users.containers().contains(where: \.state.isRunning) else {
-                let snapshot: String = try await pass(restic, path, parent)
+                let snapshot: String = try await restic.backUp(path, parent)
                 parent = snapshot
                 guard try await !job.users.containers().contains(where: \.state.isRunning),
                     job.activity.uses(of: job.name) == uses
                 else { continue }
-                return try await commit(snapshot, restic, path, frozen: nil, isRepair: isRepair)
+                return try await commit(
+                    snapshot, restic, path, .idle, frozen: nil, isRepair: isRepair)
             }
-            parent = try await pass(restic, path, parent, isLive: true)
+            parent = try await restic.backUp(path, parent, isLive: true)
             var since: Int64 = start
             if began.duration(to: .now) > Self.longPass {
                 since = HostClock.now() - Self.tickNanoseconds
@@ -50,68 +48,69 @@ struct BackupJob: Sendable {
                     try HostFiles.syncFileSystem(of: path)
                     try job.markChanged(in: path, sinceNanoseconds: start)
                 }
-                parent = try await pass(restic, path, parent, isLive: true)
+                parent = try await restic.backUp(path, parent, isLive: true)
             }
             let freeze: Freeze = Freeze(job: job, path: path, sinceNanoseconds: since)
-            let snapshot: String = try await withCommands { [parent] timeout in
+            let (snapshot, hasHooks): (String, Bool) = try await withCommands { [parent] timeout in
                 try await freeze.during(atMost: timeout) {
-                    try await pass(restic, path, parent, onStage: freeze.reach)
+                    try await restic.backUp(path, parent, onStage: freeze.reach)
                 }
             }
             guard let frozen = await freeze.duration else { continue }
-            return try await commit(snapshot, restic, path, frozen: frozen, isRepair: isRepair)
+            return try await commit(
+                snapshot, restic, path, hasHooks ? .hooks : .frozen, frozen: frozen,
+                isRepair: isRepair)
         }
         throw VolumeError("its containers kept starting during the backup")
     }
 
-    private func pass(
-        _ restic: Restic, _ path: String, _ parent: String?, isLive: Bool = false,
-        onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
-    ) async throws -> String {
-        let arguments: [String] =
-            ["backup", "--host", "keelson"] + (parent.map { ["--parent", $0] } ?? ["--force"])
-        guard
-            let snapshot = try await restic.run(
-                arguments + ["--", BytePath(path).name], in: BytePath(path).directory,
-                toleratesUnread: isLive, onStage: onStage)
-        else { throw VolumeError("restic wrote no snapshot") }
-        return snapshot
-    }
-
     /// Runs each pod's command before `body`, and the one after it whatever has happened.
-    private func withCommands(_ body: (Duration) async throws -> String) async throws -> String {
-        let pods: [JSON] = await job.users.pods()
-        let timeout: Duration = try pods.map(VolumeUsers.timeout).min() ?? .seconds(60)
-        if pods.contains(where: VolumeUsers.hasCommands) { job.activity.releaseSlot(of: job.name) }
-        var begun: [JSON] = []
+    /// - Returns: also whether there are commands before it, and all have succeeded.
+    private func withCommands(_ body: (Duration) async throws -> String) async throws -> (
+        String, hasHooks: Bool
+    ) {
+        let pods: [Pod] = await job.users.pods().map { Pod($0) }
+        let timeout: Duration = try pods.map(BackupHook.timeout).min() ?? .seconds(60)
+        let hooks: [(pre: BackupHook?, post: BackupHook?)] = try pods.map {
+            (try BackupHook(.pre, of: $0), try BackupHook(.post, of: $0))
+        }
+        if hooks.contains(where: { ($0.pre ?? $0.post) != nil }) {
+            job.activity.releaseSlot(of: job.name)
+        }
+        var (owed, outcomes): ([(BackupHook, JSON)], Set<Bool>) = ([], [])
         var result: Result<String, any Error>
         do {
-            for pod in pods {
-                begun.append(pod)
-                try await job.users.run(VolumeKeys.preCommand, in: pod)
+            for (pod, own) in zip(pods, hooks) {
+                if let post = own.post { owed.append((post, pod.json)) }
+                if let pre = own.pre { outcomes.insert(try await job.users.run(pre, in: pod.json)) }
             }
             result = .success(try await body(timeout))
         } catch {
             result = .failure(error)
         }
-        for pod in begun {
+        for (hook, pod) in owed {
             do {
-                try await job.users.run(VolumeKeys.postCommand, in: pod)
+                try await job.users.run(hook, in: pod)
             } catch {
                 result = result.flatMap { _ in .failure(error) }
             }
         }
-        return try result.get()
+        return (try result.get(), outcomes == [true])
     }
 
     private func commit(
-        _ snapshot: String, _ restic: Restic, _ path: String, frozen: Duration?, isRepair: Bool
+        _ snapshot: String, _ restic: Restic, _ path: String, _ method: BackupMethod,
+        frozen: Duration?, isRepair: Bool
     ) async throws -> String {
         let (bytes, dataBytes): (Int64, Int64) = try await blocking { try VolumeFiles.sizes(path) }
         let backup: VolumeBackup = VolumeBackup(
             milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
         let result: JSON = try await job.client.post(
-            "commit", ["backup": .string(backup.name), "isRepaired": .bool(isRepair)])
+            "commit",
+            [
+                "backup": .string(backup.name), "isRepaired": .bool(isRepair),
+                "method": .string(method.rawValue),
+            ])
         if result["prunes"] == true {
             await job.show("removing expired backups")
             try await restic.run(["prune"])

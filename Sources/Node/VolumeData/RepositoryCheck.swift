@@ -1,5 +1,4 @@
 package import APIClient
-internal import HostSystem
 internal import VolumeProtocol
 
 /// The drill's reading of one repository: restic opens it, follows every snapshot to its blobs, and
@@ -7,7 +6,7 @@ internal import VolumeProtocol
 package enum RepositoryCheck {
     private static let attemptsMax: Int = 3
 
-    package static var isAvailable: Bool { Spawn.find("restic") != nil }
+    package static var isAvailable: Bool { ResticProcess.command != nil }
 
     /// - Parameter files: serves the repository at its root.
     package static func run(

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostSystem
+internal import Primitives
 internal import ResourceModel
 internal import VolumeProtocol
 
@@ -21,13 +22,65 @@ struct Restic: Sendable {
     let directory: String
     let onProgress: @Sendable (_ transferredBytes: Int64) async -> Void
 
+    /// Makes the repository fit for a backup, as the response to `open` asks.
+    func prepare(_ opened: JSON) async throws {
+        if opened["isInitialized"] != true { try await run(["init", "--repository-version", "2"]) }
+        if opened["needsIndex"] == true { try await run(["rebuild-index"]) }
+    }
+
+    /// - Returns: the ID of the snapshot.
+    func backUp(
+        _ path: String, _ parent: String?, isLive: Bool = false, options: [String] = [],
+        onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
+    ) async throws -> String {
+        let arguments: [String] =
+            ["backup", "--host", "keelson"] + options
+            + (parent.map { ["--parent", $0] } ?? ["--force"])
+        guard
+            let snapshot = try await run(
+                arguments + ["--", BytePath(path).name], in: BytePath(path).directory,
+                toleratesUnread: isLive, onStage: onStage
+            ).snapshot
+        else { throw VolumeError("restic wrote no snapshot") }
+        return snapshot
+    }
+
+    /// Writes a backup durably below a new directory.
+    /// - Parameters:
+    ///   - disk: what errors call its file system.
+    ///   - makeRoom: returns false once it can free nothing more.
+    func restore(
+        _ backup: VolumeBackup, into staging: String, on disk: String,
+        makeRoom: () async -> Bool = { false }
+    ) async throws {
+        try await blocking { try HostFiles.makeFolder(staging) }
+        let writesHoles: Bool = backup.isSparse ? try await Self.restoresSparseFiles() : false
+        let needed: Int64 = writesHoles ? backup.dataBytes : backup.bytes
+        while let space = try await blocking({ VolumeFiles.space(at: staging) }),
+            space.available < needed
+        {
+            if space.capacity > needed, await makeRoom() { continue }
+            throw VolumeError(
+                "no space left on the \(disk): \(backup.summary) needs "
+                    + "\(VolumeKeys.size(needed)), and \(VolumeKeys.size(space.available)) are free"
+            )
+        }
+        try await run(
+            ["restore", "--no-lock", "--target", staging, backup.snapshot]
+                + (writesHoles ? ["--sparse"] : []))
+        try await blocking {
+            if backup.isSparse { try VolumeFiles.digHoles(in: staging) }
+            try HostFiles.syncFileSystem(of: staging)
+        }
+    }
+
     /// - Parameter toleratesUnread: accepts a backup that lacks files, which is restic's exit code 3.
-    /// - Returns: the ID of the snapshot that it wrote.
+    /// - Returns: the ID of the snapshot that it wrote, and the start of what it printed.
     @discardableResult
     func run(
         _ arguments: [String], in workingDirectory: String = "/", toleratesUnread: Bool = false,
         onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
-    ) async throws -> String? {
+    ) async throws -> (snapshot: String?, output: String) {
         try HostFiles.makeFolder(directory)
         let process: ResticProcess = ResticProcess()
         let relay: RepositoryRelay = RepositoryRelay(
@@ -59,7 +112,7 @@ struct Restic: Sendable {
         guard code == 0 || (code == 3 && toleratesUnread) else {
             throw VolumeError(Self.reason(code: code, output: output, verb: arguments[0]))
         }
-        return await relay.snapshot
+        return (await relay.snapshot, output)
     }
 
     /// One line for what restic prints once for each file, and then with a stack trace.

@@ -19,17 +19,25 @@ final class ResticProcess: Sendable {
 
     private let state: Mutex<State> = Mutex(State())
 
+    /// The archive's runs through its loader, so that it needs neither root nor a writable /run.
+    static var command: [String]? {
+        let found: String? = Spawn.find("restic")
+        if let found, Distribution.directory.map(found.hasPrefix) != true { return [found] }
+        return Distribution.command(of: .restic)
+    }
+
     /// - Returns: its exit code, and the start of what it printed.
     func run(
         _ arguments: [String], environment: [String] = [], in directory: String = "/"
     ) async throws -> (code: Int32, output: String) {
-        guard let path = Spawn.find("restic") else {
+        guard let command = Self.command else {
             throw VolumeError("restic is not installed on the node: run apt-get install restic")
         }
         let result: (Int32, String) = try await withTaskCancellationHandler {
             try await offPool { () throws(RuntimeFailure) in
                 do throws(HostFailure) {
-                    return try self.block(path, arguments, environment, directory)
+                    return try self.block(
+                        command[0], command.dropFirst() + arguments, environment, directory)
                 } catch {
                     throw .host(error)
                 }

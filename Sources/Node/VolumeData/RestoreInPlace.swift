@@ -8,7 +8,7 @@ struct RestoreInPlace: Sendable {
     private static let stagingName: String = ".keelson-restore"
     /// Exists from the first removal to the last rename: what is beside it is neither old nor new.
     private static let installingName: String = ".keelson-install"
-    private static let kept: [String] = ["lost+found", stagingName, installingName]
+    static let kept: [String] = ["lost+found", stagingName, installingName]
 
     let root: String
 
@@ -26,15 +26,15 @@ struct RestoreInPlace: Sendable {
         if HostFiles.status(installing) == nil { try HostFiles.makeFolder(installing) }
         try HostFiles.sync(root)
         for name in HostFiles.names(in: root) where !Self.kept.contains(name) {
-            try HostFiles.removeTree("\(root)/\(name)")
+            try VolumeFiles.remove("\(root)/\(name)")
         }
         for name in HostFiles.names(in: restored) where !Self.kept.contains(name) {
-            try HostFiles.rename("\(restored)/\(name)", to: "\(root)/\(name)")
+            try VolumeFiles.move("\(restored)/\(name)", to: "\(root)/\(name)")
         }
         try VolumeFiles.copyOwnerAndMode(from: restored, to: root)
         try HostFiles.syncFileSystem(of: root)
-        try HostFiles.removeTree(staging)
-        try HostFiles.removeTree(installing)
+        try VolumeFiles.remove(staging)
+        try VolumeFiles.remove(installing)
         try HostFiles.sync(root)
     }
 }

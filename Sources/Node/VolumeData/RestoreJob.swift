@@ -67,7 +67,7 @@ struct RestoreJob: Sendable {
         }
     }
 
-    private static func directory(in staging: String) throws -> String {
+    static func directory(in staging: String) throws -> String {
         let restored: [String] = HostFiles.names(in: staging).map { "\(staging)/\($0)" }
         guard restored.count == 1, HostFiles.link(restored[0]) == nil,
             HostFiles.isFolder(restored[0])
@@ -78,26 +78,10 @@ struct RestoreJob: Sendable {
     private func fetch(_ backup: VolumeBackup, _ opened: JSON, into staging: String) async throws {
         let text: String = "restoring \(backup.summary)"
         await job.show(text)
-        try await blocking { try HostFiles.makeFolder(staging) }
-        let writesHoles: Bool = backup.isSparse ? try await Restic.restoresSparseFiles() : false
-        let needed: Int64 = writesHoles ? backup.dataBytes : backup.bytes
-        while let space = try await blocking({ VolumeFiles.space(at: staging) }),
-            space.available < needed
-        {
-            if job.mountPoint == nil, space.capacity > needed, await kept.removeOldest() {
-                continue
-            }
-            throw VolumeError(
-                "no space left on the \(job.mountPoint == nil ? "node's disk" : "volume"): \(backup.summary) needs "
-                    + "\(VolumeKeys.size(needed)), and \(VolumeKeys.size(space.available)) are free"
-            )
-        }
-        try await job.restic("source", opened, showing: text).run(
-            ["restore", "--no-lock", "--target", staging, backup.snapshot]
-                + (writesHoles ? ["--sparse"] : []))
-        try await blocking {
-            if backup.isSparse { try VolumeFiles.digHoles(in: staging) }
-            try HostFiles.syncFileSystem(of: staging)
+        try await job.restic("source", opened, showing: text).restore(
+            backup, into: staging, on: job.mountPoint == nil ? "node's disk" : "volume"
+        ) {
+            job.mountPoint == nil ? await kept.removeOldest() : false
         }
     }
 

@@ -89,6 +89,52 @@ enum VolumeFiles {
         }
     }
 
+    /// Without root, a read-only directory cannot be emptied.
+    static func remove(_ path: String) throws(HostFailure) {
+        var unvisited: [String] = geteuid() == 0 ? [] : [path]
+        while let next = unvisited.popLast() {
+            // The removal reports what is in its way.
+            guard let directory = try? HostFiles.open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
+            else { continue }
+            withExtendedLifetime(directory) { _ = fchmod(directory.number, 0o700) }
+            unvisited += HostFiles.names(in: next).map { "\(next)/\($0)" }
+        }
+        try HostFiles.removeTree(path)
+    }
+
+    /// Without root, a directory must be writable to get another parent.
+    static func move(_ path: String, to target: String) throws(HostFailure) {
+        // Anything else is renamed as it is.
+        guard let directory = try? HostFiles.open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW),
+            let mode = HostFiles.status(of: directory.number)?.st_mode, mode & S_IWUSR == 0
+        else { return try HostFiles.rename(path, to: target) }
+        try HostCalls.check("fchmod", path) { fchmod(directory.number, mode & 0o7777 | S_IWUSR) }
+        try HostFiles.rename(path, to: target)
+        try HostCalls.check("fchmod", target) { fchmod(directory.number, mode & 0o7777) }
+    }
+
+    /// The status of an entry near the top that this user may not read.
+    static func firstUnreadable(in path: String, depth: Int = 3) -> stat? {
+        guard HostFiles.link(path) == nil, BytePath(path).name != "lost+found" else { return nil }
+        guard unsafe access(path, R_OK) == 0 else { return HostFiles.status(path) }
+        for name in depth == 0 ? [] : HostFiles.names(in: path).prefix(20) {
+            if let found = firstUnreadable(in: "\(path)/\(name)", depth: depth - 1) { return found }
+        }
+        return nil
+    }
+
+    static func hasChanged(_ path: String, sinceNanoseconds since: Int64) throws(HostFailure)
+        -> Bool
+    {
+        var newest: Int64 = 0
+        try VolumeTree.forEachFile(in: path) { _, status in
+            newest = max(
+                newest, Int64(status.st_ctim.tv_sec) * 1_000_000_000 + Int64(status.st_ctim.tv_nsec)
+            )
+        }
+        return newest >= since
+    }
+
     static func copyOwnerAndMode(from source: String, to path: String) throws(HostFailure) {
         guard let status = HostFiles.status(source) else { return }
         let directory: Descriptor = try HostFiles.open(path, O_RDONLY | O_DIRECTORY)

@@ -7,7 +7,6 @@ internal import VolumeProtocol
 
 /// The pods of this node that use one claim.
 struct VolumeUsers: Sendable {
-    private static let timeoutSecondsDefault: Int = 60
 
     let namespace: String
     let claim: String
@@ -37,69 +36,42 @@ struct VolumeUsers: Sendable {
         return records
     }
 
-    /// How long a pod may be frozen, and each of its commands may run.
-    static func timeout(of pod: JSON) throws -> Duration {
-        guard let text = VolumeKeys.annotation(VolumeKeys.timeoutSeconds, of: pod) else {
-            return .seconds(timeoutSecondsDefault)
-        }
-        guard let seconds = Int(text), (1...600).contains(seconds) else {
-            throw VolumeError(
-                "pod \(name(pod)): invalid \(VolumeKeys.timeoutSeconds) \(GoText.quoted(text)): "
-                    + "expected 1 to 600")
-        }
-        return .seconds(seconds)
-    }
-
-    static func hasCommands(_ pod: JSON) -> Bool {
-        [VolumeKeys.preCommand, VolumeKeys.postCommand].contains {
-            VolumeKeys.annotation($0, of: pod) != nil
-        }
-    }
-
-    /// Runs the command of an annotation in a pod, if it has one and is running.
-    func run(_ annotation: String, in pod: JSON) async throws {
-        guard let text = VolumeKeys.annotation(annotation, of: pod),
-            pod["status"]["phase"] == "Running"
-        else { return }
-        let label: String = "\(BytePath(annotation).name) of pod \(Self.name(pod))"
-        let name: String =
-            VolumeKeys.annotation(VolumeKeys.container, of: pod)
-            ?? pod["spec"]["containers"][0]["name"].stringValue ?? ""
+    /// - Returns: false if it did not run, or failed and is optional.
+    @discardableResult
+    func run(_ hook: BackupHook, in pod: JSON) async throws -> Bool {
         let running: [ContainerRecord] = try await containers(of: pod).filter(\.state.isRunning)
-        guard !running.isEmpty else { return }
-        guard let container = running.first(where: { $0.spec.name == name }) else {
-            throw VolumeError("\(label): container \(GoText.quoted(name)) is not running")
+        // The freeze of the pods takes its place: on a node's directory it would stop the node's disk.
+        guard !running.isEmpty,
+            !hook.command.contains(where: { $0.firstRange(of: "fsfreeze") != nil })
+        else { return false }
+        guard let container = running.first(where: { $0.spec.name == hook.container }) else {
+            if hook.isOptional { return false }
+            throw VolumeError(
+                "\(hook.label): container \(GoText.quoted(hook.container)) is not running")
         }
-        // What is not a JSON array of words is for the shell.
-        let words: [String] =
-            (try? JSON(parsing: Bytes(text.utf8))).arrayValue?.compactMap(\.stringValue) ?? []
-        var spec: ExecSpec = ExecSpec(words.isEmpty ? ["sh", "-c", text] : words)
-        let timeout: Duration = try Self.timeout(of: pod)
-        spec.timeout = timeout
+        var spec = ExecSpec(hook.command)
+        spec.timeout = hook.timeout
         do {
-            try await Self.finish(
-                try await runtime.execute(spec, in: container.id), within: timeout)
+            try await Self.finish(try await runtime.execute(spec, in: container.id), hook)
+            return true
         } catch {
-            throw VolumeError("\(label) failed: \(error)")
+            guard hook.isOptional else { throw VolumeError("\(hook.label) failed: \(error)") }
+            return false
         }
     }
 
-    private static func finish(_ process: any ExecStream, within timeout: Duration) async throws {
+    private static func finish(_ process: any ExecStream, _ hook: BackupHook) async throws {
         defer { process.end() }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
-                try await Task.sleep(for: timeout)
-                throw VolumeError("it did not end within \(timeout.components.seconds)s")
+                try await Task.sleep(for: hook.timeout)
+                throw hook.timeoutError
             }
             group.addTask {
                 async let output: Bytes = start(of: .stdout, process)
                 let errors: Bytes = try await start(of: .stderr, process) + output
                 let code: Int32 = try await process.exitCode()
-                guard code != 0 else { return }
-                let text: Substring? = String(decoding: errors, as: UTF8.self)
-                    .split(separator: "\n").first
-                throw VolumeError(
-                    "exit code \(code)" + (text.map { ": " + GoText.quoted(String($0)) } ?? ""))
+                guard code == 0 else { throw BackupHook.error(code: code, output: errors) }
             }
             defer {
                 process.end()
@@ -116,6 +88,4 @@ struct VolumeUsers: Sendable {
         while let more = try await process.read(output) { bytes += more.prefix(300 - bytes.count) }
         return bytes
     }
-
-    private static func name(_ pod: JSON) -> String { pod["metadata"]["name"].stringValue ?? "" }
 }

@@ -33,9 +33,12 @@ NODE_PROGRAMS: dict[str, list[str]] = {
     "conntrack": ["conntrack"],
     "iptables": ["xtables-nft-multi"],
     "restic": ["restic"],
+    "rclone": ["rclone"],
     "wireguard-tools": ["wg"],
     "wireguard-go": ["wireguard-go"],
 }
+# The image has these too.
+BACKUP_PROGRAMS: list[str] = ["restic", "rclone"]
 PACKAGES: list[str] = [
     *NODE_PROGRAMS,
     *("ca-certificates", "catatonit", "libarchive13t64", "libcrypt1", "libcurl4t64", "liblmdb0"),
@@ -120,10 +123,9 @@ def replacements() -> dict[str, Path]:
     return found
 
 
-def add_node_programs(tree: Tree, own: dict[str, Path]) -> None:
-    notices.add_versions(tree.notices, [f"{name} is the packager's own" for name in sorted(own)])
-    for package, names in NODE_PROGRAMS.items():
-        for name in names:
+def add_programs(tree: Tree, own: dict[str, Path], packages: list[str]) -> None:
+    for package in packages:
+        for name in NODE_PROGRAMS[package]:
             pattern: str = "usr/lib*/cni/" if package == "containernetworking-plugins" else "usr/*bin/"
             source: Path = own.get(f"{package}/{name}") or next(tree.root.path.glob(pattern + name))
             program: Path = tree.take(source, f"programs/{package}/{name}")
@@ -136,6 +138,12 @@ def add_node_programs(tree: Tree, own: dict[str, Path]) -> None:
             trial: list[str | Path] = [*tree.loader, program, "--help"]
             if subprocess.run(trial, stdin=subprocess.DEVNULL, capture_output=True).returncode in (*range(-64, 0), 127):
                 raise SystemExit(f"error: {source} does not start after patchelf has relocated it")
+    tree.write_notices()
+
+
+def add_node_programs(tree: Tree, own: dict[str, Path]) -> None:
+    notices.add_versions(tree.notices, [f"{name} is the packager's own" for name in sorted(own)])
+    add_programs(tree, own, [package for package in NODE_PROGRAMS if package not in BACKUP_PROGRAMS])
     extensions: list[Path] = sorted(tree.root.libraries.glob("xtables/lib[ix]*t_*.so"))
     for extension in extensions:
         tree.take(extension, f"xtables/{extension.name}")
@@ -154,7 +162,7 @@ def pack(directory: Path, member: str, file: Path, *options: str) -> None:
 
 
 def write_image(prefix: Path, work: Path, version: str, system: Sysroot, file: Path) -> None:
-    """From a prefix that has no node programs yet."""
+    """From a prefix that has only the programs for backups yet."""
     root: Path = work / "image-root"
     local: Path = root / "usr/local"
     for part in ("bin", "lib/keelson"):
@@ -223,6 +231,7 @@ def main(binary: Path, output: Path) -> None:
         run(HERE / "strip", prefix / "bin/keelson", root.triple)
         make_relocatable(prefix / "bin/keelson", root.triple)
         run(*root.emulator(), prefix / "bin/keelson", "--version")
+        add_programs(tree, own, BACKUP_PROGRAMS)
         write_image(prefix, work, version, root, output / f"{name}.oci.tar")
         add_node_programs(tree, own)
         shutil.copy(HERE / "install.sh", prefix)

@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "gs://b/p", "S3://bucket", "s3:/bucket", "sftp:host:dir", "https://user:word@host/p",
+        "b2://b/p", "S3://bucket", "s3:/bucket", "sftp:host:dir", "https://user:word@host/p",
         "file:///tmp",
     ])
     func `a location of another service is refused`(location: String) {

@@ -1,6 +1,7 @@
 """Each seed builds applications in a namespace, makes mistakes, restores, and undoes the restore. What to expect comes from lists of the API
 alone, never from what the command prints."""
 import concurrent.futures
+import contextlib
 import datetime
 import os
 import random
@@ -11,11 +12,11 @@ import sys
 import threading
 import time
 
-from oracle_apps import APPS, CLUSTER_SCOPED, VERSIONS, App, Disk, Ledger, call, outcome, until
+from oracle_apps import APPS, CLUSTER_SCOPED, DISKS, VERSIONS, App, Disk, Ledger, Saboteur, call, outcome, until
 
 KEELSON, SCRATCH = os.environ["KEELSON"], os.environ["T"]
 # Seeds that share a moment, and wait for the controllers together.
-ROUND = 25
+ROUND = 4 if DISKS else 25
 # A server takes four requests for history from one user at a time, and a client repeats the others only for a while.
 COMMANDS = threading.Semaphore(8)
 BOOKKEEPING = re.compile(r"deployment\.kubernetes\.io/|pv\.kubernetes\.io/|backup\.keelson\.dev/|kubernetes\.io/service-account\.uid")
@@ -36,7 +37,7 @@ def essence(kind, item):
         kept["phase"] = item["status"]["phase"]
     if kind == "StatefulSet" and item["spec"]["replicas"]:
         kept["isRolling"] = item["status"].get("currentRevision") != item["status"].get("updateRevision")
-    if kind == "PersistentVolumeClaim" and item["spec"]["storageClassName"] == "local-path":
+    if kind == "PersistentVolumeClaim" and item["spec"]["storageClassName"] == Ledger.CLASS:
         kept["rows"] = Ledger.file(item).read_text()
         del kept["spec"]["volumeName"]
     if kind == "Job":
@@ -68,6 +69,7 @@ class Note:
         for kind, item in items:
             metadata = item["metadata"]
             key, owners = (kind, metadata["name"]), metadata.get("ownerReferences", [])
+            assert "backup.keelson.dev/worker" not in metadata.get("labels", {}), f"{key} is left behind"
             assert "deletionTimestamp" not in metadata and all(owner["uid"] in uids for owner in owners), f"{key} is being deleted"
             assert kind != "PersistentVolumeClaim" or item["status"]["phase"] == "Bound", f"{key} is not bound"
             if kind == "ReplicaSet":
@@ -89,7 +91,7 @@ class Trial:
     def __init__(self, source, seed):
         self.seed, self.namespace, self.random = seed, f"{source}-{seed}", random.Random(seed)
         self.apps, self.undos, self.log = [], [], []
-        self.is_tenant, self.has_data = source == "history" and seed % 3 == 0, source == "history" and seed % 4 == 0
+        self.is_tenant, self.has_data = source in ("history", "installed") and seed % 3 == 0, source == "installed" or source == "history" and seed % 4 == 0
 
     def add(self, kinds, suffix):
         for kind in kinds:
@@ -159,8 +161,10 @@ class Trial:
             self.expect(self.damaged.objects)
         if self.random.random() < 0.25:
             self.undos += self.run(words, kill_after=self.random.uniform(0.001, 0.5))
-            Note(self.namespace)
-        self.undos += self.run(words)
+            # A claim that waits for its first consumer does not settle.
+            time.sleep(3) if DISKS else Note(self.namespace)
+        with Saboteur(self.namespace, self.random, "restore") if DISKS else contextlib.nullcontext():
+            self.undos += self.run(words)
         note = self.expect(expected, {one for one in self.good.revisions if is_selected(("Deployment", one[0]))})
         for job, pod in self.good.finished_pods - note.finished_pods:
             assert job in self.damaged.objects or not is_selected(job) or len(self.undos) > 1, f"the finished pod {pod} is missing"
@@ -170,7 +174,7 @@ class Trial:
     def undo(self):
         for words in reversed(self.undos):
             # A tenant cannot see that a Disk is retained, so an undo would spare its claim.
-            self.run(words + ["--allow-data-loss"] * (self.is_tenant and not self.has_data))
+            self.run(words + ["--allow-data-loss"] * (self.is_tenant and not self.has_data or bool(DISKS)))
             if len(self.undos) > 1:
                 Note(self.namespace)
         self.expect(self.damaged.objects)
@@ -229,4 +233,7 @@ for name in sys.argv[1].split(","):
     passed = sum(play(name, SEEDS[start:start + ROUND]) for start in range(0, len(SEEDS), ROUND))
     print(f"{name}: {passed} of {len(SEEDS)} seeds passed", flush=True)
     failed |= passed < len(SEEDS)
+if DISKS:
+    print("killed:", dict(Saboteur.kills))
+    failed |= len(Saboteur.kills) < 4
 sys.exit(failed)

@@ -1,5 +1,8 @@
 """The applications of oracle.py, and the mistakes that are made with them."""
+import collections
+import contextlib
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -16,6 +19,8 @@ VERSIONS = {kind: version for version, kinds in {
     "apps/v1": "Deployment ReplicaSet StatefulSet", "batch/v1": "Job CronJob", "rbac.authorization.k8s.io/v1": "Role RoleBinding",
     "example.org/v1": "Database"}.items() for kind in kinds.split()}
 CLUSTER_SCOPED = "PersistentVolume", "Namespace"
+# Set on a stock Kubernetes with a kubelet.
+DISKS = os.environ.get("DISKS")
 TLS, local = ssl._create_unverified_context(), threading.local()
 
 
@@ -24,7 +29,7 @@ def call(method, kind, namespace=None, name="", body=None, query=""):
     path = ("/api/" if VERSIONS[kind] == "v1" else "/apis/") + VERSIONS[kind]
     path += (f"/namespaces/{namespace}" if namespace and kind not in CLUSTER_SCOPED else "") + f"/{kind.lower()}s/{name}".rstrip("/")
     if not hasattr(local, "connection"):
-        local.connection = http.client.HTTPSConnection("127.0.0.1", 7443, context=TLS)
+        local.connection = http.client.HTTPSConnection("127.0.0.1", 6443 if DISKS else 7443, context=TLS)
     local.connection.request(method, path + query, body and json.dumps(body), {
         "Authorization": "Bearer " + os.environ["TOKEN"], "Content-Type": "application/" + "merge-patch+" * (method == "PATCH") + "json"})
     response = local.connection.getresponse()
@@ -223,22 +228,71 @@ class Disk(App):
                               and (not claim or claim["metadata"]["uid"] != volume["spec"]["claimRef"]["uid"]))
 
 
+class Saboteur(threading.Thread):
+    """Once restic runs for a namespace, kills its pod, or the recorder. A second kill of that in a row would only wait for its back-off."""
+
+    kills, lock = collections.Counter(), threading.Lock()
+
+    def __init__(self, namespace, random, phase):
+        super().__init__()
+        self.phase = phase
+        self.namespace, self.delay, self.done = namespace, random.uniform(0, 0.3), threading.Event()
+
+    def __enter__(self):
+        self.start()
+
+    def __exit__(self, *_):
+        self.done.set()
+        self.join()
+
+    @staticmethod
+    def processes(pattern, *options):
+        return subprocess.run(["pgrep", *options, "--full", pattern], capture_output=True, text=True).stdout.split()
+
+    def run(self):
+        while not self.done.wait(0.2):
+            pods = call("GET", "Pod", self.namespace, query="?labelSelector=backup.keelson.dev/worker")["items"]
+            for pod, pid in itertools.product(pods, self.processes("restic --quiet") if pods else []):
+                with contextlib.suppress(OSError):
+                    if self.phase in pod["metadata"]["name"] and pod["metadata"]["uid"] in pathlib.Path(f"/proc/{pid}/mountinfo").read_text():
+                        return self.kill(self.processes("volume-worker wait", "--ns", pid, "--nslist", "pid"))
+
+    def kill(self, worker):
+        self.done.wait(self.delay)
+        with self.lock:
+            victim = "worker" if self.kills[self.phase, "recorder"] or not self.kills[self.phase, "worker"] else "recorder"
+            self.kills[self.phase, victim] += 1
+        subprocess.run(["kill", "-9", *(worker if victim == "worker" else self.processes("^/usr/local/bin/keelson backup run"))], capture_output=True)
+
+
 class Ledger(App):
     """A pod that really runs, and a file in its volume."""
 
+    CLASS = "disks" if DISKS else "local-path"
+
     def build(self, backs_up=True):
-        self.create("PersistentVolumeClaim", spec={**Disk.CLAIM, "storageClassName": "local-path"})
+        notes = {"backup.keelson.dev/snapshot": self.random.choice(["true", "false"])} if DISKS else {}
+        self.create("PersistentVolumeClaim", {"annotations": notes}, spec={**Disk.CLAIM, "storageClassName": self.CLASS})
         self.create("Deployment", spec={"selector": {"matchLabels": self.labels}, "template": {"metadata": {"labels": self.labels}, "spec": {
             "terminationGracePeriodSeconds": 0, "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.name}}],
-            "containers": [{"name": "c", "image": "host", "command": ["sleep", "9999"], "volumeMounts": [{"name": "data", "mountPath": "/run/data"}]}]}}})
+            "containers": [{"name": "c", "image": "localhost/hello:1" if DISKS else "host", "command": ["sleep", "9999"],
+                            "volumeMounts": [{"name": "data", "mountPath": "/run/data"}]}]}}})
         until("the ledger's pod", lambda: self.get("Deployment").get("status", {}).get("readyReplicas"), pause=0.2)
         self.mistake_write()
-        if backs_up:
-            subprocess.run([os.environ["KEELSON"], "volume", "backup", self.name, "-n", self.namespace], check=True, stdout=subprocess.DEVNULL)
+        if not backs_up:
+            return
+        command = [os.environ["KEELSON"], "volume", "backup", self.name, "-n", self.namespace]
+        if DISKS:
+            with Saboteur(self.namespace, self.random, "backup"):
+                if subprocess.run(command, capture_output=True).returncode == 0:
+                    return
+            until("a backup", lambda: subprocess.run(command, capture_output=True).returncode == 0, pause=2)
+        else:
+            subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
     @staticmethod
     def file(claim):
-        return pathlib.Path(os.environ["T"], "s1/node/volumes", claim["spec"]["volumeName"], "rows")
+        return pathlib.Path(DISKS or os.environ["T"] + "/s1/node/volumes", claim["spec"]["volumeName"], "rows")
 
     def mistake_write(self):
         self.file(self.get("PersistentVolumeClaim")).write_text(str(self.random.random()))

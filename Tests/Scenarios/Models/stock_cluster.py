@@ -43,8 +43,10 @@ def serve_names():
 stand_ins = {f"{HERE}/{name}": f"{HERE}/{name}" for name in ("stand_in.py", "llm_stand_in.py")}
 images.write(WORK + "/image.tar", [IMAGE], {**images.python_files(), **stand_ins, "usr/bin/python3": images.PYTHON}, {"User": "1000"})
 k("image", "import", "--data-dir", DATA, WORK + "/image.tar")
-compare.protect_machine(WORK)
-compare.run("ip", "address", "add", ADDRESS + "/32", "dev", "lo")
+# An earlier cluster has left these mounts.
+if not os.path.exists(WORK + "/tokens"):
+    compare.protect_machine(WORK)
+compare.run("ip", "address", "replace", ADDRESS + "/32", "dev", "lo")
 compare.write(WORK + "/tokens", f'{compare.TOKEN},admin,1,"system:masters"\n')
 cluster = compare.Cluster(types.SimpleNamespace(tools=ROOT + "/.build/tools"), WORK)
 cluster.socket = DATA + "/node/runtime-endpoint"

@@ -1,16 +1,19 @@
-"""The provisioner, attacher and resizer of the CSI driver disks.test.
+"""The provisioner, attacher, resizer and snapshotter of the CSI driver disks.test.
 
-    csi_controller.py DISKS
+    csi_controller.py DISKS [snapshots]
 
 It acts on the same annotations and phases as kubernetes-csi's sidecars.
 """
 
 import base64
+import contextlib
 import json
 import os
 import re
 import shutil
+import signal
 import ssl
+import subprocess
 import sys
 import time
 import urllib.request
@@ -22,6 +25,7 @@ DISKS: Path = Path(sys.argv[1])
 KUBECONFIG: str = Path(os.environ["KUBECONFIG"]).read_text()
 VOLUMES: str = "/api/v1/persistentvolumes"
 ATTACHMENTS: str = "/apis/storage.k8s.io/v1/volumeattachments"
+SNAPSHOTS: str = "/apis/snapshot.storage.k8s.io/v1"
 SECRET: dict[str, str] = {"namespace": "kube-system", "name": "array"}
 
 Object = dict[str, Any]
@@ -35,16 +39,20 @@ def pem(name: str) -> str:
     return base64.b64decode(setting(f"{name}-data")).decode()
 
 
-TLS: ssl.SSLContext = ssl.create_default_context(cadata=pem("certificate-authority"))
-(DISKS / "admin.pem").write_text(pem("client-certificate") + pem("client-key"))
-TLS.load_cert_chain(DISKS / "admin.pem")
+TLS: ssl.SSLContext = ssl._create_unverified_context()
+HEADERS: dict[str, str] = {}
+if "client-certificate" in KUBECONFIG:
+    (DISKS / "admin.pem").write_text(pem("client-certificate") + pem("client-key"))
+    TLS.load_cert_chain(DISKS / "admin.pem")
+else:
+    HEADERS["Authorization"] = "Bearer " + setting("token")
 
 
 def call(method: str, path: str, body: Object | None = None) -> Object:
     kind: str = "merge-patch+json" if method == "PATCH" else "json"
     data: bytes | None = None if body is None else json.dumps(body).encode()
     request = urllib.request.Request(
-        setting("server") + path, data, {"Content-Type": f"application/{kind}"}, method=method
+        setting("server") + path, data, {"Content-Type": f"application/{kind}"} | HEADERS, method=method
     )
     with urllib.request.urlopen(request, timeout=60, context=TLS) as response:
         return json.load(response)
@@ -59,6 +67,8 @@ def provision(claim: Object) -> None:
     rack: str = node["metadata"]["labels"][f"{NAME}/rack"]
     term: Object = {"key": f"{NAME}/rack", "operator": "In", "values": [rack]}
     name: str = "pvc-" + metadata["uid"]
+    if "dataSource" in spec and not (DISKS / name).exists():
+        subprocess.run(["cp", "-al", DISKS / spec["dataSource"]["name"], DISKS / name], check=True)
     (DISKS / name).mkdir(exist_ok=True)
     volume: Object = {key: spec[key] for key in ("accessModes", "storageClassName", "volumeMode")}
     volume |= {
@@ -68,9 +78,9 @@ def provision(claim: Object) -> None:
         | {f"node{step}SecretRef": SECRET for step in ("Stage", "Expand")},
         "mountOptions": ["noatime"],
         "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [term]}]}},
-        "persistentVolumeReclaimPolicy": "Delete",
+        "persistentVolumeReclaimPolicy": call("GET", "/apis/storage.k8s.io/v1/storageclasses/" + spec["storageClassName"])["reclaimPolicy"],
     }
-    call("POST", VOLUMES, {"metadata": {"name": name}, "spec": volume})
+    call("POST", VOLUMES, {"metadata": {"name": name, "annotations": {"pv.kubernetes.io/provisioned-by": NAME}}, "spec": volume})
 
 
 def resize(claim: Object, volume: Object) -> None:
@@ -110,6 +120,47 @@ def attach(attachment: Object) -> None:
             file.write(f"{node} {volume}: {violation}\n")
 
 
+def signal_users(volume: str, number: int) -> None:
+    """Those in containers, which do not see the staging mount."""
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if volume in (mounts := (process / "mountinfo").read_text()) and "globalmount" not in mounts:
+                os.kill(int(process.name), number)
+
+
+def cut(snapshot: Object) -> None:
+    """A copy while the volume's users are stopped is of one instant, as a disk's snapshot is."""
+    owner: Object = {key: snapshot["metadata"][key] for key in ("namespace", "name", "uid")}
+    claim: str = snapshot["spec"]["source"]["persistentVolumeClaimName"]
+    volume: str = call("GET", f"/api/v1/namespaces/{owner['namespace']}/persistentvolumeclaims/{claim}")["spec"]["volumeName"]
+    policy: str = call("GET", f"{SNAPSHOTS}/volumesnapshotclasses/{snapshot['spec']['volumeSnapshotClassName']}")["deletionPolicy"]
+    call("POST", SNAPSHOTS + "/volumesnapshotcontents", {
+        "apiVersion": snapshot["apiVersion"], "kind": "VolumeSnapshotContent", "metadata": {"name": "snapcontent-" + owner["uid"], "finalizers": [f"{NAME}/copy"]},
+        "spec": {"deletionPolicy": policy, "volumeSnapshotRef": owner}})
+    # The second round stops what was forked during the first.
+    for _ in range(2):
+        signal_users(volume, signal.SIGSTOP)
+    subprocess.run(["cp", "-a", DISKS / volume, DISKS / owner["name"]], check=True)
+    signal_users(volume, signal.SIGCONT)
+    call("PATCH", "{}/namespaces/{namespace}/volumesnapshots/{name}".format(SNAPSHOTS, **owner), {"status": {"readyToUse": True}})
+
+
+def reconcile_snapshots() -> None:
+    snapshots: list[Object] = call("GET", SNAPSHOTS + "/volumesnapshots")["items"]
+    for snapshot in snapshots:
+        if "status" not in snapshot:
+            cut(snapshot)
+    for content in call("GET", SNAPSHOTS + "/volumesnapshotcontents")["items"]:
+        path: str = f"{SNAPSHOTS}/volumesnapshotcontents/{content['metadata']['name']}"
+        owner, deletes = content["spec"]["volumeSnapshotRef"], content["spec"]["deletionPolicy"] == "Delete"
+        if "deletionTimestamp" in content["metadata"]:
+            if deletes:
+                shutil.rmtree(DISKS / owner["name"], ignore_errors=True)
+            call("PATCH", path, {"metadata": {"finalizers": None}})
+        elif deletes and all(each["metadata"]["uid"] != owner["uid"] for each in snapshots):
+            call("DELETE", path)
+
+
 def reconcile() -> None:
     claims: list[Object] = call("GET", "/api/v1/persistentvolumeclaims")["items"]
     volumes: dict[str, Object] = {
@@ -126,7 +177,7 @@ def reconcile() -> None:
     for attachment in call("GET", ATTACHMENTS)["items"]:
         attach(attachment)
     for name, volume in volumes.items():
-        if volume["status"]["phase"] == "Released" and not (DISKS / f"{name}.attached").exists():
+        if (volume["status"]["phase"], volume["spec"]["persistentVolumeReclaimPolicy"]) == ("Released", "Delete") and not (DISKS / f"{name}.attached").exists():
             call("DELETE", f"{VOLUMES}/{name}")
             shutil.rmtree(DISKS / name, ignore_errors=True)
 
@@ -134,6 +185,8 @@ def reconcile() -> None:
 while True:
     try:
         reconcile()
-    except (OSError, KeyError) as error:
+        if sys.argv[2:]:
+            reconcile_snapshots()
+    except (OSError, KeyError, subprocess.CalledProcessError) as error:
         print(repr(error), flush=True)
     time.sleep(0.5)

@@ -1,6 +1,8 @@
 """The node plugin of the CSI driver disks.test, whose volumes are directories that all nodes see.
 
-    csi_driver.py NODE DISKS
+    csi_driver.py NODE DISKS [KUBELET]
+
+With the kubelet's directory, it runs outside a pod.
 
 It reads each call with CSI's own descriptor, appends it to DISKS/calls, and writes what breaks the
 specification to DISKS/violations. While DISKS/fail-METHOD exists, a call takes effect and then fails.
@@ -24,7 +26,8 @@ sys.path.append(str(ROOT / "Tests/Node/ContainerTests/Support"))
 import proto_peer  # noqa: E402
 
 NAME: str = "disks.test"
-ENDPOINT: str = f"/var/lib/kubelet/plugins/{NAME}/csi.sock"
+KUBELET: str = "".join(sys.argv[3:])
+ENDPOINT: str = f"{KUBELET}/csi.sock" if KUBELET else f"/var/lib/kubelet/plugins/{NAME}/csi.sock"
 NODE: str = sys.argv[1]
 DISKS: Path = Path(sys.argv[2])
 MS_BIND: int = 4096
@@ -175,8 +178,9 @@ def serve(service: ServiceDescriptor, socket: str) -> grpc.Server:
 if __name__ == "__main__":
     csi = proto_peer.load(str(DISKS / "csi.pb.go"))
     registration = proto_peer.load(str(DISKS / "pluginregistration.proto"))
+    registry: str = f"{KUBELET}/plugins_registry" if KUBELET else "/registration"
     servers: list[grpc.Server] = [
-        serve(csi.services_by_name["Node"], "/csi/csi.sock"),
-        serve(registration.services_by_name["Registration"], f"/registration/{NAME}-reg.sock"),
+        serve(csi.services_by_name["Node"], ENDPOINT if KUBELET else "/csi/csi.sock"),
+        serve(registration.services_by_name["Registration"], f"{registry}/{NAME}-reg.sock"),
     ]
     servers[0].wait_for_termination()

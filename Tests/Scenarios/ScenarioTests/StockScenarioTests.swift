@@ -12,6 +12,10 @@ private let hasKubernetes = FileManager.default.isExecutableFile(
     .enabled(
         if: TestHost.isRoot && hasKubernetes, "needs root, and kube-apiserver from `make tools`"))
 struct StockScenarioTests {
+    @Test func `an application moves through SFTP with its volume`() throws {
+        try Scenario.run("Backup/buckets", "sftp")
+    }
+
     @Test func `the guide undoes a mistake`() throws {
         try Scenario.run("Backup/stock", "guide")
     }
@@ -25,8 +29,13 @@ struct FullStockScenarioTests {
     @Test(arguments: [
         "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
         "Backup/stock-faults", "Backup/stock-restore", "Backup/stock-coverage",
+        "Backup/stock-volumes", "Backup/stock-postgres", "Backup/buckets",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `volumes are restored although the recorder and its workers are killed`() throws {
+        try Scenario.run("Backup/oracle", "installed", "8")
+    }
 
     @Test func `seeded mistakes are restored from a recording and from a snapshot of etcd`() throws
     {

@@ -9,6 +9,8 @@ internal import ResourceModel
 struct Authorizer: Sendable {
     let loop: any EventLoop
     let caches: NIOLoopBound<CacheDirectory>
+    /// Another cluster decides instead.
+    var delegate: (@Sendable (AccessAttributes) async throws(APIFailure) -> Bool)?
 
     private static let openPaths: Set = ["healthz", "livez", "readyz", "version"]
     private static let discoveryPaths: Set = ["api", "apis", "openapi"]
@@ -22,6 +24,7 @@ struct Authorizer: Sendable {
     func decide(
         _ attributes: AccessAttributes, by user: UserInfo
     ) async throws(APIFailure) -> AccessDecision {
+        if let delegate { return AccessDecision(isAllowed: try await delegate(attributes)) }
         if user.isMaster || Self.isOpen(attributes, to: user) {
             return AccessDecision(isAllowed: true)
         }

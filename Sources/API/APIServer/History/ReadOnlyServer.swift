@@ -32,7 +32,7 @@ package struct ReadOnlyServer: Sendable {
             surroundings: surroundings,
             added: added, log: log)
         parts.service.history.past.note(state)
-        try await serveDefinitions(parts.service)
+        try await serveDefinitions(parts.service, in: parts.service.store)
         let listener: Listener = try await loop.submit {
             try Listener(
                 loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: nil)
@@ -54,10 +54,12 @@ package struct ReadOnlyServer: Sendable {
     }
 
     /// A kind with a conversion webhook is served only in the version that its objects have.
-    private static func serveDefinitions(_ service: APIService) async throws(APIFailure) {
+    static func serveDefinitions(_ service: APIService, in store: ObjectStore)
+        async throws(APIFailure)
+    {
         guard let resource = service.registry.definitions else { return }
         var found: [KeyValue] = []
-        _ = try await service.store.forEachObject(resource.keys, in: nil) { found.append($0) }
+        _ = try await store.forEachObject(resource.keys, in: nil) { found.append($0) }
         for stored in found {
             // What cannot be decoded has been reported.
             guard var definition = try? JSON(parsing: stored.value), let spec = definition["spec"]
@@ -67,7 +69,7 @@ package struct ReadOnlyServer: Sendable {
                     group: spec["group"].stringValue ?? "",
                     resource: spec["names"]["plural"].stringValue ?? "",
                     isNamespaced: spec["scope"] == "Namespaced")
-                let first: KeyValue? = try await service.store.range(
+                let first: KeyValue? = try await store.range(
                     RangeRequest(keys.range(namespace: nil), limit: 1)
                 ).answer.keyValues.first
                 let saved: String? = first.flatMap {

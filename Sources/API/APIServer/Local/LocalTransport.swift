@@ -37,26 +37,11 @@ package struct LocalTransport: APITransport {
         do {
             let answer = connection.open(head, request.body)
             let (status, body) = try await answer.head()
-            return body.map { WholeAnswer(status, $0) } ?? LocalAPIAnswer(answer: answer, status: status)
+            return body.map { WholeAnswer(status: status, $0) } ?? LocalAPIAnswer(answer: answer, status: status)
         } catch {
             throw .stopping
         }
     }
-}
-
-/// A response that was complete with its head.
-private final class WholeAnswer: APIAnswer {
-    let status: Int
-    private let unread: Mutex<Bytes?>
-
-    init(_ status: Int, _ body: Bytes) {
-        self.status = status
-        unread = Mutex(body.isEmpty ? nil : body)
-    }
-
-    func next() -> Bytes? { unread.withLock { $0.take() } }
-
-    func close() {}
 }
 
 /// An answer from within the process.

@@ -84,17 +84,27 @@ extension Findings {
 
     private mutating func backupLocation(_ value: JSON?) {
         guard let text = value.stringValue, !text.isEmpty else { return required("spec.location") }
-        let bucket: Substring.UTF8View = text[...].utf8.dropFirst(5).prefix {
+        let scheme: String? = ["s3://", "gs://", "azblob://", "sftp://"].first {
+            text.utf8.starts(with: $0.utf8)
+        }
+        let bucket: Substring.UTF8View = text[...].utf8.dropFirst(scheme?.utf8.count ?? 0).prefix {
             $0 != UInt8(ascii: "/")
         }
+        // Of USER@HOST:PORT, the user has no password.
+        let name: Substring.UTF8View =
+            scheme == "sftp://" ? bucket.prefix { $0 != UInt8(ascii: "@") } : bucket
         let isBucket: Bool =
-            text.utf8.starts(with: "s3://".utf8) && bucket.count >= 3
-            && bucket.allSatisfy { (0x21..<0x7F).contains($0) && !"@:?#%".utf8.contains($0) }
+            scheme != nil && bucket.count >= 3
+            && (scheme == "sftp://") == (name.count < bucket.count)
+            && name.allSatisfy { (0x21..<0x7F).contains($0) && !"@:?#%".utf8.contains($0) }
         guard text.utf8.contains(0) || !isBucket && text.utf8.first != UInt8(ascii: "/") else {
             return
         }
         // Not echoed: it may be a URL with a password.
-        forbidden("spec.location", "must be s3://BUCKET/PREFIX or an absolute path")
+        forbidden(
+            "spec.location",
+            "must be s3://BUCKET/PREFIX or an absolute path, or gs://, azblob:// or sftp://USER@HOST/PATH"
+        )
     }
 }
 
@@ -113,7 +123,8 @@ extension ObjectSchema {
         backupNames + "BackupPolicySpec", "The settings of backups.",
         [
             Field(
-                1, "location", .text, "s3://BUCKET/PREFIX, or an absolute path on each server.",
+                1, "location", .text,
+                "A URL with s3, gs, azblob or sftp, or an absolute path on each server.",
                 isRequired: true),
             Field(2, "interval", .text, "Time between snapshots; 1h without a schedule."),
             Field(3, "schedule", .text, "Cron schedule in UTC, instead of an interval."),

@@ -30,33 +30,23 @@ struct BackupRunCommand: ClusterCommand {
             keelson backup run --to backups --once -n shop
             """)
     @Option(
-        help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"),
+        help: ArgumentHelp(
+            "A directory, or a URL with s3, gs, azblob or sftp.", valueName: "location"),
         completion: .directory)
-    var to: String
+    var to: String = ""
     @Flag(help: "Take one backup and exit.") var once: Bool = false
     @Option(help: ArgumentHelp("File with the key that encrypts the recording.", valueName: "file"))
     var encryptionKeyFile: String?
+    @OptionGroup var options: RecordingOptions
     @Option(
-        help: ArgumentHelp("Only these namespaces, and cluster-scoped objects.", valueName: "a,b"))
-    var includeNamespaces: [String] = []
-    @Option(help: ArgumentHelp("Not these namespaces.", valueName: "a,b")) var excludeNamespaces:
-        [String] = []
-    @Option(help: ArgumentHelp("Only these resources, such as deployments.apps.", valueName: "a,b"))
-    var includeResources: [String] = []
-    @Option(help: ArgumentHelp("Not these resources.", valueName: "a,b")) var excludeResources:
-        [String] = []
-    @Option(help: ArgumentHelp("Time between snapshots (default 1h).", valueName: "duration"))
-    var backupInterval: String?
-    @Option(help: ArgumentHelp("Cron schedule of snapshots, in UTC.", valueName: "cron"))
-    var backupSchedule: String?
-    @Option(help: ArgumentHelp("Number of recent snapshots to keep (default 24).", valueName: "n"))
-    var backupKeep: String?
-    @Option(help: ArgumentHelp("Remove older snapshots, as in 30d.", valueName: "age"))
-    var backupMaxAge: String?
-    @Option(help: ArgumentHelp("Also keep the last snapshot of N days.", valueName: "n"))
-    var backupKeepDaily: String?
-    @Option(help: ArgumentHelp("The same for weeks.", valueName: "n")) var backupKeepWeekly: String?
-    @Option(help: ArgumentHelp("The same for months.", valueName: "n")) var backupKeepMonthly:
+        help: ArgumentHelp(
+            "Serve history and volumes on this pod address; see backup install.", valueName: "ip"))
+    var serve: String?
+    @Option(
+        help: ArgumentHelp(
+            "With --serve, back up volumes by pods of this image.", valueName: "image"))
+    var volumeImage: String?
+    @Option(help: ArgumentHelp("Secret that pulls it.", valueName: "name")) var imagePullSecret:
         String?
     @Option(
         help: ArgumentHelp("Record only while holding this Lease.", valueName: "namespace/name"))
@@ -70,6 +60,13 @@ struct BackupRunCommand: ClusterCommand {
     @Option(help: ArgumentHelp("Client certificate for etcd.", valueName: "file")) var cert: String?
     @Option(help: ArgumentHelp("Its key.", valueName: "file")) var key: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    mutating func validate() {
+        (to, encryptionKeyFile) = (
+            to.isEmpty ? BackupEnvironment.location ?? "" : to,
+            encryptionKeyFile ?? BackupEnvironment.keyFile
+        )
+    }
 
     /// etcd needs no kubeconfig.
     func session() throws -> Session {
@@ -87,8 +84,9 @@ struct BackupRunCommand: ClusterCommand {
         let election: LeaderElection? = try election(transport, log)
         let recorder: Recorder = try Recorder(
             try source(session, transport), called: endpoints ?? session.client.endpoint.place,
-            settings: try settings(), log: log)
-        if !recorder.isEncrypted, !Self.names(excludeResources).contains("secrets") {
+            settings: try settings(), backsUpVolumes: volumeImage != nil, log: log)
+        let server: RecorderServer? = try server(of: recorder, session, log)
+        if !recorder.isEncrypted, recorder.scope?.includes(resource: "secrets") != false {
             Standard.complain(
                 "Warning: without --encryption-key-file, any user who can read \(to) can read the Secrets in it"
             )
@@ -104,7 +102,8 @@ struct BackupRunCommand: ClusterCommand {
                     }
                 }
                 guard let signals else { return try await recorder.run() }
-                try await Self.record(recorder, election, until: signals)
+                try await server?.start()
+                try await Self.record(recorder, server?.scheduler, election, until: signals)
                 return nil
             }.wait()
         guard let status else { return }
@@ -117,13 +116,15 @@ struct BackupRunCommand: ClusterCommand {
     }
 
     private static func record(
-        _ recorder: Recorder, _ election: LeaderElection?, until signals: TerminationSignals
+        _ recorder: Recorder, _ volumes: VolumeScheduler?, _ election: LeaderElection?,
+        until signals: TerminationSignals
     ) async throws {
         let (stop, doStop): (AsyncStream<Void>, AsyncStream<Void>.Continuation) =
             AsyncStream.makeStream()
         let (failures, fail): (AsyncStream<any Error>, AsyncStream<any Error>.Continuation) =
             AsyncStream.makeStream()
         let work: @Sendable () async -> Void = {
+            async let _: Void? = volumes?.run()
             do {
                 try await recorder.run()
             } catch {
@@ -150,27 +151,14 @@ struct BackupRunCommand: ClusterCommand {
         for await failure in failures { throw failure }
     }
 
-    private static func names(_ given: [String]) -> [String] {
-        given.flatMap { $0.split(separator: ",") }.map { $0.lowercased() }.sorted()
-    }
-
     private static func flags(_ values: KeyValuePairs<String, String?>) -> [String] {
         values.compactMap { flag, value in value.map { "--\(flag)=\($0)" } }
     }
 
     private func source(_ session: Session, _ transport: ClusterTransport) throws -> Recorder.Source
     {
-        var scope: RecordingScope = RecordingScope()
-        scope.namespaces = Self.names(
-            includeNamespaces + (session.namespaceIsGiven ? [session.namespace] : []))
-        scope.excludedNamespaces = Self.names(excludeNamespaces)
-        (scope.resources, scope.excludedResources) = (
-            Self.names(includeResources), Self.names(excludeResources)
-        )
-        for name in scope.namespaces + scope.excludedNamespaces
-        where !NameRule.dns1123Label.allows(name) {
-            throw CommandFailure("\(GoText.quoted(name)) is not the name of a namespace")
-        }
+        var scope: RecordingScope = try options.scope(
+            adding: session.namespaceIsGiven ? session.namespace : nil)
         let etcd: [String] = Self.flags([
             "endpoints": endpoints, "cacert": cacert, "cert": cert, "key": key,
         ])
@@ -230,33 +218,40 @@ struct BackupRunCommand: ClusterCommand {
         return try !mayList("") && mayList("namespaces/\(session.namespace)/")
     }
 
-    /// The server's flags have the same names, and are checked there.
     private func settings() throws -> StoreSettings {
         guard !to.isEmpty else {
             throw CommandFailure("--to needs a directory or s3://BUCKET/PREFIX")
         }
         guard
             !once
-                || (backupInterval, backupSchedule, leaderElect, metricsListen) == (
+                || (options.backupInterval, options.backupSchedule, leaderElect, metricsListen) == (
                     nil, nil, nil, nil
                 )
         else {
             throw CommandFailure(
                 "--once cannot be combined with a schedule, --leader-elect or --metrics-listen")
         }
-        let flags: [String] = Self.flags([
-            "name": "recorder", "backup-dir": to, "backup-continuous": "\(!once)",
-            "encryption-key-file": encryptionKeyFile,
-            "backup-interval": backupInterval, "backup-schedule": backupSchedule,
-            "backup-keep": backupKeep,
-            "backup-max-age": backupMaxAge, "backup-keep-daily": backupKeepDaily,
-            "backup-keep-weekly": backupKeepWeekly,
-            "backup-keep-monthly": backupKeepMonthly,
-        ])
-        guard case .run(let settings) = try StoreFlags.parse(flags) else {
-            throw CommandFailure("invalid flags")
+        return try options.settings(
+            adding: Self.flags([
+                "backup-dir": to, "backup-continuous": "\(!once)",
+                "encryption-key-file": encryptionKeyFile,
+            ]))
+    }
+
+    private func server(of recorder: Recorder, _ session: Session, _ log: Logger) throws
+        -> RecorderServer?
+    {
+        guard (serve ?? volumeImage ?? imagePullSecret) != nil else { return nil }
+        guard let serve, let scope = recorder.scope, !once else {
+            throw CommandFailure(
+                "--volume-image needs --serve, which cannot be combined with --once or --endpoints")
         }
-        return settings
+        return try RecorderServer(
+            recorder, settings().backups, scope, on: serve,
+            image: volumeImage.map {
+                RecorderInstallation.Image(name: $0, pullSecret: imagePullSecret)
+            },
+            endpoint: session.client.endpoint, log: log)
     }
 
     private func election(_ transport: ClusterTransport, _ log: Logger) throws -> LeaderElection? {

@@ -27,6 +27,16 @@ struct BackupSourceOptions: ParsableArguments {
     var encryptionKeyFile: String?
     @OptionGroup var providers: ProviderOptions
 
+    /// - Parameter forLocation: false for a command that asks about the present, unless it has `--from`.
+    mutating func useEnvironment(forLocation: Bool, hasFile: Bool = false) {
+        if forLocation { from = from ?? BackupEnvironment.location }
+        if from != nil || hasFile {
+            encryptionKeyFile = encryptionKeyFile ?? BackupEnvironment.keyFile
+        }
+    }
+
+    mutating func validate() { useEnvironment(forLocation: false) }
+
     /// As they were given.
     var flags: [String] {
         [

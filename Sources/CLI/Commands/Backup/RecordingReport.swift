@@ -1,11 +1,21 @@
 internal import BackupArchive
+internal import Backups
+internal import Encryption
 internal import HostSystem
 internal import Recording
 internal import ResourceModel
 internal import StoreCommands
+internal import VolumeBackups
+internal import VolumeProtocol
 
 /// `keelson backup status --from`.
 enum RecordingReport {
+    private static func line(_ claim: JSON) -> String {
+        let method: String = BackupMethod(rawValue: claim["method"].stringValue ?? "")?.text ?? ""
+        return "Claim \(claim["namespace"].stringValue ?? "")/\(claim["name"].stringValue ?? ""): "
+            + (ClaimVolume.age(claim).map { "backup \($0), \(method)" } ?? "no backup")
+    }
+
     static func show(_ location: String, cluster: String?, keys: BackupKeys, asJSON: Bool) throws {
         let now: Int64 = HostClock.now() / 1_000_000
         let timelines: [Timeline] = try Timeline.all(in: try openBackupStore(location))
@@ -22,6 +32,17 @@ enum RecordingReport {
                 + status.problems(now: now)
             var item: JSON = status.json
             item["oldestTime"] = timeline.map { .string(ArchiveTime.text($0.oldestMilliseconds)) }
+            // Only a recorder that was installed has them, and opening its objects takes a while.
+            let claims: [JSON] =
+                timeline == nil || !status.backsUpVolumes
+                ? []
+                : try SavedVolumes.rows(
+                    of: OpenedBackup(
+                        location, at: nil, cluster: status.cluster, keys: keys,
+                        providers: ProviderKeys()
+                    ).objects)
+            if status.backsUpVolumes { item["claims"] = .array(claims) }
+            problems += ClaimVolume.problems(in: claims)
             items.append(item)
             problems += own
             guard !asJSON else { continue }
@@ -41,7 +62,8 @@ enum RecordingReport {
                 status.covers($0.cluster) && $0.cluster != status.cluster
             }.map { "Earlier timeline " + $0.summary }
             let details: [String] =
-                earlier + status.omissionLines + status.gaps.map { "Gap: " + $0.text }
+                earlier + claims.map(line) + status.omissionLines
+                + status.gaps.map { "Gap: " + $0.text }
             Standard.say((lines + details.map { "  " + $0 }).map { PlainText.line($0) })
         }
         if asJSON {
@@ -51,7 +73,8 @@ enum RecordingReport {
             Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
         } else {
             Standard.say([
-                "", "Not covered: volume contents, container images, and the recording's key.",
+                "",
+                "Not covered: \(statuses.allSatisfy(\.backsUpVolumes) ? "" : "volume contents, ")container images, and the recording's key.",
             ])
             Standard.say(
                 problems.isEmpty

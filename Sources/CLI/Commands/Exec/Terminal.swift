@@ -75,7 +75,7 @@ enum Descriptors {
     /// Waits until the other side has said something or has room, or there is input or a signal.
     /// - Parameter isFull: whether room is waited for.
     static func wait(
-        _ remote: Int32, isFull: Bool, input: Int32?, signals: Int32?
+        _ remote: Int32, isFull: Bool, input: Int32?, signals: Int32?, milliseconds: Int32 = -1
     ) -> (hasInput: Bool, hasSignal: Bool) {
         // The kernel passes over negative numbers.
         var list = [
@@ -83,7 +83,7 @@ enum Descriptors {
             pollfd(fd: input ?? -1, events: Int16(POLLIN), revents: 0),
             pollfd(fd: signals ?? -1, events: Int16(POLLIN), revents: 0),
         ]
-        guard unsafe poll(&list, nfds_t(list.count), -1) > 0 else { return (false, false) }
+        guard unsafe poll(&list, nfds_t(list.count), milliseconds) > 0 else { return (false, false) }
         return (list[1].revents != 0, list[2].revents != 0)
     }
 

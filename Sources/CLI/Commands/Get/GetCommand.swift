@@ -75,6 +75,8 @@ struct GetCommand: ClusterCommand {
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
+    mutating func validate() { backup.useEnvironment(forLocation: at != nil) }
+
     func session() throws -> Session {
         guard backup.from == nil || !(watch || watchOnly) else {
             throw CommandFailure("--from cannot be combined with --watch")

@@ -39,6 +39,8 @@ struct HistoryCommand: ClusterCommand {
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
+    mutating func validate() { backup.useEnvironment(forLocation: restore == nil) }
+
     func session() throws -> Session {
         guard backup.from == nil || restore == nil else {
             throw CommandFailure(

@@ -68,15 +68,22 @@ struct InstallModelsCommand: ClusterCommand {
             session)
     }
 
+    /// Unless another is given, the installed one. A tag of it that is a version follows this program's.
+    static func image(_ given: String?, installed: String) throws -> String {
+        let tag: Substring = installed.split(separator: ":").dropFirst().last ?? ""
+        let isVersion: Bool = tag.contains(".") && tag.allSatisfy { $0.isNumber || $0 == "." }
+        let image: String =
+            given ?? (isVersion ? installed.dropLast(tag.count) + ServerVersion.keelson : installed)
+        guard !image.isEmpty, image.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
+            throw CommandFailure("--image must be an image reference")
+        }
+        return image
+    }
+
     private func settings(over before: Installation?) throws -> Installation {
         var result: Installation =
             before ?? Installation(image: "localhost/keelson:0.0", gatewayReplicas: 2)
-        // A tag that is a version follows this program's.
-        let tag: Substring = result.image.split(separator: ":").dropFirst().last ?? ""
-        if tag.contains("."), tag.allSatisfy({ $0.isNumber || $0 == "." }) {
-            result.image = result.image.dropLast(tag.count) + ServerVersion.keelson
-        }
-        result.image = image ?? result.image
+        result.image = try Self.image(image, installed: result.image)
         result.gatewayReplicas = gatewayReplicas ?? result.gatewayReplicas
         if let namespaces {
             result.namespaces = Set(namespaces.split { $0 == "," || $0 == " " }.map(String.init))
@@ -87,10 +94,6 @@ struct InstallModelsCommand: ClusterCommand {
         }
         guard (1...100).contains(result.gatewayReplicas) else {
             throw CommandFailure("--gateway-replicas must be from 1 to 100")
-        }
-        guard !result.image.isEmpty, result.image.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
-        else {
-            throw CommandFailure("--image must be an image reference")
         }
         for name in result.namespaces + [result.pullSecret].compactMap({ $0 })
         where !NameRule.dns1123Subdomain.allows(name) {
@@ -150,8 +153,10 @@ struct InstallModelsCommand: ClusterCommand {
         throw CommandFailure("the controller is not ready: " + problem)
     }
 
-    private static func podProblem(_ session: Session) throws -> String? {
-        try session.list(try session.directory.kind(named: "pods"), namespace: Installation.name)
+    static func podProblem(_ session: Session, in namespace: String = Installation.name) throws
+        -> String?
+    {
+        try session.list(try session.directory.kind(named: "pods"), namespace: namespace)
             .items.lazy.compactMap { pod in
                 let status: JSON? = pod["status"]["containerStatuses"][0]
                 return status["lastState"]["terminated"]["message"].stringValue
@@ -219,7 +224,7 @@ extension Session {
     }
 
     /// In reverse order.
-    fileprivate func remove(_ objects: [JSON], isSaid: Bool) throws {
+    func remove(_ objects: [JSON], isSaid: Bool) throws {
         for object in objects.reversed() {
             let place: ObjectPlace = try place(of: object)
             guard try find(place) != nil else { continue }

@@ -15,8 +15,8 @@ struct BackupRestore {
     let portability: Portability
     private let session: Session
     private let backup: OpenedBackup
-    private let source: ObjectList
-    private let selection: RestoreSelection
+    let source: ObjectList
+    let selection: RestoreSelection
 
     init(
         _ backup: OpenedBackup, _ given: RestoreSelection, toNamespace: String?, _ session: Session

@@ -21,6 +21,7 @@ extension RestoreCommand {
         var volumes: [ObjectName: Int64?] = [:]
         /// What the plan ends with.
         var remarks: [String] = []
+        var claims: SavedClaims?
     }
 
     func source(
@@ -32,14 +33,14 @@ extension RestoreCommand {
             let point: RestorePoint = try RestorePoint(opened.objects, path: undo)
             source = try await undoing(point, opened, session)
             source.volumes = point.volumes.mapValues(Timestamp.seconds)
-        } else if let opened {
+        } else if let opened = try opened
+            ?? moment.flatMap({ try recorded(at: $0, selection, session) })
+        {
             let restore: BackupRestore = try await BackupRestore(
                 opened, selection, toNamespace: toNamespace, session)
             source = Source(destination: restore.destination, state: opened.state)
             if prune { source.pruning = try await restore.pruning() }
-            source.remarks = [
-                "Only objects are restored: a recording or snapshot has no volume contents."
-            ]
+            source.claims = try addVolumes(to: restore, of: opened, at: moment, session)
             if restore.portability.isMove {
                 source.remarks.append("It is of another cluster, whose own machinery is skipped.")
             }
@@ -164,9 +165,10 @@ extension RestoreCommand {
                 "--undo takes its objects and its moment from the restore point, and no flags that choose them"
             )
         }
-        guard backup.from == nil || !overwriteVolumes else {
+        guard backup.from == nil || to != nil || !overwriteVolumes else {
             throw CommandFailure(
-                "--from restores no volume contents, so it takes no --overwrite-volumes")
+                "--overwrite-volumes needs --to: the newest backup may be of the data that is to be replaced"
+            )
         }
         guard undo != nil || all != (session.namespaceIsGiven || !objects.isEmpty) else {
             throw CommandFailure("name objects, or give either --namespace or --all")

@@ -19,7 +19,7 @@ struct RestoreCommand: ClusterCommand {
             the workloads are ready, and reads the result back. \
             An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
             or a revision such as r4711. With --from, the objects come from a recording or an etcd \
-            snapshot, and go through the API of any Kubernetes cluster.
+            snapshot, and go through the API of any Kubernetes cluster, with the volumes that the location has.
 
             keelson restore -n shop --to 10m
             keelson restore configmap/settings --to r4710 --yes
@@ -54,6 +54,11 @@ struct RestoreCommand: ClusterCommand {
     var excludeResources: [String] = []
     @Option(help: ArgumentHelp("Give new claims another StorageClass.", valueName: "old=new"))
     var mapStorageClass: [String] = []
+    @Option(
+        help:
+            "On a stock Kubernetes, Keelson's image for the pods that fill claims (default: the recorder's)."
+    )
+    var image: String?
     @Flag(name: .shortAndLong, help: "Do not ask for confirmation.") var yes: Bool = false
     @Option(help: "Unless none, only print the plan.") var dryRun: DryRun = .none
     @Flag(help: "Do not wait for volumes and workloads.") var noWait: Bool = false
@@ -62,6 +67,10 @@ struct RestoreCommand: ClusterCommand {
     var output: String?
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    mutating func validate() {
+        backup.useEnvironment(forLocation: undo == nil, hasFile: undo != nil)
+    }
 
     func run(_ session: Session) throws {
         let patience: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
@@ -95,9 +104,21 @@ struct RestoreCommand: ClusterCommand {
             "Restoring to \(undo == nil ? "r\(source.state.revision)" : "the restore point") of \(source.state.time):"
         )
         show(plan, session)
+        if opened != nil || source.claims != nil, undo == nil,
+            plan.allSatisfy({ $0.volume == nil }), source.claims?.expectsBackups != true
+        {
+            say("Only objects are restored: the backup has no volume contents for them.")
+        }
         source.remarks.forEach(say)
         guard dryRun == .none else { return try finish(plan, document) }
 
+        defer {
+            for claim in source.claims?.missing ?? [] {
+                session.tell(
+                    PlainText.line("error: \(claim): its data has no backup at or before that time")
+                )
+            }
+        }
         let history: ClusterRestore? = source.destination as? ClusterRestore
         func wait(for records: [RestoreRecord]) {
             guard !noWait else { return }
@@ -107,7 +128,8 @@ struct RestoreCommand: ClusterCommand {
             session.attempt { try wait.run(records, volumes: destination.volumes) }
         }
         guard plan.contains(where: \.writes) || !destination.volumes.isEmpty else {
-            for warning in plan.compactMap(\.warning) where overwriteVolumes {
+            for warning in plan.compactMap(\.warning) where overwriteVolumes && source.claims == nil
+            {
                 session.tell(PlainText.line("error: " + warning))
             }
             wait(for: plan)
@@ -140,7 +162,7 @@ struct RestoreCommand: ClusterCommand {
             wait(for: done)
         }
         session.show(findings)
-        if findings.isEmpty, session.failureCount == 0 {
+        if findings.isEmpty, session.failureCount == 0, source.claims?.missing.isEmpty != false {
             say("Read back: no differences but those of the plan.")
         }
         document["differences"] = .array(findings.map(\.json))

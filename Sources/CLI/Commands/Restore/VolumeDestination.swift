@@ -1,4 +1,5 @@
 internal import Backups
+internal import ClusterAccess
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
@@ -17,13 +18,15 @@ final class VolumeDestination: RestoreDestination {
     private let session: Session
     private let moments: [ObjectName: Int64?]
     private var requests: [JSON] = []
+    /// On a stock Kubernetes.
+    private var filler: ClaimFiller?
 
     /// - Parameter moments: by claim, in seconds since 1970; nil for its last backup.
     init(_ moments: [ObjectName: Int64?], _ session: Session) {
         (self.moments, self.session) = (moments, session)
     }
 
-    var volumes: [JSON] { requests + (objects?.volumes ?? []) }
+    var volumes: [JSON] { (filler?.volumes ?? requests) + (objects?.volumes ?? []) }
 
     func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
         var sources: [ObjectName: String] = [:]
@@ -32,7 +35,9 @@ final class VolumeDestination: RestoreDestination {
         for (name, moment) in moments where pass != .readBack {
             var body: JSON = ["overwrite": .bool(overwrites), "dryRun": .bool(pass != .write)]
             body["seconds"] = (backups[name]?.seconds ?? moment).map(JSON.integer)
-            let accepted: JSON = try ClaimVolume(session, name).post("/restore", body)
+            let accepted: JSON =
+                try await planFill(of: name, at: moment)
+                ?? ClaimVolume(session, name).post("/restore", body)
             guard let backup = VolumeBackup(name: accepted["backup"].stringValue ?? ""),
                 !isExact || backup.seconds == moment
             else {
@@ -47,6 +52,9 @@ final class VolumeDestination: RestoreDestination {
                 "id": accepted["request"] ?? "", "overwrites": .bool(overwrites),
             ])
         }
+        if pass == .write, let (name, error) = await filler?.fill(Array(moments.keys)).first {
+            throw CommandFailure(PlainText.line("\(name): \(error)"))
+        }
         func annotate(_ given: RestoreRecord) {
             var record: RestoreRecord = given
             record.volume = sources.removeValue(forKey: record.name) ?? record.volume
@@ -56,6 +64,33 @@ final class VolumeDestination: RestoreDestination {
         for name in sources.keys.sorted(by: { $0.key < $1.key }) {
             annotate(RestoreRecord(name, .same))
         }
+    }
+
+    /// Nil unless the cluster has a recorder.
+    private func planFill(of name: ObjectName, at seconds: Int64?) async throws -> JSON? {
+        filler =
+            try filler
+            ?? session.recorder().map {
+                ClaimFiller(
+                    SavedClaims(ObjectList([]), isCopy: false, overwrites: true),
+                    ClaimFiller.Settings(
+                        source: .recorder, endpoint: session.client.endpoint,
+                        image: RecorderInstallation.Image($0) ?? RecorderInstallation.Image(),
+                        overwrites: true, timeout: .seconds(600), isQuiet: isQuiet))
+            }
+        guard let filler else { return nil }
+        guard overwrites else {
+            throw CommandFailure("the volume is restored in place: --overwrite replaces its data")
+        }
+        let claim: JSON = try session.client.call(
+            "GET", ClusterClient.path(ObjectName.claims, in: name.namespace, name.name))
+        var record = RestoreRecord(name, .same)
+        filler.claims.seconds = seconds
+        _ = try await filler.plan(&record, saved: claim, present: claim, isWriting: false)
+        guard let backup = filler.claims.chosen[name]?.backup else {
+            throw CommandFailure("claim \(name.name) has no backup at or before that time")
+        }
+        return ["backup": .string(backup.name)]
     }
 
     func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {

@@ -17,6 +17,7 @@ final class Session {
         self.client = client
         self.namespaceIsGiven = namespaceIsGiven
         directory = ResourceDirectory(client)
+        client.detour = RecorderLink().send
     }
 
     var namespace: String { client.endpoint.namespace }

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import ClusterAccess
+internal import Objects
 internal import Printing
 internal import ResourceModel
 internal import VolumeProtocol
@@ -9,7 +10,10 @@ internal import VolumeProtocol
 struct BackupCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "backup", abstract: "Inspect the cluster's backups, or record any cluster.",
-        subcommands: [BackupStatusCommand.self, BackupRunCommand.self])
+        subcommands: [
+            BackupStatusCommand.self, BackupInstallCommand.self, BackupUninstallCommand.self,
+            BackupRunCommand.self,
+        ])
 }
 
 struct BackupStatusCommand: ClusterCommand {
@@ -34,6 +38,11 @@ struct BackupStatusCommand: ClusterCommand {
     @Option(help: ArgumentHelp("File with the recording's encryption key.", valueName: "file"))
     var encryptionKeyFile: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    mutating func validate() {
+        from = from ?? BackupEnvironment.location
+        if from != nil { encryptionKeyFile = encryptionKeyFile ?? BackupEnvironment.keyFile }
+    }
 
     /// A recording needs no kubeconfig.
     func session() throws -> Session {
@@ -61,7 +70,8 @@ struct BackupStatusCommand: ClusterCommand {
             where failure.code == 404 && failure.details?.name ?? "" == ""
         {
             throw CommandFailure(
-                "this server keeps no backups: give --from with the location of a recording")
+                "this server keeps no backups: give --from with the location of a recording, or run keelson backup install"
+            )
         }
         let (policy, claims): (JSON?, [JSON]) = (report["policy"], report["items"].arrayValue ?? [])
         let byNamespace: [String?: [JSON]] = Dictionary(grouping: claims) {
@@ -87,7 +97,7 @@ struct BackupStatusCommand: ClusterCommand {
                 "items": .array(items), "notCovered": .array(uncovered.map(JSON.string)),
                 "problems": .array(problems.map(JSON.string)),
             ]
-            document["location"] = policy["location"]
+            (document["location"], document["remarks"]) = (policy["location"], policy["remarks"])
             Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
             if !problems.isEmpty { throw CommandFailure.told }
             return
@@ -97,6 +107,8 @@ struct BackupStatusCommand: ClusterCommand {
         }
         let names: [String] = ["NAMESPACE", "WHAT", "BACKUP", "DRILL", "COMES BACK"]
         Standard.say(PrintedTable(names: names, rows: items.map(Self.row)).lines)
+        Standard.say(
+            (policy["remarks"].arrayValue ?? []).map { PlainText.line($0.stringValue ?? "") })
         Standard.say(["", "Not covered: " + uncovered.joined(separator: "; ") + "."])
         guard !problems.isEmpty else { return }
         Standard.say([
@@ -125,6 +137,11 @@ struct BackupStatusCommand: ClusterCommand {
 
     private static func objects(of namespace: JSON, _ policy: JSON?) -> JSON {
         var item: JSON = ["namespace": .string(namespace.objectName)]
+        guard policy["unrecorded"].arrayValue?.contains(.string(namespace.objectName)) != true
+        else {
+            item["restores"] = "nothing: it is not recorded"
+            return item
+        }
         let created: String = namespace["metadata"]["creationTimestamp"].stringValue ?? ""
         let snapshot: String = policy["lastSnapshotTime"].stringValue ?? ""
         let isCurrent: Bool =
@@ -134,7 +151,9 @@ struct BackupStatusCommand: ClusterCommand {
                 policy == nil ? "nothing" : "nothing: it is newer than the last snapshot"
             return item
         }
-        item["restores"] = isCurrent ? "every change" : "the last snapshot"
+        item["restores"] = .string(
+            (isCurrent ? "every change" : "the last snapshot")
+                + (Resource(namespace).isExcludedFromBackup ? "; not with --all" : ""))
         item["backupTime"] = .string(
             isCurrent ? Timestamp.text(seconds: Standard.nowSeconds) : snapshot)
         if policy["provenTime"].stringValue ?? "" > created {
@@ -152,8 +171,12 @@ struct BackupStatusCommand: ClusterCommand {
         }
         item["restores"] = .string(
             VolumeKeys.size(claim["bytes"].integerValue ?? 0)
+                + (BackupMethod(rawValue: claim["method"].stringValue ?? "").map { " " + $0.text }
+                    ?? "")
                 + (reason.map { "; no later backups: " + $0 } ?? ""))
-        item["backupTime"] = time
+        (item["backupTime"], item["method"], item["drillTime"]) = (
+            time, claim["method"], claim["lastDrill"]
+        )
         if reason == nil, let first = claim["firstBackup"].stringValue,
             policy["provenTime"].stringValue ?? "" > first
         {

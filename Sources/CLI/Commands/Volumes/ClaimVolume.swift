@@ -5,7 +5,7 @@ internal import VolumeProtocol
 
 /// A claim's volume, as the server's routes show it.
 struct ClaimVolume {
-    private static let serverPatience: Duration = .seconds(60)
+    private static let serverPatience: Duration = .seconds(120)
 
     let claim: ObjectName
     let label: String
@@ -52,7 +52,17 @@ struct ClaimVolume {
 
     /// For `keelson status`.
     static func problems(_ client: ClusterClient) throws -> [String] {
-        problems(in: try visibleRows(client))
+        do {
+            let report: JSON = try list(client, in: nil)
+            // Those of a BackupPolicy are shown with it.
+            let recorders: [JSON] =
+                report["policy"]["remarks"] == nil
+                ? [] : report["policy"]["problems"].arrayValue ?? []
+            return recorders.compactMap(\.stringValue)
+                + problems(in: report["items"].arrayValue ?? [])
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            return []
+        }
     }
 
     static func problems(in rows: [JSON]) -> [String] {

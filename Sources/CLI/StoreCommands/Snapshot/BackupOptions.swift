@@ -13,6 +13,8 @@ struct KeyOptions: ParsableArguments, Sendable {
     @Option(help: ArgumentHelp("File with the encryption key.", valueName: "file"))
     var encryptionKeyFile: String?
 
+    mutating func validate() { encryptionKeyFile = encryptionKeyFile ?? BackupEnvironment.keyFile }
+
     /// Read it once: the file may be a pipe.
     func keys() throws -> BackupKeys { try BackupKeys(file: encryptionKeyFile) }
 }

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 package import BackupArchive
 internal import BackupService
-internal import Backups
+package import Backups
 package import Encryption
 internal import Environment
 package import EtcdClient
@@ -42,6 +42,15 @@ package struct OpenedBackup: Sendable {
                 description: CommandFailure(any: error).message.replacing(
                     "--cluster", with: "--from-cluster"))
         }
+    }
+
+    /// What an installed recorder has sent.
+    package init(recorded: sending ObjectList, at state: DatedRevision, newSinceSeconds: Int64?) {
+        (objects, self.state, keys) = (
+            ReadOnlyStore(recorded, at: state.revision), state, BackupKeys()
+        )
+        (status, timeline) = (nil, nil)
+        self.newSinceSeconds = newSinceSeconds
     }
 
     private init(

@@ -52,6 +52,8 @@ import Testing
         "model prefetch": "needs a node; ModelServingTests run it",
         "model enable-kserve": "ModelServingTests run it",
         "model install": "needs a stock Kubernetes; FullModelServingTests run it",
+        "backup install": "needs a stock Kubernetes; FullStockScenarioTests run it",
+        "backup uninstall": "needs a stock Kubernetes; FullStockScenarioTests run it",
         "model uninstall": "needs a stock Kubernetes; FullModelServingTests run it",
         "set alias": "ModelServingTests move an alias back",
     ]

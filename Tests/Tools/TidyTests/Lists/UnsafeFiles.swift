@@ -10,6 +10,7 @@ let unsafeFiles: [String] = [
     "Sources/Backup/BackupArchive/BackupKeys.swift",
     "Sources/Backup/BackupArchive/Codecs.swift",
     "Sources/Backup/BackupArchive/OverlayBackend.swift",
+    "Sources/Backup/BackupArchive/RcloneDaemon.swift",
     "Sources/Backup/EtcdSnapshots/EtcdSnapshot.swift",
     "Sources/Base/Certificates/PrivateFiles.swift",
     "Sources/Base/Certificates/SigningKey.swift",

@@ -1,0 +1,20 @@
+package import Backups
+package import ResourceModel
+
+/// Brings the data of claims that are restored through an API.
+package protocol VolumeFiller: AnyObject {
+    /// As `RestoreDestination.volumes`.
+    var volumes: [JSON] { get }
+
+    /// Chooses a claim's backup, and says so in its record.
+    /// - Parameters:
+    ///   - present: nil for a claim that will be created.
+    ///   - isWriting: the claim is written next.
+    /// - Returns: annotations for a new claim.
+    func plan(_ record: inout RestoreRecord, saved: JSON, present: JSON?, isWriting: Bool)
+        async throws -> [String: String]
+
+    /// Called when these claims exist, and before any workload is written.
+    /// - Returns: the errors.
+    func fill(_ claims: [ObjectName]) async -> [ObjectName: String]
+}

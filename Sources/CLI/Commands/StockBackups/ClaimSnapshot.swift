@@ -1,0 +1,104 @@
+internal import ClusterAccess
+internal import Objects
+internal import ResourceModel
+internal import VolumeBackups
+internal import VolumeProtocol
+
+/// A CSI VolumeSnapshot of a claim, which lasts for one backup. Every call blocks.
+struct ClaimSnapshot {
+    static let group: String = "snapshot.storage.k8s.io"
+    static let api: String = "/apis/\(group)/v1"
+
+    private let due: DueClaim
+    private let name: String
+    private let client: ClusterClient
+
+    /// The class for a claim: the one that Velero would use, else the default, else any. Nil if it is read in place.
+    static func snapshotClass(for due: DueClaim, _ client: ClusterClient) throws -> String? {
+        guard let driver = due.volume.json["spec"]["csi"]["driver"],
+            !due.volume.spec.storageClassName.isEmpty,
+            due.claim.annotation(VolumeKeys.snapshot) != "false"
+        else { return nil }
+        let veleros: String = "velero.io/csi-volumesnapshot-class"
+        let classes: [Resource] = try client.items(api + "/volumesnapshotclasses").filter {
+            $0.json["driver"] == driver
+        }
+        let preferred: Resource? =
+            classes.first { $0.labels[veleros] == "true" }
+            ?? classes.first {
+                $0.annotation("snapshot.storage.kubernetes.io/is-default-class") == "true"
+            }
+        return due.claim.annotation(veleros) ?? (preferred ?? classes.first)?.name
+    }
+
+    init(of due: DueClaim, class snapshotClass: String, _ client: ClusterClient) throws {
+        let snapshot: JSON = [
+            "apiVersion": .string(Self.group + "/v1"), "kind": "VolumeSnapshot",
+            "metadata": WorkerPodSpec.metadata(.backup, for: Resource(due.claim.json)),
+            "spec": [
+                "volumeSnapshotClassName": .string(snapshotClass),
+                "source": ["persistentVolumeClaimName": .string(due.claim.name)],
+            ],
+        ]
+        name =
+            Resource(
+                try client.call(
+                    "POST",
+                    ClusterClient.path("volumesnapshots", in: due.claim.namespace, api: Self.api),
+                    snapshot)
+            ).name
+        (self.due, self.client) = (due, client)
+    }
+
+    /// Until the application may go on, which can be long before the snapshot can be cloned.
+    func awaitCut(check: () throws -> Void) throws {
+        _ = try status(within: .seconds(300), check) {
+            $0["creationTime"].stringValue != nil || $0["readyToUse"] == true
+        }
+    }
+
+    /// - Returns: the name of a new claim with its content.
+    func clone(check: () throws -> Void) throws -> String {
+        let ready: JSON? = try status(within: .seconds(4 * 3_600), check) {
+            $0["readyToUse"] == true
+        }
+        let size: JSON? =
+            ready["restoreSize"].flatMap { $0 == "0" ? nil : $0 }
+            ?? due.volume.json["spec"]["capacity"]["storage"]
+        let spec: JSON = [
+            "accessModes": due.claim.json["spec"]["accessModes"] ?? [],
+            "storageClassName": .string(due.volume.spec.storageClassName),
+            "resources": ["requests": ["storage": size ?? .null]],
+            "dataSource": [
+                "apiGroup": .string(Self.group), "kind": "VolumeSnapshot", "name": .string(name),
+            ],
+        ]
+        let claim: JSON = [
+            "metadata": WorkerPodSpec.metadata(.backup, for: Resource(due.claim.json)),
+            "spec": spec,
+        ]
+        return Resource(
+            try client.call(
+                "POST", ClusterClient.path("persistentvolumeclaims", in: due.claim.namespace), claim
+            )
+        ).name
+    }
+
+    private func status(
+        within timeout: Duration, _ check: () throws -> Void, until holds: (JSON?) -> Bool
+    ) throws -> JSON? {
+        var status: JSON?
+        try Blocking.poll(for: timeout) {
+            try check()
+            status = try client.call(
+                "GET",
+                ClusterClient.path("volumesnapshots", in: due.claim.namespace, name, api: Self.api))[
+                    "status"]
+            return holds(status)
+                ? nil
+                : "its VolumeSnapshot is not ready (\(status["error"]["message"].stringValue ?? "is the snapshot controller running?")). "
+                    + "To read the claim in place, annotate it \(VolumeKeys.snapshot)=false"
+        }
+        return status
+    }
+}

@@ -1,0 +1,189 @@
+internal import ClusterAccess
+internal import HostSystem
+internal import Objects
+internal import ResourceModel
+internal import VolumeBackups
+internal import VolumeProtocol
+
+/// Backs up the claims of one pod between one pair of its hooks. One that fails does not hold up the others. Every call blocks.
+final class GroupBackup {
+    private final class Item {
+        let due: DueClaim
+        var users: [Pod] = []
+        var opened: JSON = .emptyObject
+        var snapshotClass: String?
+        var snapshot: ClaimSnapshot?
+        var worker: WorkerPod?
+        var isDirect: Bool = false
+        /// The result of the last pass.
+        var pass: JSON?
+        /// Of the state that is saved.
+        var milliseconds: Int64 = 0
+        var report: JSON = ["action": "backup"]
+
+        init(_ due: DueClaim) { self.due = due }
+    }
+
+    private let items: [Item]
+    private let context: VolumeScheduler.Context
+    private let client: ClusterClient
+    private let check: () throws -> Void
+    private var tokens: [String] = []
+
+    init(
+        _ claims: [DueClaim], _ context: VolumeScheduler.Context, check: @escaping () throws -> Void
+    ) {
+        (items, self.context, self.check) = (claims.map(Item.init), context, check)
+        client = ClusterClient(quiet: context.endpoint)
+    }
+
+    /// - Returns: for each claim, the body of its `report`.
+    func run() -> [JSON] {
+        defer { tokens.forEach(context.relay.revoke) }
+        do {
+            let pods: [Pod] = try client.users(
+                of: items.map(\.due.claim.name), in: items[0].due.claim.namespace)
+            let hasHooks: Bool = try pods.contains { try BackupHook(.pre, of: $0) != nil }
+            forEach { try prepare($0, among: pods, hasHooks: hasHooks) }
+            let isAnyLeft: Bool = items.contains { $0.report["error"] == nil }
+            let areHooked: Bool = try PodHooks(volume: items[0].due.volume.name, client: client)
+                .run(in: isAnyLeft ? pods : []) {
+                    forEach { item in
+                        item.milliseconds = HostClock.now() / 1_000_000
+                        item.snapshot = try item.snapshotClass.map {
+                            try ClaimSnapshot(of: item.due, class: $0, client)
+                        }
+                    }
+                    forEach {
+                        try $0.snapshot?.awaitCut(check: check)
+                            ?? readInPlace($0, mayRepeat: !hasHooks)
+                    }
+                }
+            forEach { item in
+                guard let snapshot = item.snapshot else {
+                    return try commit(
+                        item,
+                        areHooked
+                            ? .hooks
+                            : item.users.isEmpty && item.pass["hasChanged"] == false ? .idle : .live
+                    )
+                }
+                try start(item, reading: try snapshot.clone(check: check), on: nil)
+                try read(item)
+                try commit(item, .snapshot)
+            }
+        } catch {
+            forEach { _ in throw error }
+        }
+        return items.map(\.report)
+    }
+
+    private func forEach(_ step: (Item) throws -> Void) {
+        for item in items where item.report["error"] == nil {
+            do { try step(item) } catch {
+                item.report["error"] = .string("backup failed: " + VolumeError.text(of: error))
+            }
+        }
+    }
+
+    @discardableResult
+    private func post(_ verb: String, _ body: JSON = .emptyObject, for due: DueClaim) throws -> JSON
+    {
+        try Blocking.wait { [context] in try await context.volumes.post(verb, body, for: due) }
+    }
+
+    private func prepare(_ item: Item, among pods: [Pod], hasHooks: Bool) throws {
+        item.users = pods.filter {
+            $0.claimsByVolume.values.contains(item.due.claim.name) && !$0.spec.nodeName.isEmpty
+        }
+        try post("activity", ["text": "backing up"], for: item.due)
+        item.opened = try post("open", for: item.due)
+        item.snapshotClass = try ClaimSnapshot.snapshotClass(for: item.due, client)
+        guard item.snapshotClass == nil else { return }
+        guard
+            item.users.isEmpty || item.due.claim.json["spec"]["accessModes"] != ["ReadWriteOncePod"]
+        else {
+            throw VolumeError(
+                "no second pod can mount a ReadWriteOncePod claim: it needs a VolumeSnapshotClass")
+        }
+        let user: Pod? = item.users.first { $0.status.phase == .running } ?? item.users.first
+        try start(item, reading: item.due.claim.name, on: user?.spec.nodeName)
+        // Little is then left for the time in which the hooks hold the application.
+        if hasHooks { try read(item, isLive: true) }
+    }
+
+    private func start(_ item: Item, reading claim: String, on node: String?) throws {
+        let repository: StoredRepository = try Blocking.wait {
+            [context, due = item.due, opened = item.opened] in
+            try await context.volumes.repository(of: due, opened)
+        }
+        let (token, relay): (String, JSON) = context.relay.grant(repository, for: nil)
+        tokens.append(token)
+        var spec = WorkerPodSpec(
+            role: .backup, subject: Resource(item.due.claim.json), claims: [claim],
+            image: context.image, model: item.users.first ?? Pod(JSON.null), node: node)
+        while item.worker == nil {
+            let worker = try WorkerPod(
+                spec, client, timeout: .seconds(node == nil ? 1_800 : 300), check: check)
+            let facts: JSON = try worker.open(
+                claim: 0,
+                RepositoryAccess(password: repository.password, relay: relay, files: repository))
+            // The user may be the image's, and an NFS server may squash root.
+            if let owner = facts["owner"], spec.owner == nil,
+                ![0, worker.user].contains(owner["uid"])
+            {
+                spec.owner = owner
+                try worker.remove()
+            } else {
+                (item.worker, item.isDirect) = (worker, facts["isDirect"] == true)
+            }
+        }
+        var shown: ContinuousClock.Instant = .now
+        item.worker?.onProgress = { [unowned self, due = item.due] bytes in
+            guard shown.duration(to: .now) > .seconds(10) else { return }
+            shown = .now
+            // A text that is lost is replaced by the next.
+            _ = try? post(
+                "activity", ["text": .string("backing up: \(VolumeKeys.size(bytes)) transferred")],
+                for: due)
+        }
+        try item.worker?.perform("prepare", item.opened)
+    }
+
+    private func read(_ item: Item, isLive: Bool = false) throws {
+        item.pass = try item.worker?.perform(
+            "backup",
+            ["backup": (item.pass ?? item.opened)["backup"] ?? "", "isLive": .bool(isLive)])
+    }
+
+    /// A second pass reads only what has changed, so its files are closer in time.
+    private func readInPlace(_ item: Item, mayRepeat: Bool) throws {
+        do {
+            try read(item)
+            if mayRepeat, item.pass["hasChanged"] == true { try read(item) }
+        } catch let error as VolumeError where error.description.contains("no such file") {
+            try read(item, isLive: true)
+            try read(item)
+        }
+        item.milliseconds = HostClock.now() / 1_000_000
+    }
+
+    private func commit(_ item: Item, _ method: BackupMethod) throws {
+        guard var backup = VolumeBackup(name: item.pass["backup"].stringValue ?? "") else {
+            throw VolumeError("restic wrote no snapshot")
+        }
+        backup.milliseconds = item.milliseconds
+        let body: JSON = [
+            "backup": .string(backup.name), "isRepaired": item.opened["needsIndex"] ?? false,
+            "method": .string(method.rawValue),
+        ]
+        if try post("commit", body, for: item.due)["prunes"] == true {
+            try item.worker?.perform("prune")
+            try post("pruned", for: item.due)
+        }
+        item.report["message"] = .string(
+            "backed up \(VolumeKeys.size(backup.dataBytes)) \(method.text)"
+                + (item.isDirect
+                    ? "" : ", through the API server: its pod cannot reach the recorder"))
+    }
+}

@@ -1,0 +1,72 @@
+internal import ClusterAccess
+internal import Objects
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// Keeps the pods of a namespace away from claims while those are filled, by scaling their workloads to zero. Every call blocks.
+struct PausedWorkloads {
+    /// On a workload, so that a repeated restore scales it back.
+    private static let replicas: String = "backup.keelson.dev/paused-replicas"
+
+    let namespace: String
+    let client: ClusterClient
+
+    private func path(_ resource: String, _ name: String? = nil) -> String {
+        ClusterClient.path(resource, in: namespace, name, api: "/apis/apps/v1")
+    }
+
+    /// - Parameter isDryRun: only refuses what could not be paused.
+    func pause(usersOf claim: String, isDryRun: Bool) throws {
+        for pod in try client.users(of: [claim], in: namespace) where !pod.isTerminating {
+            var (workload, place): (Resource, String?) = (Resource(pod.json), nil)
+            while let owner = workload.controller, let kind = owner.kind, kind.group == "apps",
+                kind.kind != "DaemonSet",
+                case let next = path(kind.kind.lowercased() + "s", owner.name),
+                let found = try client.callIfFound("GET", next)
+            {
+                (workload, place) = (Resource(found), next)
+            }
+            guard let place,
+                workload.json["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"]
+                    != "Delete"
+            else {
+                throw VolumeError(
+                    "pod \(pod.name) uses the claim, and "
+                        + (place == nil
+                            ? "has no workload to scale down: delete it first"
+                            : "its StatefulSet would delete it when scaled down: set whenScaled to Retain first")
+                )
+            }
+            guard !isDryRun else { continue }
+            if let count = workload.integer("spec.replicas"), count > 0 {
+                var patch: JSON = VolumeKeys.patch([Self.replicas: "\(count)"])
+                patch["spec"] = ["replicas": 0]
+                try client.call("PATCH", place + "?fieldManager=keelson-restore", patch)
+            }
+            // A StatefulSet scales down only while its pods are ready.
+            try client.callIfFound("DELETE", ClusterClient.path("pods", in: namespace, pod.name))
+        }
+    }
+
+    /// Unless a claim still lacks its data.
+    func resume() throws {
+        guard
+            try client.items(ClusterClient.path("persistentvolumeclaims", in: namespace))
+                .allSatisfy({ $0.annotation(VolumeKeys.filling) == nil })
+        else { return }
+        for resource in ["statefulsets", "deployments", "replicasets"] {
+            for workload in try client.items(path(resource)) {
+                guard let count = workload.annotation(Self.replicas).flatMap({ Int64($0) }) else {
+                    continue
+                }
+                var patch: JSON = VolumeKeys.patch([Self.replicas: nil])
+                // A Deployment copies its annotations to its ReplicaSet.
+                if workload.controller?.kind?.kind != "Deployment" {
+                    patch["spec"] = ["replicas": .integer(count)]
+                }
+                try client.call(
+                    "PATCH", path(resource, workload.name) + "?fieldManager=keelson-restore", patch)
+            }
+        }
+    }
+}

@@ -1,0 +1,176 @@
+internal import APIClient
+internal import ClusterAccess
+internal import Objects
+internal import Primitives
+internal import ResourceModel
+internal import VolumeProtocol
+
+/// How a worker reaches one claim's repository.
+struct RepositoryAccess: Sendable {
+    let password: String
+    /// The recorder's `url`, `name` and `authority`, which the worker tries first.
+    let relay: JSON?
+    /// Serves what comes over the exec stream instead.
+    let files: any APITransport
+}
+
+/// A running worker, and the exec stream that commands it. Every call blocks.
+final class WorkerPod {
+    private static let silenceMax: Duration = .seconds(120)
+
+    let pod: Pod
+    var onProgress: (_ transferredBytes: Int64) -> Void = { _ in }
+    private let client: ClusterClient
+    private let check: () throws -> Void
+    private let stream: RemoteCommand
+    private var files: (any APITransport)?
+    private var buffer: Bytes = []
+
+    var user: JSON? { pod.json["spec"]["securityContext"]["runAsUser"] }
+
+    /// The caller removes the pod by its label, also after a failure.
+    /// - Parameter check: ends any wait by throwing.
+    init(
+        _ spec: WorkerPodSpec, _ client: ClusterClient, timeout: Duration?,
+        check: @escaping () throws -> Void = {}
+    ) throws {
+        var pod: Pod = try Self.create(spec, client)
+        do {
+            try Blocking.poll(for: timeout) {
+                try check()
+                pod = Pod(
+                    try client.call("GET", ClusterClient.path("pods", in: pod.namespace, pod.name)))
+                let waiting: JSON? = pod.status.containerStatuses.first?.json["state"]["waiting"]
+                if ["ImagePullBackOff", "InvalidImageName"].contains(waiting["reason"].stringValue)
+                {
+                    throw Blocking.FinalError(
+                        description:
+                            "its node cannot pull \(spec.image.name): name Keelson's image with --image"
+                    )
+                }
+                guard !pod.isFinished else {
+                    throw VolumeError(
+                        "pod \(pod.name) has ended \(pod.json["status"]["message"].stringValue ?? "at once")"
+                    )
+                }
+                return pod.status.phase == .running ? nil : "pod \(pod.name) has not started"
+            }
+        } catch let error as Blocking.FinalError {
+            // The timeout is the error, also without a reason.
+            let events: JSON? = try? client.call(
+                "GET",
+                ClusterClient.path("events", in: pod.namespace)
+                    + "?fieldSelector=type%3DWarning,involvedObject.name%3D" + pod.name)
+            throw Blocking.FinalError(
+                description: "\(error)"
+                    + (events["items"].arrayValue?.last["message"].stringValue.map { " (\($0))" }
+                        ?? ""))
+        }
+        (self.pod, self.client, self.check) = (pod, client, check)
+        stream = try client.exec(
+            ["/usr/local/bin/keelson", WorkerFrame.verb, "serve"], in: WorkerPodSpec.container,
+            of: pod, hasInput: true)
+    }
+
+    private static func create(_ spec: WorkerPodSpec, _ client: ClusterClient) throws -> Pod {
+        var created: JSON = .null
+        // A new namespace gets its account, and a new quota its status, a moment later.
+        try Blocking.poll(for: .seconds(30)) {
+            var refusal: String = ""
+            for candidate in spec.candidates {
+                do {
+                    created = try client.call(
+                        "POST", ClusterClient.path("pods", in: spec.subject.namespace), candidate)
+                    return nil
+                } catch let failure as APIFailure where [400, 403, 422].contains(failure.code) {
+                    refusal = failure.message
+                }
+            }
+            guard refusal.contains("service account") || refusal.contains("status unknown") else {
+                throw VolumeError(refusal)
+            }
+            return refusal
+        }
+        return Pod(created)
+    }
+
+    func remove() throws {
+        try client.callIfFound("DELETE", ClusterClient.path("pods", in: pod.namespace, pod.name))
+    }
+
+    /// Chooses the claim and the repository of the next commands.
+    func open(claim index: Int, _ access: RepositoryAccess) throws -> JSON {
+        files = access.files
+        return try perform(
+            "open",
+            [
+                "path": .string(WorkerPodSpec.mountPath(index)),
+                "password": .string(access.password), "relay": access.relay ?? .null,
+            ])
+    }
+
+    @discardableResult
+    func perform(_ verb: String, _ arguments: JSON = .emptyObject) throws -> JSON {
+        var command: JSON = arguments
+        command["do"] = .string(verb)
+        send(WorkerFrame(command))
+        var (heard, errors): (ContinuousClock.Instant, Bytes) = (.now, [])
+        while heard.duration(to: .now) < Self.silenceMax {
+            try check()
+            for event in try stream.nextEvents() {
+                switch event {
+                case .output(let bytes): buffer += bytes
+                case .errors(let bytes): errors += bytes.prefix(300 - errors.count)
+                case .exited(let code):
+                    throw VolumeError(
+                        "pod \(pod.name) was interrupted: \(BackupHook.error(code: code, output: errors))"
+                    )
+                case .failed(let reason):
+                    throw VolumeError("pod \(pod.name) was interrupted: \(reason)")
+                }
+            }
+            while let frame = try WorkerFrame(taking: &buffer) {
+                if let result = frame.head["result"] { return result }
+                if let error = frame.head["error"].stringValue { throw VolumeError(error) }
+                if let bytes = frame.head["transferred"].integerValue { onProgress(bytes) }
+                if let id = frame.head["id"], let files {
+                    send(try Self.relay(frame, id, to: files))
+                }
+                heard = .now
+            }
+        }
+        throw VolumeError("pod \(pod.name) does not respond")
+    }
+
+    private static func relay(_ frame: WorkerFrame, _ id: JSON, to files: any APITransport) throws
+        -> WorkerFrame
+    {
+        let target: String = frame.head["target"].stringValue ?? ""
+        // Whoever may exec in the namespace can speak for the pod, and the request may carry the user's credentials.
+        guard target.hasPrefix("/"),
+            target.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "/?&=".contains($0)) }
+            ),
+            let method = frame.head["method"].stringValue,
+            ["GET", "POST", "DELETE"].contains(method)
+        else { throw VolumeError("the pod asks for what is no file of its repository") }
+        return try Blocking.wait {
+            do throws(APIFailure) {
+                let answer: any APIAnswer = try await files.send(
+                    APIRequest(method, target, contentType: "", body: frame.body))
+                return WorkerFrame(
+                    ["id": id, "status": .integer(Int64(answer.status))],
+                    body: try await answer.body())
+            } catch {
+                return WorkerFrame(
+                    ["id": id, "status": .integer(Int64(error.code))], body: error.status.encoded)
+            }
+        }
+    }
+
+    private func send(_ frame: WorkerFrame) {
+        let bytes: Bytes = frame.encoded
+        for start in stride(from: 0, to: bytes.count, by: 1 << 15) {
+            stream.send(input: Bytes(bytes[start..<min(bytes.count, start + 1 << 15)]))
+        }
+    }
+}
