@@ -70,8 +70,7 @@ eventually ready_nodes 3
 move s2 0 6
 advice='does not have the address 10.9.0.2.*--advertise-address'
 eventually grep -E "$advice" "$T/s2.log"
-# Once its kubeconfig names s1 too, that one responds.
-eventually says "$advice|s2: unreachable.*address has changed.*--advertise-address" on s2 "$KEELSON" status --kubeconfig "$T/s2/kubeconfig"
+eventually says "$advice" on s2 "$KEELSON" status --kubeconfig "$T/s2/kubeconfig"
 stop s2 -KILL; rm "$T/s2/node.json"
 refused "$advice" s2 server --runtime containerd
 renamed s2 server --runtime containerd --advertise-address 10.9.0.6
