@@ -43,13 +43,13 @@ cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the tes
 	$(TESTED)/ClusterSimulator --seeds 2 --twice
 	$(TESTED)/ClusterSimulator --seed 3 --seeds 14
 	$(TESTED)/ClusterSimulator --census 30
+	$(TESTED)/ClusterSimulator --seeds 10 --expose forgetsRevocation
+	$(TESTED)/ClusterSimulator --seed 31613 --steps backUp:s3:7315,rotate:s1:351,wait:s1:25000,passYears:s1:8719,restoreBeside:s3:2
 
 AGENTS ?= 100 300 1000
 cluster-census: unit-deps ## Counts handshakes, requests and bytes after a server's restart (AGENTS=counts)
 	@$(call build_only,ClusterSimulator,cluster)
 	@for count in $(AGENTS); do $(CLUSTER_SIMULATOR) --census $$count || exit; done
-	$(TESTED)/ClusterSimulator --seeds 10 --expose forgetsRevocation
-	$(TESTED)/ClusterSimulator --seed 31613 --steps backUp:s3:7315,rotate:s1:351,wait:s1:25000,passYears:s1:8719,restoreBeside:s3:2
 
 TARGETS ?= yaml protobuf http1 dns
 FUZZ_SECONDS ?= 600
