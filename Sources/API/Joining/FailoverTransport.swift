@@ -141,7 +141,9 @@ package final class FailoverTransport: APITransport {
             // A write is repeated only if it cannot have arrived.
             var mayRepeat: Bool = request.method == "GET"
             do throws(HTTPFailure) {
-                let answer: HTTPAnswer = try await isWatch ? pool.stream(sent) : pool.send(sent)
+                // A dozen lists begin at once after a restart, and would each take a handshake.
+                let answer: HTTPAnswer =
+                    try await isWatch || isList ? pool.stream(sent) : pool.send(sent)
                 state.withLock { $0.outage = nil }
                 if [503, 504].contains(answer.status) {
                     leave(server, "HTTP \(answer.status)")

@@ -1,6 +1,7 @@
 #ifndef KEELSON_CCURL_SHIM_H
 #define KEELSON_CCURL_SHIM_H
 #include <curl/curl.h>
+#include <openssl/ssl.h>
 #include <pthread.h>
 /* curl_easy_setopt and curl_easy_getinfo take a variable list of arguments, which Swift cannot
    call: one function for each type of argument that is used. */
@@ -87,6 +88,24 @@ static inline void *keelson_curl_share_sessions(pthread_mutex_t *mutex) {
     curl_share_setopt(share, CURLSHOPT_UNLOCKFUNC, keelson_curl_unlock);
     curl_share_setopt(share, CURLSHOPT_SHARE, CURL_LOCK_DATA_SSL_SESSION);
     return share;
+}
+
+static inline int keelson_curl_cache_copy(SSL *connection, SSL_SESSION *session) {
+    int (*cache)(SSL *, SSL_SESSION *) = SSL_CTX_get_app_data(SSL_get_SSL_CTX(connection));
+    SSL_SESSION *copy = SSL_SESSION_dup(session);
+    if (copy != NULL && (cache == NULL || !cache(connection, copy))) SSL_SESSION_free(copy);
+    return 0;
+}
+
+static inline CURLcode keelson_curl_wrap_cache(CURL *curl, void *context, void *unused) {
+    SSL_CTX_set_app_data(context, SSL_CTX_sess_get_new_cb(context));
+    SSL_CTX_sess_set_new_cb(context, keelson_curl_cache_copy);
+    return CURLE_OK;
+}
+
+/* OpenSSL invalidates the session of a connection that breaks, which TLS 1.3 does not ask for. So libcurl caches a copy. */
+static inline void keelson_curl_keep_sessions(CURL *curl) {
+    curl_easy_setopt(curl, CURLOPT_SSL_CTX_FUNCTION, keelson_curl_wrap_cache);
 }
 
 /* Which transfer has ended and how, if one has. */

@@ -177,6 +177,7 @@ package final class HTTPConnection: @unchecked Sendable {
             guard code == CURLE_OK else { throw .invalid("no memory for the body") }
         }
         prepareTrust()
+        if sessions != nil, identity.certificate != nil { unsafe keelson_curl_keep_sessions(easy) }
         gate = identity.addressFilter.map { unsafe SocketGate($0, on: easy, proxy: proxy) }
         let context = unsafe Unmanaged.passUnretained(exchange).toOpaque()
         unsafe keelson_curl_set_pointer(easy, CURLOPT_HEADERDATA, context)

@@ -43,7 +43,7 @@ package final class HTTPConnectionPool: Sendable {
         return try await Self.begin(transfer)
     }
 
-    /// The same for a long response that is read as fast as it comes, such as a watch. All of them
+    /// The same for a response that is read as fast as it comes, such as a watch. All of them
     /// share one thread, and over HTTP/2 one connection to a server.
     package func stream(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
         guard Dialer.virtual == nil else { return try await send(request, on: newConnection(), idleMax: 0) }

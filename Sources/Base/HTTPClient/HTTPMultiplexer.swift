@@ -65,9 +65,10 @@ final class HTTPMultiplexer: Sendable {
         }
     }
 
-    /// Returns when no stream is left.
+    /// Returns a second after the last stream has ended, so that a watch finds the connection of its list.
     private func drive(_ multi: UnsafeMutableRawPointer) {
         var streams: [UInt: Stream] = unsafe [:]
+        var lastUse: ContinuousClock.Instant = .now
         func end(_ key: UInt, _ failure: HTTPFailure?) {
             guard let stream = unsafe streams.removeValue(forKey: key) else { return }
             unsafe curl_multi_remove_handle(multi, stream.order.connection.easy)
@@ -82,6 +83,7 @@ final class HTTPMultiplexer: Sendable {
                 unsafe streams[UInt(bitPattern: order.connection.easy)] = Self.begin(
                     order, on: multi)
             }
+            if unsafe !streams.isEmpty { lastUse = .now }
             var running: CInt = 0
             unsafe curl_multi_perform(multi, &running)
             var (code, key): (CURLcode, UInt) = (CURLE_OK, 0)
@@ -97,13 +99,14 @@ final class HTTPMultiplexer: Sendable {
                 // libcurl would put new streams on a connection that has gone silent.
                 if code == CURLE_OPERATION_TIMEDOUT {
                     for other in unsafe Array(streams.keys) { end(other, failure) }
+                    return
                 }
             }
             for key in unsafe wasWoken ? Array(streams.keys) : []
             where unsafe streams[key]?.order.transfer.isStopped == true {
                 end(key, .stopped)
             }
-            if unsafe streams.isEmpty { return }
+            if unsafe streams.isEmpty, lastUse.duration(to: .now) >= .seconds(1) { return }
             unsafe curl_multi_poll(multi, nil, 0, 1_000, nil)
         }
     }

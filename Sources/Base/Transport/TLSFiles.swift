@@ -22,8 +22,8 @@ package struct TLSFiles: Sendable, Equatable {
     /// Outgoing connections accept any server, as self-signed certificates need.
     package var skipsVerification: Bool = false
 
-    /// A secret file from which the keys of session tickets are derived; whoever has it can pose as any client.
-    /// Without it sessions are not resumed. Tickets end when the certificate or the trusted authorities change.
+    /// A secret file from which the keys of session tickets are derived; its reader can pose as any client.
+    /// Without it sessions are not resumed. Tickets end when it or the trusted authorities change.
     package var ticketSecret: String?
 
     /// Names the files.
@@ -103,7 +103,7 @@ final class TLSContexts {
         }
         try context.restrict(files.policy)
         if let secret = files.ticketSecret, let trusted = files.trustedAuthorities {
-            context.acceptTickets(keyedBy: [secret, trusted, files.certificate])
+            context.acceptTickets(keyedBy: [secret, trusted])
         }
         return context
     }

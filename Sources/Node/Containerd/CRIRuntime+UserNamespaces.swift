@@ -31,7 +31,7 @@ extension CRIRuntime {
             while used.contains(first) || reservedHostIDs.contains(first) {
                 first += CRIRequests.idsPerPod
             }
-            // Reserved before the list is read, which then shows whoever had it earlier.
+            // Reserved before the list is read, which then shows an earlier owner.
             reservedHostIDs.insert(first)
             var isFree: Bool = false
             defer { if !isFree { reservedHostIDs.remove(first) } }

@@ -53,7 +53,6 @@ struct Selection: Hashable, Sendable {
         guard path == "/api/v1/nodes", fieldSelector.isEmpty else { return [] }
         return [
             "metadata.annotations." + ReservedPorts.annotation, "spec.podCIDR", "status.addresses",
-
             "metadata.labels.topology.kubernetes.io/zone",
             "metadata.annotations." + WireGuardKey.annotation,
         ]

@@ -92,12 +92,12 @@ struct SimulatedNode: Sendable {
     func watch(started: @escaping @Sendable () -> Void) async {
         let (pods, pod) = AsyncStream<Resource>.makeStream()
         await withDiscardingTaskGroup { group in
-            group.addTask {
-                // The cache keeps watching what is read.
-                while (try? await Task.sleep(for: .seconds(8))) != nil {
-                    for path in Self.collections {
-                        try? await cache.send(APIRequest("GET", path + "?watch=true")).close()
-                    }
+            for path in Self.collections {
+                group.addTask {
+                    // The cache has logged the failure.
+                    repeat {
+                        try? await follow(path)
+                    } while (try? await Task.sleep(for: .seconds(1))) != nil
                 }
             }
             group.addTask {
@@ -127,6 +127,16 @@ struct SimulatedNode: Sendable {
                 started()
             }
         }
+    }
+
+    /// Holds a watch open as an agent's readers do, or the cache would forget the collection. It parses no object.
+    private func follow(_ path: String) async throws(APIFailure) {
+        let empty: JSON = try await client.call(
+            APIRequest("GET", path + "?fieldSelector=metadata.namespace%3D-"))
+        let version: String = empty["metadata"]["resourceVersion"].stringValue ?? ""
+        let events: any APIAnswer = try await cache.send(
+            APIRequest("GET", path + "?watch=true&resourceVersion=" + version))
+        while try await events.next() != nil {}
     }
 
     private func report(_ pod: Resource, at address: String) async {

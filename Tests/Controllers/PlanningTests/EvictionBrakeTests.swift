@@ -52,8 +52,10 @@ import Testing
         #expect(try tainted([(0, 4), (1, 0)], within: 60) == 4)
     }
 
-    @Test(arguments: ["True", "Unknown"])
-    func `after the control plane was away a node gets a new grace period`(status: String) {
+    @Test(arguments: [("True", 0, 40), ("Unknown", 0, 40), ("True", 1_000, 90)])
+    func `after the control plane was away a node gets a new grace period`(
+        status: String, others: Int, grace: Int
+    ) {
         let start = WallTime(seconds: 1_800_000_000)
         var (observed, version) = (Observed(), 0)
         func hear(_ object: JSON, at second: Int64) {
@@ -83,11 +85,12 @@ import Testing
         var pod = Samples.pod("p", node: "n1")
         pod["spec"]["tolerations"] = [["operator": "Exists", "tolerationSeconds": 30]]
         for object in [node, pod, lease] { hear(object, at: 0) }
+        for number in 0..<others { hear(Samples.node("other-\(number)"), at: 0) }
         #expect(!writes(at: 600))
-        for second in stride(from: Int64(600), through: 638, by: 2) {
+        for second in stride(from: Int64(600), through: 598 + Int64(grace), by: 2) {
             hear(lease, at: second)
             #expect(!writes(at: second))
         }
-        #expect(writes(at: 642))
+        #expect(writes(at: 602 + Int64(grace)))
     }
 }

@@ -12,6 +12,8 @@ package struct NodeLifecyclePlanner: Planner {
 
     static let notReady = "node.kubernetes.io/not-ready"
     static let unreachable = "node.kubernetes.io/unreachable"
+    /// The least that a restarted server admits. Marking the nodes that still wait would take their pods out of Services.
+    private static let reconnectionsPerSecond: Int = 20
 
     /// A node that was silent for so long is unreachable.
     private let gracePeriodSeconds: Int64
@@ -96,7 +98,9 @@ package struct NodeLifecyclePlanner: Planner {
     ) {
         // What the node wrote counts only where nobody has noted when it came.
         let heartbeat = observed.heartbeats[node.name] ?? writtenHeartbeat(of: node, in: observed)
-        let since: WallTime = max(heartbeat, observed.heartbeats.listeningSince(at: now) ?? heartbeat)
+        let reconnected: WallTime? = observed.heartbeats.listeningSince(at: now)?
+            .adding(seconds: Int64(observed[.node].count / Self.reconnectionsPerSecond))
+        let since: WallTime = max(heartbeat, reconnected ?? heartbeat)
         let left = since.adding(seconds: gracePeriodSeconds).seconds(since: now)
         guard left < 0 else { return plan.append(.requeue(afterSeconds: left + 1)) }
         var conditions = Conditions(node)

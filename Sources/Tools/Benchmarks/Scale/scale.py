@@ -8,6 +8,7 @@ import asyncio
 import itertools
 import json
 import os
+import re
 import resource
 import socket
 import ssl
@@ -193,7 +194,9 @@ class Simulation:
         while is_done and time.monotonic() - began < RESTART_SECONDS_MAX:
             nodes = json.loads(await self.connection().call("GET", "/api/v1/nodes"))["items"]
             if all(node["status"]["conditions"][0]["status"] == "True" for node in nodes):
-                return f"{time.monotonic() - began:.1f}, with {cpu_seconds(servers[index:index + 1]):.1f} of the server's CPU"
+                result = f"{time.monotonic() - began:.1f}, with {cpu_seconds(servers[index:index + 1]):.1f} of the server's CPU"
+                counts = re.findall(rb"^apiserver_tls_handshakes_total.resumed=.(\w+).. (\d+)", await self.connection().call("GET", "/metrics"), re.MULTILINE)
+                return result + "".join(f", {int(count)} {'resumed' if kind == b'true' else 'full'} handshakes" for kind, count in counts)
             await asyncio.sleep(3)
         return f"over {RESTART_SECONDS_MAX}"
 

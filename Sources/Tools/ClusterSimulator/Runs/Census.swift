@@ -18,14 +18,14 @@ final class Census {
             "/apis/networking.k8s.io/v1/" + $0
         }
     /// For each agent, however many there are.
-    private static let bound = Work(handshakes: 5, requests: 30, bytes: 8_000)
+    private static let bound = Work(handshakes: 3, requests: 30, bytes: 8_000)
 
     private let agents: Int
     private var work = Work()
     /// Requests by resource.
     private var tally: [String: Int] = [:]
     private var haveAllJoined: Bool = false
-    /// Pairs of processes. libcurl puts all watches between two on one connection.
+    /// Pairs of processes. libcurl puts all lists and watches between two on one connection.
     private var watching: Set<[Int]> = []
 
     init(agents: Int) { self.agents = agents }
@@ -43,7 +43,8 @@ final class Census {
         let client: SimulatedProcess = Scheduler.shared.current
         guard client.machine?.role == .agent else { return }
         if !isConnected,
-            !url.contains("watch=true") || watching.insert([client.id, server.id]).inserted
+            !["watch=true", "?limit="].contains(where: url.contains)
+                || watching.insert([client.id, server.id]).inserted
         {
             work.handshakes += 1
         }
