@@ -743,7 +743,7 @@ let cli: [Module] = [
         .cli, "Commands", .library,
         """
         APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
-        Backups Certificates ClusterAccess ClusterHost Console Containerd ControllerHost
+        Backups CMalloc Certificates ClusterAccess ClusterHost Console Containerd ControllerHost
         DashboardServer Describing Drafting Encryption EtcdAPI EtcdClient EtcdServer GatewayModel
         HTTPClient HealthPages HostNetwork HostSystem KServe Kinds Logging MachineChecks
         MachineInspection Manifests ModelKinds ModelPlanning ModelRouting ModelSources ModelStorage

@@ -52,6 +52,9 @@ package struct BackupHook: Sendable, Equatable {
             throw Self.invalid(prefix + "on-error", of: pod, expected: "Fail or Continue")
         }
         container = pod.annotation(prefix + "container") ?? first
+        guard isOptional || !text.hasPrefix("[") || Self.words(text) != nil else {
+            throw Self.invalid(prefix + "command", of: pod, expected: "a JSON array of strings")
+        }
         // Velero uses no shell.
         (command, self.isOptional) = (Self.words(text) ?? [text], isOptional)
         timeout = .milliseconds(milliseconds == 0 ? 30_000 : milliseconds)

@@ -1,6 +1,8 @@
 internal import FoundationEssentials
 internal import HostSystem
+internal import ObjectStorage
 internal import Primitives
+internal import ResourceModel
 
 /// `gs://BUCKET/PREFIX`, `azblob://CONTAINER/PREFIX` or `sftp://USER@HOST:PORT/PATH`, which rclone reaches (docs/reference/BUCKETS.md).
 package struct RcloneLocation: Sendable {
@@ -68,6 +70,13 @@ package struct RcloneLocation: Sendable {
         return ":sftp,user=\(server.user),host=\(server.host),port=\(server.port):/"
     }
 
+    private static func text(at path: String) -> String? {
+        guard let bytes = try? HostFiles.read(path) else { return nil }
+        return SettingsText.decode(bytes).split(whereSeparator: \.isNewline).compactMap { line in
+            line.lastIndex { !$0.isWhitespace }.map { String(line[...$0]) + "\n" }
+        }.joined()
+    }
+
     /// This process's settings, with the contents of the files that they name.
     package func environmentSettings() throws(ArchiveError) -> [String: String] {
         let variables: [String: String] = ProcessInfo.processInfo.environment.filter {
@@ -79,8 +88,14 @@ package struct RcloneLocation: Sendable {
         func file(_ names: String...) throws(ArchiveError) -> String? {
             guard let name = names.first(where: variables.keys.contains), let path = variables[name]
             else { return nil }
-            guard let text = HostFiles.text(path) else {
+            guard let text = Self.text(at: path) else {
                 throw .failed("cannot read \(path), which \(name) names")
+            }
+            // rclone would fall back to the machine's identity.
+            guard !text.isEmpty else { throw .failed("\(path), which \(name) names, is empty") }
+            guard scheme != "gs" || (try? JSON(parsing: text))["type"] != nil else {
+                throw .failed(
+                    "\(path), which \(name) names, is not a Google credentials file in JSON")
             }
             return text
         }
@@ -100,7 +115,7 @@ package struct RcloneLocation: Sendable {
             offer(
                 Self.knownHosts,
                 try file("RCLONE_SFTP_KNOWN_HOSTS_FILE")
-                    ?? variables["HOME"].flatMap { HostFiles.text($0 + "/.ssh/known_hosts") })
+                    ?? variables["HOME"].flatMap { Self.text(at: $0 + "/.ssh/known_hosts") })
         }
         return settings
     }

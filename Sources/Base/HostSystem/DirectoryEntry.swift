@@ -54,9 +54,12 @@ package struct DirectoryEntry {
             || errno == ENOENT
     }
 
-    func move(into other: Descriptor, as newName: String, path: String) throws(HostFailure) {
+    /// - Parameter newName: nil keeps the name.
+    package func move(into other: Descriptor, as newName: String?, path: String) throws(HostFailure)
+    {
+        let target: [CChar] = newName.map { Array($0.utf8CString) } ?? name
         try HostCalls.check("rename", path) {
-            unsafe renameat(directory.number, name, other.number, newName)
+            unsafe renameat(directory.number, name, other.number, target)
         }
     }
 }

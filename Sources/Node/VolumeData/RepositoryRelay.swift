@@ -174,7 +174,11 @@ actor RepositoryRelay {
             do throws(APIFailure) {
                 let answer: any APIAnswer = try await transport.send(
                     APIRequest(method, target, contentType: type, body: body))
-                let bytes: Bytes = try await answer.body()
+                // An array that grows to the size of a pack would be copied several times.
+                var (pieces, bytes): ([Bytes], Bytes) = ([], [])
+                while let piece = try await answer.next() { pieces.append(piece) }
+                bytes.reserveCapacity(pieces.reduce(0) { $0 + $1.count })
+                for piece in pieces { bytes += piece }
                 if answer.status == 200 { return bytes }
                 // A proxy may respond with something other than a Status.
                 failure =

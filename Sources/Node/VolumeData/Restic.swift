@@ -65,9 +65,18 @@ struct Restic: Sendable {
                     + "\(VolumeKeys.size(needed)), and \(VolumeKeys.size(space.available)) are free"
             )
         }
-        try await run(
-            ["restore", "--no-lock", "--target", staging, backup.snapshot]
-                + (writesHoles ? ["--sparse"] : []))
+        try await withThrowingDiscardingTaskGroup { group in
+            // The disk works while restic does, which shortens the last sync.
+            group.addTask {
+                while (try? await Task.sleep(for: .milliseconds(500))) != nil {
+                    try await blocking { try HostFiles.syncFileSystem(of: staging) }
+                }
+            }
+            defer { group.cancelAll() }
+            try await run(
+                ["restore", "--no-lock", "--target", staging, backup.snapshot]
+                    + (writesHoles ? ["--sparse"] : []))
+        }
         try await blocking {
             if backup.isSparse { try VolumeFiles.digHoles(in: staging) }
             try HostFiles.syncFileSystem(of: staging)

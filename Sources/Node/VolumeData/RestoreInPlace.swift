@@ -25,11 +25,23 @@ struct RestoreInPlace: Sendable {
     func install(_ restored: String) throws {
         if HostFiles.status(installing) == nil { try HostFiles.makeFolder(installing) }
         try HostFiles.sync(root)
-        for name in HostFiles.names(in: root) where !Self.kept.contains(name) {
+        let (top, source): (Descriptor, Descriptor) = (
+            try HostFiles.open(root, O_RDONLY | O_DIRECTORY),
+            try HostFiles.open(restored, O_RDONLY | O_DIRECTORY)
+        )
+        for entry in try DirectoryEntry.all(in: top, at: root) where !Self.kept.contains(entry.text)
+        {
+            var name: String = entry.text
+            // No path can spell a name that is not UTF-8.
+            if name.unicodeScalars.contains("\u{FFFD}") {
+                name = ".\(UInt64.random(in: 0...(.max)))"
+                try entry.move(into: top, as: name, path: "\(root)/\(entry.text)")
+            }
             try VolumeFiles.remove("\(root)/\(name)")
         }
-        for name in HostFiles.names(in: restored) where !Self.kept.contains(name) {
-            try VolumeFiles.move("\(restored)/\(name)", to: "\(root)/\(name)")
+        for entry in try DirectoryEntry.all(in: source, at: restored)
+        where !Self.kept.contains(entry.text) {
+            try VolumeFiles.move(entry, into: top)
         }
         try VolumeFiles.copyOwnerAndMode(from: restored, to: root)
         try HostFiles.syncFileSystem(of: root)

@@ -91,26 +91,30 @@ enum VolumeFiles {
 
     /// Without root, a read-only directory cannot be emptied.
     static func remove(_ path: String) throws(HostFailure) {
-        var unvisited: [String] = geteuid() == 0 ? [] : [path]
+        // The removal reports what is in its way.
+        func opened(_ directory: Descriptor?) -> [DirectoryEntry] {
+            guard let directory, geteuid() != 0 else { return [] }
+            _ = fchmod(directory.number, 0o700)
+            return (try? DirectoryEntry.all(in: directory, at: path)) ?? []
+        }
+        var unvisited: [DirectoryEntry] = opened(
+            try? HostFiles.open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW))
         while let next = unvisited.popLast() {
-            // The removal reports what is in its way.
-            guard let directory = try? HostFiles.open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
-            else { continue }
-            withExtendedLifetime(directory) { _ = fchmod(directory.number, 0o700) }
-            unvisited += HostFiles.names(in: next).map { "\(next)/\($0)" }
+            unvisited += opened(try? next.open(O_RDONLY | O_DIRECTORY, as: path))
         }
         try HostFiles.removeTree(path)
     }
 
     /// Without root, a directory must be writable to get another parent.
-    static func move(_ path: String, to target: String) throws(HostFailure) {
+    static func move(_ entry: DirectoryEntry, into target: Descriptor) throws(HostFailure) {
+        let name: String = entry.text
         // Anything else is renamed as it is.
-        guard let directory = try? HostFiles.open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW),
+        guard let directory = try? entry.open(O_RDONLY | O_DIRECTORY, as: name),
             let mode = HostFiles.status(of: directory.number)?.st_mode, mode & S_IWUSR == 0
-        else { return try HostFiles.rename(path, to: target) }
-        try HostCalls.check("fchmod", path) { fchmod(directory.number, mode & 0o7777 | S_IWUSR) }
-        try HostFiles.rename(path, to: target)
-        try HostCalls.check("fchmod", target) { fchmod(directory.number, mode & 0o7777) }
+        else { return try entry.move(into: target, as: nil, path: name) }
+        try HostCalls.check("fchmod", name) { fchmod(directory.number, mode & 0o7777 | S_IWUSR) }
+        try entry.move(into: target, as: nil, path: name)
+        try HostCalls.check("fchmod", name) { fchmod(directory.number, mode & 0o7777) }
     }
 
     /// The status of an entry near the top that this user may not read.

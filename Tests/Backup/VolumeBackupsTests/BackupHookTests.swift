@@ -47,6 +47,13 @@ import VolumeProtocol
         ) { try BackupHook(.post, of: pod(notes)) }
     }
 
+    @Test func `a broken array is not taken for the name of a program`() {
+        let error = #expect(throws: VolumeError.self) {
+            try BackupHook(.pre, of: pod(["pre.hook.backup.velero.io/command": #"["sh","#]))
+        }
+        #expect(error?.description.hasSuffix("expected a JSON array of strings") == true)
+    }
+
     @Test func `a command of ours replaces both of Velero`() throws {
         let both = pod([
             "backup.keelson.dev/pre-command": "sync", "post.hook.backup.velero.io/command": "thaw",

@@ -19,6 +19,11 @@ echo "[127.0.0.1]:2022 $(cat "$T/user.pub")" > "$T/.ssh/known_hosts"
 must fails_with 'key mismatch' k snapshot list "${locations[sftp]}"
 echo "[127.0.0.1]:2022 $(cat "$T/host.pub")" > "$T/.ssh/known_hosts"
 AZURE_STORAGE_ACCOUNT=other must fails_with AuthenticationFailed k snapshot list "${locations[azblob]}"
+RCLONE_SFTP_KEY_FILE=/dev/null must fails_with 'is empty' k snapshot list "${locations[sftp]}"
+GOOGLE_APPLICATION_CREDENTIALS=$T/user must fails_with 'not a Google credentials file' k snapshot list "${locations[gs]}"
+# As PowerShell saves it.
+sed 's/$/\r/' "$T/user" | iconv --to-code UTF-16 > "$T/saved"
+export RCLONE_SFTP_KEY_FILE=$T/saved
 
 schemes=("${@:2}")
 [ $# -gt 1 ] || schemes=(sftp gs azblob)

@@ -11,6 +11,8 @@ hook() { echo "$1.hook.backup.velero.io/command: '[\"sh\", \"-c\", \"echo $1 > /
 stateful files localhost/hello:1 'cp /data/rows /data/at-start || :; exec sleep 9999' "$(hook pre), $(hook post)"
 inside() { k exec -n "${2:-files}" app-0 -- sh -ec "cd /data; $1"; }
 must inside 'echo one > rows; mkdir -m 700 private; echo a > "private/ü b"; ln -s rows link; mkdir closed; touch closed/in; chmod 555 closed'
+latin='"$(printf "caf\351")"'
+must inside "mkdir -p $latin/$latin; echo b > $latin/$latin/in; chmod -R a-w $latin"
 must k annotate pvc data-app-0 -n files backup.keelson.dev/snapshot=false
 eventually k backup status
 back_up() { k volume backup data-app-0 -n files; }
@@ -25,10 +27,16 @@ must fails_with 'roots: permission denied' back_up
 must fails_with 'roots: permission denied' k backup status
 must says '^post$' inside 'cat state'
 rm "$data/roots"
+must k annotate pod app-0 -n files --overwrite pre.hook.backup.velero.io/{container=gone,on-error=Continue}
+must says 'of live files; pre-command of pod app-0 failed' back_up
+must k annotate pod app-0 -n files pre.hook.backup.velero.io/{container,on-error}-
+must back_up
 
 step "a copy in another namespace and class has its data before it starts"
 must k restore -n files --to "$first" --to-namespace copy --map-storage-class disks=kept --yes
 must says '^one pre a 700 555 999$' inside 'echo $(cat at-start state private/*; stat -c %a private closed | grep -o "...$"; stat -c %u rows)' copy
+must says '^b$' inside "cat $latin/$latin/in" copy
+must says 'has no StorageClass nope' k restore -n files --to "$first" --to-namespace other --map-storage-class disks=nope --dry-run
 must k annotate pvc data-app-0 -n copy backup.keelson.dev/snapshot-
 must says 'from a snapshot$' k volume backup data-app-0 -n copy
 eventually is_clean
@@ -48,6 +56,7 @@ must not says 's3:|copy' cat <(k backup status -n files --as ann)
 must says app-0 k get pods -n files --at "$first" --as ann
 must inside 'echo two > rows'
 must k restore -n files --to "$first" --overwrite-volumes --yes --as ann
+grep -q 'statefulset/app is scaled to zero' "$T/said" || fail "the plan does not say that it stops the application"
 undo=$(sed -n 's/^To undo this, run: keelson //p' "$T/said")
 must says '^one$' inside 'cat at-start'
 must k $undo --yes --as ann
@@ -104,4 +113,26 @@ must k backup install --no-volumes
 must not says 'pods|patch|delete' field clusterrole/keelson-recorder .rules
 must fails_with 'volume backups are off' back_up
 must says data-app-0 k history -n files
+
+step "data that has no backup is an error, also when the restore is repeated"
+stateful default localhost/hello:1 'exec sleep 9999'
+early=$(now)
+must k backup install --volumes
+for _ in 1 2; do must fails_with 'its data has no backup' k restore -n default --to "$early" --to-namespace early --yes --no-wait; done
+
+step "a new installation keeps the key, and reaches a stand-in for GCS with its pod's identity"
+unset KEELSON_BACKUP_KEY_FILE
+must k backup uninstall
+must cmp keelson-backup.key "$T/key"
+mkdir "$T/cloud"
+run_python cloud_buckets "$T/cloud" 2> "$T/cloud.log" & disown
+eventually k create namespace keelson-recorder
+must k create secret generic recorder -n keelson-recorder --from-literal GCE_METADATA_HOST=10.9.9.9:9000
+RCLONE_GCS_ENDPOINT=http://10.9.9.9:9000/storage/v1/ RCLONE_GCS_SERVICE_ACCOUNT_CREDENTIALS=personal \
+    must k backup install --to gs://bucket/files --service-account-annotation iam.gke.io/gcp-service-account=backups@example.org
+grep -q 'Using the key in keelson-backup.key' "$T/said" || fail "it has made another key"
+must not says CREDENTIALS k get secret recorder -n keelson-recorder -o yaml
+must back_up
+must k restore -n files --to "$(now)" --to-namespace from-gcs --yes
+must says "^$sum$" inside 'cksum < large' from-gcs
 passed

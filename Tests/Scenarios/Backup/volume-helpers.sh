@@ -45,7 +45,8 @@ seaweedfs() {
         -s3.localSocket="$T/weed/s3.sock" -filer.localSocket="$T/weed/filer.sock" > "$T/weed/log" 2>&1 &
     disown
     S3=(AWS_ENDPOINT_URL=http://10.9.9.9:8333 AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret)
-    eventually $CURL -X PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret http://10.9.9.9:8333/bucket \
+    # A request that has timed out may have made it.
+    eventually says '^(200|409)$' $CURL -o /dev/null -w '%{http_code}\n' -X PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret http://10.9.9.9:8333/bucket \
         -H "x-amz-content-sha256: $(sha256sum < /dev/null | cut -c1-64)"
 }
 # with_s3 COMMAND...: runs it with the bucket's credentials.

@@ -61,7 +61,7 @@ def call(method: str, path: str, body: Object | None = None) -> Object:
 def provision(claim: Object) -> None:
     metadata, spec = claim["metadata"], claim["spec"]
     notes: Object = metadata.get("annotations", {})
-    if notes.get("volume.kubernetes.io/storage-provisioner") != NAME:
+    if notes.get("volume.kubernetes.io/storage-provisioner") != NAME or "volume.kubernetes.io/selected-node" not in notes:
         return
     node: Object = call("GET", "/api/v1/nodes/" + notes["volume.kubernetes.io/selected-node"])
     rack: str = node["metadata"]["labels"][f"{NAME}/rack"]

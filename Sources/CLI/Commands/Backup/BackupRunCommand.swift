@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ArgumentParser
 internal import BackupArchive
+internal import CMalloc
 internal import ClusterAccess
 internal import ClusterHost
 internal import ControllerHost
@@ -79,6 +80,8 @@ struct BackupRunCommand: ClusterCommand {
     func run(_ session: Session) throws {
         // Before any thread starts.
         let signals: TerminationSignals? = once ? nil : TerminationSignals()
+        // malloc_trim cannot shrink the top of any other arena.
+        if serve != nil { mallopt(M_ARENA_MAX, 1) }
         let log: Logger = LineLog.logger(level: once ? "error" : "info")
         let transport: ClusterTransport = ClusterTransport(session.client.endpoint)
         let election: LeaderElection? = try election(transport, log)

@@ -142,6 +142,12 @@ extension RestoreCommand {
                     "invalid --map-storage-class \(GoText.quoted(String(pair))): expected OLD=NEW, once for each class"
                 )
             }
+            // Only a hint: static volumes need no class, and a tenant may not list them.
+            if let classes = try? session.client.items("/apis/storage.k8s.io/v1/storageclasses"),
+                !classes.contains(where: { $0.name == names[1] })
+            {
+                Standard.complain("Warning: the cluster has no StorageClass \(names[1])")
+            }
         }
         guard objects.isEmpty || !filter.narrows else {
             throw CommandFailure("names cannot be combined with a selector or with resources")

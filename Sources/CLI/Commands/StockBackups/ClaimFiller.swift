@@ -53,7 +53,7 @@ final class ClaimFiller: VolumeFiller {
         pending[name] = nil
         guard
             let (origin, backup) = try await claims.choose(
-                &record, saved: saved, hasData: hasData,
+                &record, saved: saved, present: hasData ? present : nil,
                 find: { [settings, seconds = claims.seconds] claim in
                     try await Blocking.run {
                         try settings.source.find(
@@ -71,8 +71,13 @@ final class ClaimFiller: VolumeFiller {
             try claims.pods(of: name).first
             ?? client.users(of: [name.name], in: name.namespace ?? "").first
         // A pod that waits for a missing claim would start on it at once.
-        try PausedWorkloads(namespace: name.namespace ?? "", client: client).pause(
+        let paused: Set<String> = try PausedWorkloads(
+            namespace: name.namespace ?? "", client: client
+        ).pause(
             usersOf: name.name, isDryRun: !isWriting || present != nil)
+        record.volume? += paused.sorted().map {
+            "; \($0) is scaled to zero until this command completes"
+        }.joined()
         pending[name] = GroupRestore.Claim(
             name: name, origin: origin, backup: backup, overwrites: hasData, model: model)
         return present == nil ? [VolumeKeys.filling: "new"] : [:]

@@ -25,7 +25,7 @@ final class ClaimImporter: VolumeFiller {
         awaited[name] = nil
         guard
             let (origin, backup) = try await claims.choose(
-                &record, saved: saved, hasData: present != nil,
+                &record, saved: saved, present: present,
                 find: {
                     try await source.find($0, atOrBefore: claims.seconds)?.backup
                 })

@@ -29,6 +29,7 @@ final class GroupBackup {
     private let client: ClusterClient
     private let check: () throws -> Void
     private var tokens: [String] = []
+    private var hookFailures: [String] = []
 
     init(
         _ claims: [DueClaim], _ context: VolumeScheduler.Context, check: @escaping () throws -> Void
@@ -46,19 +47,22 @@ final class GroupBackup {
             let hasHooks: Bool = try pods.contains { try BackupHook(.pre, of: $0) != nil }
             forEach { try prepare($0, among: pods, hasHooks: hasHooks) }
             let isAnyLeft: Bool = items.contains { $0.report["error"] == nil }
-            let areHooked: Bool = try PodHooks(volume: items[0].due.volume.name, client: client)
-                .run(in: isAnyLeft ? pods : []) {
-                    forEach { item in
-                        item.milliseconds = HostClock.now() / 1_000_000
-                        item.snapshot = try item.snapshotClass.map {
-                            try ClaimSnapshot(of: item.due, class: $0, client)
-                        }
-                    }
-                    forEach {
-                        try $0.snapshot?.awaitCut(check: check)
-                            ?? readInPlace($0, mayRepeat: !hasHooks)
+            let areHooked: Bool = try PodHooks(
+                volume: items[0].due.volume.name, client: client,
+                onTolerated: { self.hookFailures.append($0) }
+            )
+            .run(in: isAnyLeft ? pods : []) {
+                forEach { item in
+                    item.milliseconds = HostClock.now() / 1_000_000
+                    item.snapshot = try item.snapshotClass.map {
+                        try ClaimSnapshot(of: item.due, class: $0, client)
                     }
                 }
+                forEach {
+                    try $0.snapshot?.awaitCut(check: check)
+                        ?? readInPlace($0, mayRepeat: !hasHooks)
+                }
+            }
             forEach { item in
                 guard let snapshot = item.snapshot else {
                     return try commit(
@@ -184,6 +188,7 @@ final class GroupBackup {
         item.report["message"] = .string(
             "backed up \(VolumeKeys.size(backup.dataBytes)) \(method.text)"
                 + (item.isDirect
-                    ? "" : ", through the API server: its pod cannot reach the recorder"))
+                    ? "" : ", through the API server: its pod cannot reach the recorder")
+                + hookFailures.map { "; \($0)" }.joined())
     }
 }

@@ -140,7 +140,8 @@ struct GroupRestore: Sendable {
             model: claims[0].model ?? Pod(JSON.null))
         while true {
             try removeWorkers(client, waits: true)
-            let worker = try WorkerPod(spec, client, timeout: settings.timeout)
+            let worker = try WorkerPod(
+                spec, client, timeout: settings.timeout, onDelay: settings.say)
             guard worker.user != 0, spec.user == nil else { return worker }
             // Without root, the files will be the worker's.
             _ = try worker.open(claim: 0, access(claims[0], client))

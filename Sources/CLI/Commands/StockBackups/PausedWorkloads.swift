@@ -16,7 +16,10 @@ struct PausedWorkloads {
     }
 
     /// - Parameter isDryRun: only refuses what could not be paused.
-    func pause(usersOf claim: String, isDryRun: Bool) throws {
+    /// - Returns: the names of the workloads.
+    @discardableResult
+    func pause(usersOf claim: String, isDryRun: Bool) throws -> Set<String> {
+        var names: Set<String> = []
         for pod in try client.users(of: [claim], in: namespace) where !pod.isTerminating {
             var (workload, place): (Resource, String?) = (Resource(pod.json), nil)
             while let owner = workload.controller, let kind = owner.kind, kind.group == "apps",
@@ -37,6 +40,7 @@ struct PausedWorkloads {
                             : "its StatefulSet would delete it when scaled down: set whenScaled to Retain first")
                 )
             }
+            names.insert("\(workload.kind.kind.lowercased())/\(workload.name)")
             guard !isDryRun else { continue }
             if let count = workload.integer("spec.replicas"), count > 0 {
                 var patch: JSON = VolumeKeys.patch([Self.replicas: "\(count)"])
@@ -46,6 +50,7 @@ struct PausedWorkloads {
             // A StatefulSet scales down only while its pods are ready.
             try client.callIfFound("DELETE", ClusterClient.path("pods", in: namespace, pod.name))
         }
+        return names
     }
 
     /// Unless a claim still lacks its data.

@@ -11,6 +11,8 @@ struct PodHooks {
 
     let volume: String
     let client: ClusterClient
+    /// Hears of the failures that `on-error: Continue` tolerates.
+    var onTolerated: (String) -> Void = { _ in }
 
     /// Runs each pod's command before `body`, and the one after it whatever has happened.
     /// - Returns: whether there are commands before it, and all have succeeded.
@@ -71,9 +73,9 @@ struct PodHooks {
             }
             throw hook.timeoutError
         } catch  where error is VolumeError || (error as? APIFailure)?.code ?? 500 < 500 {
-            guard hook.isOptional else {
-                throw VolumeError("\(hook.label) failed: \(VolumeError.text(of: error))")
-            }
+            let failure: String = "\(hook.label) failed: \(VolumeError.text(of: error))"
+            guard hook.isOptional else { throw VolumeError(failure) }
+            onTolerated(failure)
             return false
         }
     }

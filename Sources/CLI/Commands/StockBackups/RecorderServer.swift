@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupArchive
+internal import CMalloc
 internal import Certificates
 internal import ClusterAccess
 internal import EtcdServer
@@ -80,7 +81,7 @@ final class RecorderServer: Sendable {
 
     /// Listens until the process ends.
     func start() async throws {
-        _ = try await RequestServer.start(
+        let channel: any Channel = try await RequestServer.start(
             host: host, port: RecorderInstallation.port, bodyBytesMax: VolumeKeys.fileBytesMax
         ) { [tls] in
             try $0.addHandler(TLSHandler(server: tls))
@@ -95,6 +96,10 @@ final class RecorderServer: Sendable {
                 let failure = APIFailure(ofBackups: error)
                 return (failure.code, failure.status.encoded)
             }
+        }
+        // The allocator would keep the buffers of the last transfer.
+        channel.eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: .seconds(10)) { _ in
+            malloc_trim(0)
         }
     }
 

@@ -37,10 +37,10 @@ final class SavedClaims {
     }
 
     /// Writes the choice into the record.
-    /// - Parameter hasData: whether the claim exists, and is not waiting for data.
+    /// - Parameter present: the claim, if it exists and is not waiting for data.
     /// - Returns: nil if the volume stays as it is.
     func choose(
-        _ record: inout RestoreRecord, saved: JSON, hasData: Bool,
+        _ record: inout RestoreRecord, saved: JSON, present: JSON?,
         find: (ClaimIdentity) async throws -> VolumeBackup?
     )
         async throws -> (origin: ClaimIdentity, backup: VolumeBackup)?
@@ -54,14 +54,21 @@ final class SavedClaims {
             : claim.spec.volumeName.isEmpty ? nil : ClaimIdentity(saved["metadata"])
         guard let origin else { return nil }
         let label: String = "volume \(name.namespace ?? "")/\(name.name): "
-        guard overwrites || !hasData else {
+        if let present, !overwrites {
+            let backup: VolumeBackup?
             // Only a hint, which a user without the right to that data does not get.
-            record.volume = (try? await find(origin)).map {
+            do { backup = try await find(origin) } catch { return nil }
+            record.volume = backup.map {
                 label + "keeps its data; --overwrite-volumes would restore " + $0.summary
             }
-            return nil
+            // With another volume it lacks that data, as after an earlier run of the same restore.
+            guard backup == nil,
+                isCopy || PersistentVolumeClaim(present).spec.volumeName != claim.spec.volumeName
+            else { return nil }
         }
-        if chosen[name] == nil { chosen[name] = try await find(origin).map { (origin, $0) } }
+        if chosen[name] == nil, overwrites || present == nil {
+            chosen[name] = try await find(origin).map { (origin, $0) }
+        }
         guard let choice = chosen[name] else {
             if expectsBackups || overwrites, !isExempt(claim, name) {
                 missing.insert(name)

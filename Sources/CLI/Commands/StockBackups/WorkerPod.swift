@@ -29,12 +29,15 @@ final class WorkerPod {
     var user: JSON? { pod.json["spec"]["securityContext"]["runAsUser"] }
 
     /// The caller removes the pod by its label, also after a failure.
-    /// - Parameter check: ends any wait by throwing.
+    /// - Parameters:
+    ///   - check: ends any wait by throwing.
+    ///   - onDelay: hears once why the pod is slow to start.
     init(
         _ spec: WorkerPodSpec, _ client: ClusterClient, timeout: Duration?,
-        check: @escaping () throws -> Void = {}
+        check: @escaping () throws -> Void = {}, onDelay: (String) -> Void = { _ in }
     ) throws {
         var pod: Pod = try Self.create(spec, client)
+        var noticeAt: ContinuousClock.Instant? = .now + .seconds(20)
         do {
             try Blocking.poll(for: timeout) {
                 try check()
@@ -53,23 +56,28 @@ final class WorkerPod {
                         "pod \(pod.name) has ended \(pod.json["status"]["message"].stringValue ?? "at once")"
                     )
                 }
+                if let due = noticeAt, due < .now {
+                    noticeAt = nil
+                    onDelay("waiting for pod \(pod.name)" + Self.lastWarning(of: pod, client))
+                }
                 return pod.status.phase == .running ? nil : "pod \(pod.name) has not started"
             }
         } catch let error as Blocking.FinalError {
-            // The timeout is the error, also without a reason.
-            let events: JSON? = try? client.call(
-                "GET",
-                ClusterClient.path("events", in: pod.namespace)
-                    + "?fieldSelector=type%3DWarning,involvedObject.name%3D" + pod.name)
-            throw Blocking.FinalError(
-                description: "\(error)"
-                    + (events["items"].arrayValue?.last["message"].stringValue.map { " (\($0))" }
-                        ?? ""))
+            throw Blocking.FinalError(description: "\(error)" + Self.lastWarning(of: pod, client))
         }
         (self.pod, self.client, self.check) = (pod, client, check)
         stream = try client.exec(
             ["/usr/local/bin/keelson", WorkerFrame.verb, "serve"], in: WorkerPodSpec.container,
             of: pod, hasInput: true)
+    }
+
+    /// In brackets; empty if there is none, or none can be read.
+    private static func lastWarning(of pod: Pod, _ client: ClusterClient) -> String {
+        let events: JSON? = try? client.call(
+            "GET",
+            ClusterClient.path("events", in: pod.namespace)
+                + "?fieldSelector=type%3DWarning,involvedObject.name%3D" + pod.name)
+        return events["items"].arrayValue?.last["message"].stringValue.map { " (\($0))" } ?? ""
     }
 
     private static func create(_ spec: WorkerPodSpec, _ client: ClusterClient) throws -> Pod {
@@ -146,7 +154,7 @@ final class WorkerPod {
         -> WorkerFrame
     {
         let target: String = frame.head["target"].stringValue ?? ""
-        // Whoever may exec in the namespace can speak for the pod, and the request may carry the user's credentials.
+        // Any user who may exec in the namespace can speak for the pod, and the request may carry the user's credentials.
         guard target.hasPrefix("/"),
             target.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "/?&=".contains($0)) }
             ),

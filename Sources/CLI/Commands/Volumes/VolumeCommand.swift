@@ -54,7 +54,8 @@ struct VolumeListCommand: ClusterCommand {
             return [
                 row["namespace"].stringValue ?? "", row["name"].stringValue ?? "",
                 row["node"].stringValue ?? "<none>", ClaimVolume.age(row) ?? "<none>",
-                row["bytes"].integerValue.map(VolumeKeys.size) ?? "", state.stringValue ?? "ok",
+                row["bytes"].integerValue.map(VolumeKeys.size) ?? "",
+                state.stringValue ?? (ClaimVolume.age(row) == nil ? "no backup yet" : "ok"),
             ].dropFirst(skipped).map { PlainText.line($0) }
         }
         guard !rows.isEmpty else { return Standard.complain("No claims found.") }

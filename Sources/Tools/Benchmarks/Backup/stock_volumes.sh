@@ -36,6 +36,9 @@ plain_backup=$(milliseconds plain_first) || exit
 backup=$(milliseconds k volume backup data-app-0 -n bench) || exit
 plain_restore=$(milliseconds plain restore latest --target "$T/restored") || exit
 rm -r "$T/restored"
+# A kubelet mounts a new volume only after its next status report, so such starts differ by up to 10 s.
+k get pods -n bench-copy -l backup.keelson.dev/worker --watch --no-headers 2> /dev/null \
+    | while read -r line; do echo "${EPOCHREALTIME/./} $line"; done > "$T/worker" &
 restore=$(milliseconds k restore -n bench --to "$(now)" --to-namespace bench-copy --yes --no-wait) || exit
 must diff -r "$data" "$DISKS/$(volume_of bench-copy)"
 sleep 15
@@ -44,5 +47,6 @@ row() { awk -v n="$1" -v a="$2" -v b="$3" -v c="$4" 'BEGIN { printf "| %s | %.1f
 echo "| 1 GiB | Keelson | $(plain version | cut -d' ' -f1-2) | a pod's start | ratio without that (target 1.3) |"
 echo "|---|---|---|---|---|"
 row "first backup" "$backup" "$plain_backup" "$start"
-row "restore of its namespace" "$restore" "$plain_restore" "$new_start"
+row "restore of its namespace" "$restore" "$plain_restore" "$(awk 'NR == 1 { first = $1 } /Running/ { print ($1 - first) / 1000; exit }' "$T/worker")"
+row "the same, with the start of another pod" "$restore" "$plain_restore" "$new_start"
 echo "The idle recorder has $idle MiB resident, and $(memory) MiB after both (target 100)."
