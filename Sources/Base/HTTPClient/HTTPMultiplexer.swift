@@ -98,7 +98,12 @@ final class HTTPMultiplexer: Sendable {
                 end(key, failure)
                 // libcurl would put new streams on a connection that has gone silent.
                 if code == CURLE_OPERATION_TIMEDOUT {
-                    for other in unsafe Array(streams.keys) { end(other, failure) }
+                    let silent: String = unsafe HTTPFailure.place(of: stream.order.request.address)
+                    for other in unsafe Array(streams.keys) {
+                        let address: String = unsafe streams[other]?.order.request.address ?? ""
+                        // Another server must not be taken for failed.
+                        end(other, HTTPFailure.place(of: address) == silent ? failure : .stopped)
+                    }
                     return
                 }
             }

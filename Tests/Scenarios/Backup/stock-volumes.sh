@@ -134,5 +134,5 @@ grep -q 'Using the key in keelson-backup.key' "$T/said" || fail "it has made ano
 must not says CREDENTIALS k get secret recorder -n keelson-recorder -o yaml
 must back_up
 must k restore -n files --to "$(now)" --to-namespace from-gcs --yes
-must says "^$sum$" inside 'cksum < large' from-gcs
+must test "$(cksum < "$DISKS/$(volume_of from-gcs)/large")" = "$sum"
 passed

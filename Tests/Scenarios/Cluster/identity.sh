@@ -67,6 +67,8 @@ must nodes a1 s1
 step "a joined server's address changes"
 start s2 $(invitation server)
 eventually ready_nodes 3
+# From now on the client fails over to s1.
+eventually grep -q 10.9.0.5 "$T/s2/kubeconfig"
 move s2 0 6
 advice='does not have the address 10.9.0.2.*--advertise-address'
 eventually grep -E "$advice" "$T/s2.log"

@@ -6,7 +6,7 @@ internal import ServiceModel
 
 /// A server on this machine that has lost its address cannot be asked about it.
 enum LocalServerAddress {
-    /// - Parameter url: of the server in the kubeconfig.
+    /// - Parameter url: of the server that does not respond.
     static func problems(url: String, kubeconfig: String?) -> [String] {
         let files: FileManager = .default
         let directories: [String] = LocalStore.directories(
@@ -19,10 +19,10 @@ enum LocalServerAddress {
             let membership: JSON? = files.contents(atPath: directory + "/cluster.json")
                 .flatMap { try? JSON(parsing: [UInt8]($0)) }
             if let peer = missingHost(of: membership["peerURL"].stringValue ?? "") {
-                return [StaleAddress.joinedServer.message(peer)]
+                return ["this server: " + StaleAddress.joinedServer.message(peer)]
             }
             if let bound = missingHost(of: url) {
-                return [StaleAddress.apiListen.message(bound)]
+                return ["this server: " + StaleAddress.apiListen.message(bound)]
             }
         }
         return []

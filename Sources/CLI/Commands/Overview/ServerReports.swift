@@ -11,6 +11,7 @@ struct ServerReports {
     private(set) var isForbidden: Bool = false
     private(set) var store: StoreOverview = StoreOverview()
     private(set) var problems: [String] = []
+    private(set) var unreachableURLs: [String] = []
     private(set) var rehearsal: String?
     /// By member name.
     private(set) var appliedIndexes: [String: Int64] = [:]
@@ -37,6 +38,7 @@ struct ServerReports {
             // The first is the one that the kubeconfig leads to.
             if index > 0 { options.server = url }
             guard let report = Self.get("status", options) else {
+                unreachableURLs.append(url)
                 store.rows.append([title, "does not answer", url, "", ""])
                 store.problems.append(
                     "server \(name): unreachable. Start it, or run: keelson node remove \(name)"

@@ -40,10 +40,10 @@ struct StatusCommand: ClusterCommand {
         var backups = BackupOverview()
         var version: String?
         var problems = store.problems + servers.problems
-        // A server that responds on loopback may still be out of its cluster's reach, and so without a report.
-        if servers.count == 0 || session.client.endpoint.server.hasPrefix("https://127.") {
-            problems += LocalServerAddress.problems(url: session.client.endpoint.server, kubeconfig: cluster.kubeconfig)
-                .filter { own in !servers.problems.contains { $0.hasSuffix(own) } }.map { "this server: " + $0 }
+        // The client may have failed over to another server.
+        if servers.count == 0 || servers.unreachableURLs.contains(session.client.endpoint.server) {
+            problems += LocalServerAddress.problems(
+                url: session.client.endpoint.server, kubeconfig: cluster.kubeconfig)
         }
         for warning in servers.warnings { Standard.complain("Warning: " + warning) }
         var hidden: [String] = servers.isForbidden ? ["servers"] : []
