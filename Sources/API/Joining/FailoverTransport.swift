@@ -141,9 +141,8 @@ package final class FailoverTransport: APITransport {
             // A write is repeated only if it cannot have arrived.
             var mayRepeat: Bool = request.method == "GET"
             do throws(HTTPFailure) {
-                // A dozen lists begin at once after a restart, and would each take a handshake.
                 let answer: HTTPAnswer =
-                    try await isWatch || isList ? pool.stream(sent) : pool.send(sent)
+                    try await Self.isMultiplexed(request) ? pool.stream(sent) : pool.send(sent)
                 state.withLock { $0.outage = nil }
                 if [503, 504].contains(answer.status) {
                     leave(server, "HTTP \(answer.status)")
@@ -170,6 +169,13 @@ package final class FailoverTransport: APITransport {
                 }
             }
         }
+    }
+
+    /// Routine requests share one connection, so a server's restart costs one handshake. Bulk transfers would delay heartbeats there.
+    private static func isMultiplexed(_ request: APIRequest) -> Bool {
+        request.body.count <= 32 << 10
+            && (request.target.hasPrefix("/api")
+                || ["/keelson/v1/node", "/keelson/v1/time"].contains(request.target))
     }
 
     private func leave(_ failed: String, _ reason: String) {

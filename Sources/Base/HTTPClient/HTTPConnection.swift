@@ -19,7 +19,8 @@ package final class HTTPConnection: @unchecked Sendable {
     private static let silenceSecondsMax = 30
     private static let questionSeconds = 2
 
-    private let multi: OpaquePointer
+    /// Nil if an `HTTPMultiplexer` drives it.
+    private let multi: OpaquePointer?
     let easy: UnsafeMutableRawPointer
     /// What libcurl says of a failure beside its code.
     private let reason: UnsafeMutablePointer<CChar>
@@ -34,9 +35,14 @@ package final class HTTPConnection: @unchecked Sendable {
     private let isBusy = Atomic(false)
 
     /// Nothing is sent yet.
-    package init(_ identity: HTTPIdentity = HTTPIdentity()) {
+    package convenience init(_ identity: HTTPIdentity = HTTPIdentity()) {
+        self.init(identity, isMultiplexed: false)
+    }
+
+    init(_ identity: HTTPIdentity, isMultiplexed: Bool) {
         invariant(CurlLibrary.isReady, "libcurl cannot start")
-        guard let multi = unsafe curl_multi_init(), let easy = unsafe curl_easy_init() else {
+        let multi: UnsafeMutableRawPointer? = unsafe isMultiplexed ? nil : curl_multi_init()
+        guard unsafe multi != nil || isMultiplexed, let easy = unsafe curl_easy_init() else {
             fatalError("no memory for an HTTP connection")
         }
         unsafe self.multi = OpaquePointer(multi)
@@ -357,6 +363,7 @@ final class Exchange {
     private let onPiece: (Bytes) -> Bool
     /// The receiver wants no more.
     private(set) var isRefused = false
+    private(set) var lastReceived: ContinuousClock.Instant?
 
     init(
         followsRedirects: Bool, onHead: @escaping (HTTPHead) -> Void,
@@ -372,6 +379,7 @@ final class Exchange {
     }
 
     func take(piece: Bytes) -> Bool {
+        lastReceived = .now
         isRefused = !onPiece(piece)
         return !isRefused
     }

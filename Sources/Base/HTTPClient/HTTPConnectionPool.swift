@@ -21,23 +21,13 @@ package final class HTTPConnectionPool: Sendable {
     /// Sends a request and waits for the head of its answer.
     /// - Throws: `.stopped` if the task is cancelled.
     package func send(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        try await send(request, on: idle.withLock { $0.popLast() } ?? newConnection(), idleMax: Self.idleMax)
-    }
-
-    private func newConnection() -> HTTPConnection {
-        let connection = HTTPConnection(identity)
-        connection.sessions = sessions
-        return connection
-    }
-
-    private func send(
-        _ request: HTTPRequest, on connection: HTTPConnection, idleMax: Int
-    ) async throws(HTTPFailure) -> HTTPAnswer {
+        let connection = idle.withLock { $0.popLast() } ?? HTTPConnection(identity)
+        if connection.sessions == nil { connection.sessions = sessions }
         let transfer = Transfer { connection.wake() }
         DispatchQueue(label: "keelson.http").async {
             let failure: HTTPFailure? = transfer.run(request, on: connection)
             // First, or the caller's next request would open another.
-            self.idle.withLock { if $0.count < idleMax { $0.append(connection) } }
+            self.idle.withLock { if $0.count < Self.idleMax { $0.append(connection) } }
             transfer.end(failure)
         }
         return try await Self.begin(transfer)
@@ -46,8 +36,10 @@ package final class HTTPConnectionPool: Sendable {
     /// The same for a response that is read as fast as it comes, such as a watch. All of them
     /// share one thread, and over HTTP/2 one connection to a server.
     package func stream(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        guard Dialer.virtual == nil else { return try await send(request, on: newConnection(), idleMax: 0) }
-        return try await Self.begin(multiplexer.add(request, on: newConnection()))
+        guard Dialer.virtual == nil else { return try await send(request) }
+        let connection = HTTPConnection(identity, isMultiplexed: true)
+        connection.sessions = sessions
+        return try await Self.begin(multiplexer.add(request, on: connection))
     }
 
     private static func begin(_ transfer: Transfer) async throws(HTTPFailure) -> HTTPAnswer {
@@ -144,31 +136,47 @@ final class Transfer: Sendable {
 
     /// Performs the exchange on this thread.
     func run(_ request: HTTPRequest, on connection: HTTPConnection) -> HTTPFailure? {
-        var failure: HTTPFailure?
-        do {
-            try connection.perform(request, isStopped: { self.state.withLock { $0.isStopped } }) {
-                _ = self.put(.head($0))
-            } onPiece: {
-                self.put(.piece($0))
-            }
-        } catch {
-            failure = error
+        // A large body of known length would wake its reader for each TLS record.
+        var (batch, batchBytes, lastPut): (Bytes, Int, ContinuousClock.Instant) = ([], 0, .now)
+        func flush() -> Bool {
+            lastPut = .now
+            return batch.isEmpty || put(.piece(exchange(&batch, with: [])))
         }
-        return failure
+        defer { _ = flush() }
+        do {
+            try connection.perform(
+                request,
+                isStopped: { self.isStopped || (lastPut.duration(to: .now) > .milliseconds(10) && !flush()) }
+            ) { head in
+                if Int(head["content-length"] ?? "") ?? 0 > 1 << 20 { batchBytes = 96 << 10 }
+                _ = self.put(.head(head))
+            } onPiece: { piece in
+                guard batchBytes > 0 else { return self.put(.piece(piece)) }
+                batch.reserveCapacity(batchBytes + piece.count)
+                batch += piece
+                return batch.count < batchBytes || flush()
+            }
+            return nil
+        } catch {
+            return error
+        }
     }
 
     var isStopped: Bool { state.withLock { $0.isStopped } }
 
     /// Takes a part without waiting for the reader. Answers whether more is wanted.
     func offer(_ part: Part) -> Bool {
-        state.withLock { state in
-            if let reader = state.reader.take() {
-                reader.resume(returning: .success(part))
-            } else {
-                state.parts.append(part)
-            }
-            return !state.isStopped && state.parts.count < Self.offeredPartsMax
+        deliver(part) { !$0.isStopped && $0.parts.count < Self.offeredPartsMax }
+    }
+
+    /// Resumes the reader outside the lock, on which it would spin.
+    private func deliver(_ part: Part, then check: (inout State) -> Bool) -> Bool {
+        let (reader, result): (Reader?, Bool) = state.withLock { state in
+            if state.reader == nil { state.parts.append(part) }
+            return (state.reader.take(), check(&state))
         }
+        reader?.resume(returning: .success(part))
+        return result
     }
 
     func end(_ failure: HTTPFailure?) {
@@ -182,12 +190,7 @@ final class Transfer: Sendable {
 
     /// Answers whether more is wanted, once there is room for more.
     private func put(_ part: Part) -> Bool {
-        let isFull = state.withLock { state in
-            if let reader = state.reader.take() {
-                reader.resume(returning: .success(part))
-            } else {
-                state.parts.append(part)
-            }
+        let isFull = deliver(part) { state in
             state.isFull = state.parts.count >= Self.partsMax && !state.isStopped
             return state.isFull
         }

@@ -18,6 +18,12 @@ final class HTTPMultiplexer: Sendable {
         let order: Order
         let exchange: Exchange
         let headers: UnsafeMutablePointer<curl_slist>?
+        let began: ContinuousClock.Instant = .now
+
+        func hasStalled(at now: ContinuousClock.Instant) -> Bool {
+            guard let limit = unsafe order.request.stallTimeout else { return false }
+            return unsafe now - (exchange.lastReceived ?? began) >= limit
+        }
     }
 
     private struct State {
@@ -28,6 +34,9 @@ final class HTTPMultiplexer: Sendable {
         /// The address of the multi handle; zero without one.
         var multi: UInt = 0
     }
+
+    /// A connection outlasts its last stream by more than the time between two heartbeats.
+    private static let idleTime: Duration = .seconds(15)
 
     private let state: Mutex<State> = Mutex(State())
 
@@ -65,7 +74,7 @@ final class HTTPMultiplexer: Sendable {
         }
     }
 
-    /// Returns a second after the last stream has ended, so that a watch finds the connection of its list.
+    /// Returns when its connections are to be closed.
     private func drive(_ multi: UnsafeMutableRawPointer) {
         var streams: [UInt: Stream] = unsafe [:]
         var lastUse: ContinuousClock.Instant = .now
@@ -87,32 +96,47 @@ final class HTTPMultiplexer: Sendable {
             var running: CInt = 0
             unsafe curl_multi_perform(multi, &running)
             var (code, key): (CURLcode, UInt) = (CURLE_OK, 0)
+            var timedOut: [UInt] = []
             while unsafe keelson_curl_take_ended(multi, &code, &key) == 1 {
                 guard let stream = unsafe streams[key] else { continue }
                 if unsafe code == CURLE_OK || stream.exchange.isRefused {
                     end(key, code == CURLE_OK ? nil : .stopped)
-                    continue
+                } else if code == CURLE_OPERATION_TIMEDOUT {
+                    timedOut.append(key)
+                } else {
+                    end(key, unsafe stream.order.connection.failure(code, stream.order.request))
                 }
-                let failure: HTTPFailure = unsafe stream.order.connection.failure(
-                    code, stream.order.request)
-                end(key, failure)
+            }
+            timedOut += unsafe streams.compactMap { unsafe $1.hasStalled(at: lastUse) ? $0 : nil }
+            for key in timedOut {
+                guard let request = unsafe streams[key]?.order.request else { continue }
+                end(key, .timedOut)
+                guard unsafe Self.isSilent(request, among: streams) else { continue }
                 // libcurl would put new streams on a connection that has gone silent.
-                if code == CURLE_OPERATION_TIMEDOUT {
-                    let silent: String = unsafe HTTPFailure.place(of: stream.order.request.address)
-                    for other in unsafe Array(streams.keys) {
-                        let address: String = unsafe streams[other]?.order.request.address ?? ""
-                        // Another server must not be taken for failed.
-                        end(other, HTTPFailure.place(of: address) == silent ? failure : .stopped)
-                    }
-                    return
+                let silent: String = HTTPFailure.place(of: request.address)
+                for other in unsafe Array(streams.keys) {
+                    let address: String = unsafe streams[other]?.order.request.address ?? ""
+                    // Another server must not be taken for failed.
+                    end(other, HTTPFailure.place(of: address) == silent ? .timedOut : .stopped)
                 }
+                return
             }
             for key in unsafe wasWoken ? Array(streams.keys) : []
             where unsafe streams[key]?.order.transfer.isStopped == true {
                 end(key, .stopped)
             }
-            if unsafe streams.isEmpty, lastUse.duration(to: .now) >= .seconds(1) { return }
+            if unsafe streams.isEmpty, lastUse.duration(to: .now) >= Self.idleTime { return }
             unsafe curl_multi_poll(multi, nil, 0, 1_000, nil)
+        }
+    }
+
+    /// Whether its server has sent no other stream anything in the second half of the time that the request has waited.
+    private static func isSilent(_ request: HTTPRequest, among streams: [UInt: Stream]) -> Bool {
+        let since: ContinuousClock.Instant = .now - (request.stallTimeout ?? .zero) / 2
+        let server: String = HTTPFailure.place(of: request.address)
+        return unsafe !streams.values.contains { stream in
+            unsafe HTTPFailure.place(of: stream.order.request.address) == server
+                && stream.exchange.lastReceived ?? since > since
         }
     }
 
@@ -125,6 +149,9 @@ final class HTTPMultiplexer: Sendable {
                 order: order, exchange: exchange,
                 headers: try order.connection.prepare(order.request, exchange))
             order.connection.set(CURLOPT_PIPEWAIT, 1)
+            // libcurl's check for a stall has a timer for each stream, and each timer polls all streams.
+            order.connection.set(CURLOPT_LOW_SPEED_LIMIT, 0)
+            order.connection.set(CURLOPT_LOW_SPEED_TIME, 0)
             order.connection.set(CURLOPT_BUFFERSIZE, 16 << 10)
             unsafe curl_multi_add_handle(multi, order.connection.easy)
             return unsafe stream

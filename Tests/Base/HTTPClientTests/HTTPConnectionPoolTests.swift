@@ -27,6 +27,25 @@ import Testing
         #expect(try await answer.next() == nil)
     }
 
+    @Test(arguments: [true, false])
+    func `a timeout ends other streams only if their server is silent`(isSilent: Bool) async throws {
+        let other = try await client.stream(HTTPRequest("GET", server.address + (isSilent ? "/two" : "/ticks")))
+        var request = HTTPRequest("GET", server.address + "/never")
+        request.stallTimeout = .seconds(6)
+        await #expect(throws: HTTPFailure.timedOut) { try await client.stream(request) }
+        _ = try await send("/go")
+        #expect((try? await other.body(bytesMax: 1 << 20)).map { _ in true } == (isSilent ? nil : true))
+    }
+
+    @Test func `nothing of a large body is held back while its server pauses`() async throws {
+        let answer = try await send("/large-cut")
+        var count = 0
+        while count < 1_000_003 { count += try #require(await answer.next()).count }
+        #expect(count == 1_000_003)
+        _ = try await send("/go")
+        await #expect(throws: HTTPFailure.self) { try await answer.next() }
+    }
+
     @Test func `many exchanges run at once`() async throws {
         let address = server.address
         let client = client

@@ -18,15 +18,15 @@ final class Census {
             "/apis/networking.k8s.io/v1/" + $0
         }
     /// For each agent, however many there are.
-    private static let bound = Work(handshakes: 3, requests: 30, bytes: 8_000)
+    private static let bound = Work(handshakes: 2, requests: 30, bytes: 8_000)
 
     private let agents: Int
     private var work = Work()
     /// Requests by resource.
     private var tally: [String: Int] = [:]
     private var haveAllJoined: Bool = false
-    /// Pairs of processes. libcurl puts all lists and watches between two on one connection.
-    private var watching: Set<[Int]> = []
+    /// Pairs of processes. libcurl puts all routine requests between two on one connection.
+    private var connections: Set<[Int]> = []
 
     init(agents: Int) { self.agents = agents }
 
@@ -43,8 +43,8 @@ final class Census {
         let client: SimulatedProcess = Scheduler.shared.current
         guard client.machine?.role == .agent else { return }
         if !isConnected,
-            !["watch=true", "?limit="].contains(where: url.contains)
-                || watching.insert([client.id, server.id]).inserted
+            !(url.contains("/api") || Self.isPeriodic(url))
+                || connections.insert([client.id, server.id]).inserted
         {
             work.handshakes += 1
         }
@@ -99,6 +99,8 @@ final class Census {
         try count("a flap", cluster.story) {
             for machine in machines.prefix(agents / 2) { machine.link = .cut }
             try expect(ready: agents - agents / 2, after: 70, admin)
+            // Those who were cut off have lost theirs, and count again with their next new socket.
+            connections = []
             for machine in machines { machine.link = .up }
             try expect(ready: agents, after: 30, admin)
         }

@@ -57,6 +57,18 @@ class Handler(http.server.BaseHTTPRequestHandler):
             go.wait(60)
             self.chunk(b"two\n")
             self.wfile.write(b"0\r\n\r\n")
+        elif path == "/ticks":
+            self.start_stream()
+            while not go.wait(0.1):
+                self.chunk(b".")
+            self.wfile.write(b"0\r\n\r\n")
+        elif path == "/large-cut":
+            self.send_response(200)
+            self.send_header("Content-Length", "9000000")
+            self.end_headers()
+            self.wfile.write(b"x" * 1_000_003)
+            go.wait(60)
+            self.close_connection = True
         elif path == "/go":
             go.set()
             self.answer("")
